@@ -20,7 +20,7 @@ class PublicApiTest {
             "io.distsync.lease.LeaseKeeper",
             "io.distsync.lease.KeptLease",
             "io.distsync.lease.Callbacks",
-            "io.distsync.lease.LastWords",
+            "io.distsync.lease.CloseAwaiter",
             "io.distsync.version.TopicName");
 
     /** The types of an internal package that authors of backends use. */

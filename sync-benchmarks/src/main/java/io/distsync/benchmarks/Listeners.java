@@ -47,24 +47,24 @@ public class Listeners {
 
     @Benchmark
     public void everyListener(Listened state) {
-        state.audience.expectBurst();
+        state.subscribers.expectBurst();
         for (int i = 0; i < BURST; i++) {
             state.service.optimisticUpdate(AppState.class, AppState::incremented);
         }
-        state.audience.awaitBurst();
+        state.subscribers.awaitBurst();
     }
 
     @Benchmark
     public void queueEach(Queued state) {
-        state.audience.expectBurst();
+        state.subscribers.expectBurst();
         for (int i = 0; i < BURST; i++) {
             state.publish();
         }
-        state.audience.awaitBurst();
+        state.subscribers.awaitBurst();
     }
 
     /** Knows when every listener has the whole burst. */
-    private static final class Audience {
+    private static final class SubscriberIndex {
 
         private volatile CountDownLatch waiting = new CountDownLatch(0);
 
@@ -89,12 +89,12 @@ public class Listeners {
     /** Counts states, which must come one after another with none left out. */
     private static final class Count implements SyncListenerCallbacks<AppState> {
 
-        private final Audience audience;
+        private final SubscriberIndex subscribers;
         private long told;
         private long faults;
 
-        Count(Audience audience) {
-            this.audience = audience;
+        Count(SubscriberIndex subscribers) {
+            this.subscribers = subscribers;
         }
 
         private void tell(AppState state) {
@@ -103,7 +103,7 @@ public class Listeners {
                 faults++;
             }
             if (told % BURST == 0) {
-                audience.hasBurst();
+                subscribers.hasBurst();
             }
         }
 
@@ -127,9 +127,9 @@ public class Listeners {
 
         final SyncService service = SyncService.local();
         private final DistributedSync<AppState> handle = service.sync(AppState.class);
-        private final Audience audience = new Audience();
+        private final SubscriberIndex subscribers = new SubscriberIndex();
         private final List<Count> counts =
-                Stream.generate(() -> new Count(audience)).limit(LISTENERS).toList();
+                Stream.generate(() -> new Count(subscribers)).limit(LISTENERS).toList();
 
         public Listened() {
             counts.forEach(count -> handle.onChange(Delivery.EVERY, count));
@@ -149,8 +149,8 @@ public class Listeners {
 
         private final ExecutorService threads =
                 Executors.newFixedThreadPool(Math.max(2, Runtime.getRuntime().availableProcessors()));
-        private final Audience audience = new Audience();
-        private final List<Mailbox> mailboxes = Stream.generate(() -> new Mailbox(new Count(audience), threads))
+        private final SubscriberIndex subscribers = new SubscriberIndex();
+        private final List<Mailbox> mailboxes = Stream.generate(() -> new Mailbox(new Count(subscribers), threads))
                 .limit(LISTENERS)
                 .toList();
         private AppState last = new AppState();

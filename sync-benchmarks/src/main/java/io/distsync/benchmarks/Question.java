@@ -136,11 +136,11 @@ record Question(
     // --- being told --------------------------------------------------------------------------------------------------
 
     /** How much there is to be told, and to how many. */
-    private record Audience(int nodes, int listeners, int note) {}
+    private record SubscriberIndex(int nodes, int listeners, int note) {}
 
     private static Question told() {
         List<Integer> once = List.of(1);
-        IntFunction<Audience> audience = point -> new Audience(1, 1, 0);
+        IntFunction<SubscriberIndex> subscribers = point -> new SubscriberIndex(1, 1, 0);
         return new Question(
                 "told",
                 "Time from an update until another node is told",
@@ -150,41 +150,41 @@ record Question(
                 once,
                 once,
                 List.of(
-                        telling(LOCAL_MODE + ", another thread", Family.LOCAL_MODE, Way.LOCAL, once, audience),
+                        telling(LOCAL_MODE + ", another thread", Family.LOCAL_MODE, Way.LOCAL, once, subscribers),
                         telling(
                                 ATOMIC + ", another thread",
                                 Family.ATOMIC_REFERENCE,
                                 Way.ATOMIC_REFERENCE,
                                 once,
-                                audience),
-                        telling(REDIS_MODE, Family.REDIS_MODE, Way.OPTIMISTIC_UPDATE_FOLLOWED, once, audience),
-                        telling(PUBLISHING, Family.BY_HAND, Way.ONE_TRIP_PUBLISHED, once, audience),
+                                subscribers),
+                        telling(REDIS_MODE, Family.REDIS_MODE, Way.OPTIMISTIC_UPDATE_FOLLOWED, once, subscribers),
+                        telling(PUBLISHING, Family.BY_HAND, Way.ONE_TRIP_PUBLISHED, once, subscribers),
                         telling(
                                 "Redisson: compareAndSet, RTopic",
                                 Family.REDISSON,
                                 Way.REDISSON_COMPARE_AND_SET,
                                 once,
-                                audience),
+                                subscribers),
                         telling(
                                 "Hazelcast: entry listener",
                                 Family.HAZELCAST,
                                 Way.HAZELCAST_TOLD_ELSEWHERE,
                                 once,
-                                audience),
-                        telling("Curator: CuratorCache", Family.CURATOR, Way.CURATOR, once, audience),
-                        telling(KAFKA_MODE, Family.KAFKA_MODE, Way.KAFKA_UPDATE_FOLLOWED, once, audience),
+                                subscribers),
+                        telling("Curator: CuratorCache", Family.CURATOR, Way.CURATOR, once, subscribers),
+                        telling(KAFKA_MODE, Family.KAFKA_MODE, Way.KAFKA_UPDATE_FOLLOWED, once, subscribers),
                         telling(
                                 "by hand: script, then send()",
                                 Family.KAFKA,
                                 Way.KAFKA_ONE_TRIP_AND_SEND,
                                 once,
-                                audience),
-                        telling("Kafka: producer and consumer alone", Family.KAFKA, Way.KAFKA_SEND, once, audience)));
+                                subscribers),
+                        telling("Kafka: producer and consumer alone", Family.KAFKA, Way.KAFKA_SEND, once, subscribers)));
     }
 
     private static Question toldNodes() {
         List<Integer> all = List.of(1, 2, 4, 8);
-        IntFunction<Audience> audience = nodes -> new Audience(nodes, 1, 0);
+        IntFunction<SubscriberIndex> subscribers = nodes -> new SubscriberIndex(nodes, 1, 0);
         return new Question(
                 "told-nodes",
                 "Time from an update until the last of several nodes is told",
@@ -194,21 +194,21 @@ record Question(
                 List.of(),
                 List.of(1, 2),
                 List.of(
-                        telling(REDIS_MODE, Family.REDIS_MODE, Way.OPTIMISTIC_UPDATE_FOLLOWED, all, audience),
-                        telling(PUBLISHING, Family.BY_HAND, Way.ONE_TRIP_PUBLISHED, all, audience),
+                        telling(REDIS_MODE, Family.REDIS_MODE, Way.OPTIMISTIC_UPDATE_FOLLOWED, all, subscribers),
+                        telling(PUBLISHING, Family.BY_HAND, Way.ONE_TRIP_PUBLISHED, all, subscribers),
                         telling(
                                 "Redisson: compareAndSet, RTopic",
                                 Family.REDISSON,
                                 Way.REDISSON_COMPARE_AND_SET,
                                 all,
-                                audience),
-                        telling("Curator: CuratorCache", Family.CURATOR, Way.CURATOR, all, audience),
-                        telling(KAFKA_MODE, Family.KAFKA_MODE, Way.KAFKA_UPDATE_FOLLOWED, all, audience)));
+                                subscribers),
+                        telling("Curator: CuratorCache", Family.CURATOR, Way.CURATOR, all, subscribers),
+                        telling(KAFKA_MODE, Family.KAFKA_MODE, Way.KAFKA_UPDATE_FOLLOWED, all, subscribers)));
     }
 
     private static Question listeners() {
         List<Integer> all = List.of(1, 10, 100, 1_000);
-        IntFunction<Audience> audience = listeners -> new Audience(1, listeners, 0);
+        IntFunction<SubscriberIndex> subscribers = listeners -> new SubscriberIndex(1, listeners, 0);
         return new Question(
                 "listeners",
                 "Time from an update until the last listener of another node is told",
@@ -218,18 +218,18 @@ record Question(
                 List.of(),
                 List.of(1, 100),
                 List.of(
-                        telling(LOCAL_MODE, Family.LOCAL_MODE, Way.LOCAL, all, audience),
-                        telling(ATOMIC, Family.ATOMIC_REFERENCE, Way.ATOMIC_REFERENCE, all, audience),
-                        telling(REDIS_MODE, Family.REDIS_MODE, Way.OPTIMISTIC_UPDATE_FOLLOWED, all, audience),
-                        telling(PUBLISHING, Family.BY_HAND, Way.ONE_TRIP_PUBLISHED, all, audience),
-                        telling(KAFKA_MODE, Family.KAFKA_MODE, Way.KAFKA_UPDATE_FOLLOWED, all, audience)));
+                        telling(LOCAL_MODE, Family.LOCAL_MODE, Way.LOCAL, all, subscribers),
+                        telling(ATOMIC, Family.ATOMIC_REFERENCE, Way.ATOMIC_REFERENCE, all, subscribers),
+                        telling(REDIS_MODE, Family.REDIS_MODE, Way.OPTIMISTIC_UPDATE_FOLLOWED, all, subscribers),
+                        telling(PUBLISHING, Family.BY_HAND, Way.ONE_TRIP_PUBLISHED, all, subscribers),
+                        telling(KAFKA_MODE, Family.KAFKA_MODE, Way.KAFKA_UPDATE_FOLLOWED, all, subscribers)));
     }
 
     private static Question payload() {
         List<Integer> all = List.of(100, 1_000, 10_000, 100_000, 1_000_000);
         List<Integer> some = List.of(100, 10_000, 1_000_000);
         int bare = SharedState.next("").length();
-        IntFunction<Audience> audience = bytes -> new Audience(1, 1, bytes - bare);
+        IntFunction<SubscriberIndex> subscribers = bytes -> new SubscriberIndex(1, 1, bytes - bare);
         return new Question(
                 "payload",
                 "Time from an update until another node is told, by the size of the state",
@@ -239,23 +239,23 @@ record Question(
                 List.of(),
                 List.of(100, 1_000_000),
                 List.of(
-                        telling(LOCAL_MODE, Family.LOCAL_MODE, Way.LOCAL, all, audience),
-                        telling(REDIS_MODE, Family.REDIS_MODE, Way.OPTIMISTIC_UPDATE_FOLLOWED, all, audience),
-                        telling(PUBLISHING, Family.BY_HAND, Way.ONE_TRIP_PUBLISHED, all, audience),
+                        telling(LOCAL_MODE, Family.LOCAL_MODE, Way.LOCAL, all, subscribers),
+                        telling(REDIS_MODE, Family.REDIS_MODE, Way.OPTIMISTIC_UPDATE_FOLLOWED, all, subscribers),
+                        telling(PUBLISHING, Family.BY_HAND, Way.ONE_TRIP_PUBLISHED, all, subscribers),
                         telling(
                                 "Redisson: compareAndSet, RTopic",
                                 Family.REDISSON,
                                 Way.REDISSON_COMPARE_AND_SET,
                                 some,
-                                audience),
-                        telling("Curator: CuratorCache", Family.CURATOR, Way.CURATOR, some, audience),
-                        telling(KAFKA_MODE, Family.KAFKA_MODE, Way.KAFKA_UPDATE_FOLLOWED, all, audience),
+                                subscribers),
+                        telling("Curator: CuratorCache", Family.CURATOR, Way.CURATOR, some, subscribers),
+                        telling(KAFKA_MODE, Family.KAFKA_MODE, Way.KAFKA_UPDATE_FOLLOWED, all, subscribers),
                         telling(
                                 "by hand: script, then send()",
                                 Family.KAFKA,
                                 Way.KAFKA_ONE_TRIP_AND_SEND,
                                 some,
-                                audience)));
+                                subscribers)));
     }
 
     private static String bytes(int point) {
@@ -263,9 +263,9 @@ record Question(
     }
 
     private static Side telling(
-            String label, Family family, Way way, List<Integer> points, IntFunction<Audience> audience) {
+            String label, Family family, Way way, List<Integer> points, IntFunction<SubscriberIndex> subscribers) {
         return new Side(label, family, points, (lasting, point, span) -> {
-            Audience told = audience.apply(point);
+            SubscriberIndex told = subscribers.apply(point);
             try (Stage stage = new Stage(lasting)) {
                 SharedState writer = stage.open(way);
                 List<SharedState> others = stage.others(way, writer, told.nodes());

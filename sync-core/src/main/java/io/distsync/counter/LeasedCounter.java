@@ -8,7 +8,7 @@ import io.distsync.backend.Scope;
 import io.distsync.backend.Subscription;
 import io.distsync.error.ServiceClosedException;
 import io.distsync.lease.KeptLease;
-import io.distsync.lease.LastWords;
+import io.distsync.lease.CloseAwaiter;
 import io.distsync.lease.LeaseKeeper;
 import io.distsync.log.Text;
 import io.distsync.time.Scheduler;
@@ -268,7 +268,7 @@ public final class LeasedCounter implements AutoCloseable {
     /** Takes back what this node has added, and waits for the store to know, for five seconds at most. Never throws. */
     @Override
     public void close() {
-        LastWords.await(begin());
+        CloseAwaiter.await(begin());
         end();
     }
 

@@ -3,7 +3,7 @@ package io.distsync.counter;
 import io.distsync.SyncService;
 import io.distsync.Topic;
 import io.distsync.error.ServiceClosedException;
-import io.distsync.lease.LastWords;
+import io.distsync.lease.CloseAwaiter;
 import io.distsync.lease.LeaseKeeper;
 import io.distsync.log.Text;
 import io.distsync.time.Scheduler;
@@ -100,7 +100,7 @@ public final class SyncCounters implements AutoCloseable {
         closed = true;
         CompletableFuture<?>[] begun =
                 leased.values().stream().map(LeasedCounter::begin).toArray(CompletableFuture[]::new);
-        LastWords.await(CompletableFuture.allOf(begun));
+        CloseAwaiter.await(CompletableFuture.allOf(begun));
         leased.values().forEach(LeasedCounter::end);
         counters.values().forEach(SyncCounter::close);
         scheduler.close();

@@ -13,7 +13,7 @@ import io.distsync.election.ElectionRule.Self;
 import io.distsync.election.ElectionRule.Step;
 import io.distsync.election.ElectionRule.Vacate;
 import io.distsync.lease.KeptLease;
-import io.distsync.lease.LastWords;
+import io.distsync.lease.CloseAwaiter;
 import io.distsync.lease.LossReason;
 import io.distsync.log.LogEvent;
 import io.distsync.version.Version;
@@ -147,7 +147,7 @@ final class Candidate implements Candidacy {
     public void close() {
         CompletableFuture<Void> left = leave();
         if (Thread.currentThread() != inCallback) {
-            LastWords.await(left);
+            CloseAwaiter.await(left);
         }
     }
 

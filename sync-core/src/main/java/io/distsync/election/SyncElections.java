@@ -5,7 +5,7 @@ import io.distsync.SyncService;
 import io.distsync.Topic;
 import io.distsync.error.ServiceClosedException;
 import io.distsync.lease.Callbacks;
-import io.distsync.lease.LastWords;
+import io.distsync.lease.CloseAwaiter;
 import io.distsync.lease.LeaseKeeper;
 import io.distsync.log.LogEvent;
 import io.distsync.log.Text;
@@ -102,7 +102,7 @@ public final class SyncElections implements AutoCloseable {
         Candidate candidate = new Candidate(this, name, options, listener, open(name));
         candidates.add(candidate);
         if (closed) { // or close() sees the candidate
-            LastWords.await(candidate.abandon());
+            CloseAwaiter.await(candidate.abandon());
             throw refusal(name);
         }
         candidate.begin();
@@ -146,8 +146,8 @@ public final class SyncElections implements AutoCloseable {
             }
             closed = true;
         }
-        LastWords.await(all(candidates.stream().map(Candidate::leave).toList()));
-        LastWords.await(all(candidates.stream().map(Candidate::abandon).toList()));
+        CloseAwaiter.await(all(candidates.stream().map(Candidate::leave).toList()));
+        CloseAwaiter.await(all(candidates.stream().map(Candidate::abandon).toList()));
         Set.copyOf(observers).forEach(Observer::close);
         keeper.close();
         scheduler.close();

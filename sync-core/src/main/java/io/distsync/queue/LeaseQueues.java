@@ -7,7 +7,7 @@ import io.distsync.error.ServiceClosedException;
 import io.distsync.lease.Callbacks;
 import io.distsync.lease.HoldMetrics;
 import io.distsync.lease.HoldStatus;
-import io.distsync.lease.LastWords;
+import io.distsync.lease.CloseAwaiter;
 import io.distsync.lease.LeaseKeeper;
 import io.distsync.lease.LossReason;
 import io.distsync.lease.Release;
@@ -293,7 +293,7 @@ public final class LeaseQueues implements AutoCloseable {
 
     private static boolean awaitQuietly(Attendant here, CompletableFuture<?> future) {
         try {
-            return LastWords.await(future, here::await);
+            return CloseAwaiter.await(future, here::await);
         } finally {
             here.leave();
         }

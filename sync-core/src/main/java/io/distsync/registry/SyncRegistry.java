@@ -8,7 +8,7 @@ import io.distsync.error.NotAppliedException;
 import io.distsync.error.OutcomeUnknownException;
 import io.distsync.error.ServiceClosedException;
 import io.distsync.lease.Callbacks;
-import io.distsync.lease.LastWords;
+import io.distsync.lease.CloseAwaiter;
 import io.distsync.lease.LeaseKeeper;
 import io.distsync.log.Text;
 import io.distsync.time.Scheduler;
@@ -269,7 +269,7 @@ public final class SyncRegistry implements AutoCloseable {
             }
             closed = true;
         }
-        LastWords.await(CompletableFuture.allOf(
+        CloseAwaiter.await(CompletableFuture.allOf(
                 registrations.stream().map(Registration::closeAsync).toArray(CompletableFuture[]::new)));
         keeper.close();
         views.values().forEach(ServiceView::close);

@@ -9,7 +9,7 @@ import io.distsync.backend.Mutation;
 import io.distsync.backend.Page;
 import io.distsync.backend.Scope;
 import io.distsync.backend.Selection;
-import io.distsync.backend.support.Audience;
+import io.distsync.backend.support.SubscriberIndex;
 import io.distsync.backend.support.Follower;
 import io.distsync.backend.support.TopicStore;
 import io.distsync.time.TimeSource;
@@ -32,7 +32,7 @@ final class LocalTopic implements Consumer<List<Change>> {
 
     private final TimeSource time;
     private final TopicStore store;
-    private @Nullable Audience audience;
+    private @Nullable SubscriberIndex subscribers;
     private boolean dropped;
     private boolean watched;
 
@@ -67,19 +67,19 @@ final class LocalTopic implements Consumer<List<Change>> {
     }
 
     void add(Follower follower, Scope scope) {
-        Audience present = audience == null ? new Audience() : audience;
+        SubscriberIndex present = subscribers == null ? new SubscriberIndex() : subscribers;
         present.add(follower, scope);
-        audience = present;
+        subscribers = present;
     }
 
     void remove(Follower follower, Scope scope) {
-        if (audience != null) {
-            audience.remove(follower, scope);
+        if (subscribers != null) {
+            subscribers.remove(follower, scope);
         }
     }
 
     private boolean isFollowed() {
-        return audience != null && !audience.isEmpty();
+        return subscribers != null && !subscribers.isEmpty();
     }
 
     /** Marks the topic as dropped if nothing was ever committed to it and nobody follows it any more. */
@@ -120,8 +120,8 @@ final class LocalTopic implements Consumer<List<Change>> {
     /** Takes the changes of a commit from the store. */
     @Override
     public void accept(List<Change> changes) {
-        if (audience != null) {
-            audience.tell(changes);
+        if (subscribers != null) {
+            subscribers.deliver(changes);
         }
     }
 

@@ -2,7 +2,7 @@ package io.distsync.backend.redis;
 
 import io.distsync.backend.Change;
 import io.distsync.backend.Scope;
-import io.distsync.backend.support.Audience;
+import io.distsync.backend.support.SubscriberIndex;
 import io.distsync.backend.support.Follower;
 import io.distsync.version.Version;
 import java.util.List;
@@ -33,7 +33,7 @@ final class Feed {
     @Nullable
     Server home;
 
-    private final Audience audience = new Audience();
+    private final SubscriberIndex subscribers = new SubscriberIndex();
     private final Set<Follower> followers = ConcurrentHashMap.newKeySet();
 
     /** What the last message told, since the channel was subscribed. */
@@ -62,12 +62,12 @@ final class Feed {
     }
 
     void add(Follower follower, Scope scope) {
-        audience.add(follower, scope);
+        subscribers.add(follower, scope);
         followers.add(follower);
     }
 
     boolean remove(Follower follower, Scope scope) {
-        audience.remove(follower, scope);
+        subscribers.remove(follower, scope);
         followers.remove(follower);
         return followers.isEmpty();
     }
@@ -104,9 +104,9 @@ final class Feed {
         if (message.changes().isEmpty()) {
             each(follower -> follower.head(message.head()));
         } else if (inOrder) {
-            audience.tell(message.changes());
+            subscribers.deliver(message.changes());
         } else {
-            audience.tellAfterGap(message.changes());
+            subscribers.deliverAfterGap(message.changes());
         }
     }
 
@@ -144,9 +144,9 @@ final class Feed {
             last = delivered;
         }
         if (continues) {
-            audience.tell(commit);
+            subscribers.deliver(commit);
         } else {
-            audience.tellAfterGap(commit);
+            subscribers.deliverAfterGap(commit);
         }
     }
 

@@ -255,7 +255,7 @@ class FollowerPropertiesTest {
             times(random.below(8) == 0 ? 2 : 1, () -> network.add(() -> feed(changes)));
         }
 
-        /** As the audience of a feed does. */
+        /** As the subscribers of a feed does. */
         private void feed(List<Change> changes) {
             if (!(scope instanceof Scope.Keys)) {
                 follower.live(changes);

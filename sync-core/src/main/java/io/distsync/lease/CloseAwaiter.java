@@ -9,12 +9,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** What is still told to the store when something is closed. Worth a moment; what does not get there is left to its lease. */
-public final class LastWords {
+public final class CloseAwaiter {
 
-    private static final Logger log = LoggerFactory.getLogger(LastWords.class);
+    private static final Logger log = LoggerFactory.getLogger(CloseAwaiter.class);
     private static final Duration MOMENT = Duration.ofSeconds(5);
 
-    private LastWords() {}
+    private CloseAwaiter() {}
 
     /** How a thread waits. */
     public interface Waiting {
@@ -25,7 +25,7 @@ public final class LastWords {
 
     /** Waits for five seconds at most, and never throws; an interrupt comes later. Whether it was told, and did not fail. */
     public static boolean await(CompletableFuture<?> told) {
-        return await(told, LastWords::isDone);
+        return await(told, CloseAwaiter::isDone);
     }
 
     /** The same for a thread that waits in a way of its own. */

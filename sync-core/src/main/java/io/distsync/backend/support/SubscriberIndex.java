@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Safe to share: adding and removing take this object's monitor, telling takes none, so a callback may add and remove.
  */
-public final class Audience {
+public final class SubscriberIndex {
 
     private static final Follower[] NOBODY = {};
 
@@ -28,7 +28,7 @@ public final class Audience {
     public synchronized void add(Follower follower, Scope scope) {
         if (scope instanceof Scope.Keys keys) {
             Map<String, Follower[]> byKey = ofKeys == null ? new ConcurrentHashMap<>() : ofKeys;
-            keys.keys().forEach(key -> byKey.merge(key, new Follower[] {follower}, Audience::joined));
+            keys.keys().forEach(key -> byKey.merge(key, new Follower[] {follower}, SubscriberIndex::joined));
             ofKeys = byKey;
         } else {
             ofEverything = joined(ofEverything, new Follower[] {follower});
@@ -56,7 +56,7 @@ public final class Audience {
     }
 
     /** Hands the changes of one commit, the next of the topic, to the followers in whose scope they are. */
-    public void tell(List<Change> commit) {
+    public void deliver(List<Change> commit) {
         for (Follower follower : ofEverything) {
             follower.live(commit);
         }
@@ -81,7 +81,7 @@ public final class Audience {
      * Hands over a commit that does not link to the one told before. A follower of keys cannot see by those what is
      * missing, so all of them are told.
      */
-    public void tellAfterGap(List<Change> commit) {
+    public void deliverAfterGap(List<Change> commit) {
         for (Follower follower : ofEverything) {
             follower.live(commit);
         }
