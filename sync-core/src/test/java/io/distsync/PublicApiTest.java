@@ -13,7 +13,7 @@ class PublicApiTest {
 
     /** Public for other packages of the library only. */
     private static final Set<String> INTERNAL_PACKAGES =
-            Set.of("io.distsync.queue", "io.distsync.log", "io.distsync.backend.support");
+            Set.of("io.distsync.concurrent", "io.distsync.queue", "io.distsync.log", "io.distsync.backend.support");
 
     /** Likewise; by name, because they may go away. */
     private static final Set<String> INTERNAL_TYPES = Set.of(
