@@ -127,6 +127,7 @@ abstract class CommitCases {
         });
     }
 
+    @SuppressWarnings("deprecation")
     private static List<Version> foreseen(TopicUnderTest topic, Version head, Commit commit) {
         return IntStream.range(0, commit.mutations().size())
                 .mapToObj(i -> Objects.requireNonNull(topic.client().foresee(head, commit, i)))

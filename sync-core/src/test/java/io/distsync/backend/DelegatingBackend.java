@@ -41,6 +41,7 @@ public class DelegatingBackend implements SyncBackend {
     }
 
     @Override
+    @SuppressWarnings("deprecation")
     public @Nullable Version foresee(Version head, Commit commit, int mutation) {
         return backend.foresee(head, commit, mutation);
     }
