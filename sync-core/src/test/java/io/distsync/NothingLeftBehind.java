@@ -111,6 +111,7 @@ public final class NothingLeftBehind implements BeforeEachCallback, AfterEachCal
         }
 
         @Override
+        @SuppressWarnings("deprecation")
         public @Nullable Version foresee(Version head, Commit commit, int mutation) {
             return backend.foresee(head, commit, mutation);
         }
