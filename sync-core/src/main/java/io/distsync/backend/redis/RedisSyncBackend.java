@@ -232,12 +232,6 @@ public final class RedisSyncBackend implements SyncBackend {
         return told(commit.topic(), dueSlots.announce(slot), Failures::ofRead).thenCompose(done -> send(commit));
     }
 
-    /**
-     * {@inheritDoc}
-     *
-     * @deprecated The service does not call this method. There is no replacement.
-     */
-    @Deprecated
     @Override
     public @Nullable Version foresee(Version head, Commit commit, int mutation) {
         return head.isAbsent() ? null : Versions.following(head, commit.request(), mutation);
