@@ -142,20 +142,20 @@ final class DefaultSyncMap<V> implements SyncMap<V> {
 
     @Override
     public CommitOutcome<V> commit(Consumer<CommitBuilder<V>> commit) {
-        return committing(commit).run();
+        return commitOperation(commit).run();
     }
 
     @Override
     public CompletableFuture<CommitOutcome<V>> commitAsync(Consumer<CommitBuilder<V>> commit) {
-        return committing(commit).start();
+        return commitOperation(commit).start();
     }
 
     @Override
     public CompletableFuture<CommitOutcome<V>> commitAsync(Consumer<CommitBuilder<V>> commit, Executor executor) {
-        return committing(commit).start(executor);
+        return commitOperation(commit).start(executor);
     }
 
-    private Operation<V, CommitOutcome<V>> committing(Consumer<CommitBuilder<V>> commit) {
+    Operation<V, CommitOutcome<V>> commitOperation(Consumer<CommitBuilder<V>> commit) {
         requireOpen();
         CommitBuilder<V> builder = new CommitBuilder<>(runtime.format());
         commit.accept(builder);
@@ -164,17 +164,17 @@ final class DefaultSyncMap<V> implements SyncMap<V> {
 
     @Override
     public MapPage<V> read(Selection selection) {
-        return reading(selection).run();
+        return readOperation(selection).run();
     }
 
     @Override
     public CompletableFuture<MapPage<V>> readAsync(Selection selection) {
-        return reading(selection).start();
+        return readOperation(selection).start();
     }
 
     @Override
     public CompletableFuture<MapPage<V>> readAsync(Selection selection, Executor executor) {
-        return reading(selection).start(executor);
+        return readOperation(selection).start(executor);
     }
 
     @Override
@@ -183,7 +183,7 @@ final class DefaultSyncMap<V> implements SyncMap<V> {
         return new MapScan<>(runtime, prefix).start();
     }
 
-    private Operation<V, MapPage<V>> reading(Selection selection) {
+    Operation<V, MapPage<V>> readOperation(Selection selection) {
         requireOpen();
         Objects.requireNonNull(selection, "selection");
         return new Inquiry<V, Page, MapPage<V>>(
@@ -192,20 +192,20 @@ final class DefaultSyncMap<V> implements SyncMap<V> {
 
     @Override
     public List<Lease> keepAlive(Collection<Lease> leases) {
-        return renewing(leases).run();
+        return renewOperation(leases).run();
     }
 
     @Override
     public CompletableFuture<List<Lease>> keepAliveAsync(Collection<Lease> leases) {
-        return renewing(leases).start();
+        return renewOperation(leases).start();
     }
 
     @Override
     public CompletableFuture<List<Lease>> keepAliveAsync(Collection<Lease> leases, Executor executor) {
-        return renewing(leases).start(executor);
+        return renewOperation(leases).start(executor);
     }
 
-    private Operation<V, List<Lease>> renewing(Collection<Lease> leases) {
+    Operation<V, List<Lease>> renewOperation(Collection<Lease> leases) {
         requireOpen();
         List<Lease> all = List.copyOf(leases);
         return new Inquiry<V, List<Lease>, List<Lease>>(
