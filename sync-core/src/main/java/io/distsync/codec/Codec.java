@@ -3,19 +3,19 @@ package io.distsync.codec;
 import io.distsync.backend.PayloadFormat;
 import java.lang.reflect.Type;
 
-/** Makes the formats in which values travel and are stored. */
+/** A factory for the formats that encode and decode stored values. */
 public interface Codec {
 
     /**
-     * The format of one type; a service asks once for each type.
+     * Returns the format for a type. A service calls this method once per type.
      *
      * @throws IllegalArgumentException if the codec cannot handle the type
      */
     <T> PayloadFormat<T> format(Type type);
 
     /**
-     * JSON by Jackson 3: unknown properties are ignored, missing ones get their default, and no type name is ever read
-     * from the data.
+     * Returns a JSON codec based on Jackson 3. It tolerates unknown properties, uses defaults for missing properties,
+     * and never reads a type name from the data.
      */
     static Codec json() {
         return JacksonCodec.create();

@@ -5,11 +5,11 @@ import java.lang.reflect.Type;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
- * JSON by a Jackson 3 mapper. Modules, mix-ins and serializers of the mapper apply. Its naming strategies, default inclusion,
- * root wrapping and date format do not: they shape the web API of an application, and must not change what is stored.
- * Values that were written with these settings are still read.
+ * A JSON codec based on a Jackson 3 mapper. It uses the mapper's modules, mix-ins and serializers. It writes without
+ * the mapper's naming strategies, default inclusion, root wrapping and date format, because a change to an
+ * application's web API must not change stored data. It can still read values that were written with these settings.
  *
- * <p>Polymorphic typing is never switched on here, and the default typing of the mapper, if any, is removed.
+ * <p>The codec never enables polymorphic typing, and it deactivates the mapper's default typing.
  */
 public final class JacksonCodec implements Codec {
 
@@ -21,19 +21,22 @@ public final class JacksonCodec implements Codec {
         this.writesMapperSettings = writesMapperSettings;
     }
 
-    /** A codec on a mapper with defaults. */
+    /** Creates a codec with a default mapper. */
     public static JacksonCodec create() {
         return using(JsonMapper.builder().build());
     }
 
-    /** A codec on a copy of the given mapper that tolerates unknown and missing properties and reads no type names. */
+    /**
+     * Creates a codec with a copy of the mapper. The copy tolerates unknown and missing properties and reads no type
+     * names.
+     */
     public static JacksonCodec using(JsonMapper mapper) {
         return new JacksonCodec(mapper, false);
     }
 
     /**
-     * The same codec, but it writes values with the naming strategies, default inclusion, root wrapping and date format of
-     * the mapper, as release 0.1.0 did. Needed only while nodes of that release share topics with this one.
+     * Returns a codec that writes with the mapper's naming strategies, default inclusion, root wrapping and date
+     * format, as release 0.1.0 did. Use it only while this node shares topics with nodes of that release.
      */
     public JacksonCodec writingMapperSettings() {
         return new JacksonCodec(mapper, true);

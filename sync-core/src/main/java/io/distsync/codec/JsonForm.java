@@ -17,12 +17,12 @@ import tools.jackson.databind.ObjectWriter;
 import tools.jackson.databind.cfg.JsonNodeFeature;
 import tools.jackson.databind.json.JsonMapper;
 
-/** One way to write the values of a type as JSON, and to read them. */
+/** A JSON reader and writer for one type and one set of mapper settings. */
 final class JsonForm<T> {
 
     /**
-     * The size of a commit is the only limit of a value. So reading has no limits of its own, except for the depth, where it
-     * accepts more than writing does.
+     * The commit size already limits a value, so the parser limits only the nesting depth. That limit is higher than
+     * the writer's.
      */
     private static final JsonFactory JSON = JsonFactory.builder()
             .streamReadConstraints(StreamReadConstraints.builder()
@@ -34,7 +34,7 @@ final class JsonForm<T> {
             .enable(StreamReadFeature.USE_FAST_BIG_NUMBER_PARSER, StreamReadFeature.USE_FAST_DOUBLE_PARSER)
             .build();
 
-    /** Trees that are written again must have the same numbers. */
+    /** Preserves numbers exactly when a tree is read and written again. */
     private static final JsonMapper TREES = JsonMapper.builder(JSON)
             .enable(DeserializationFeature.USE_BIG_DECIMAL_FOR_FLOATS)
             .disable(JsonNodeFeature.STRIP_TRAILING_BIGDECIMAL_ZEROES)

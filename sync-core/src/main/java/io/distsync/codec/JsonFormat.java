@@ -16,12 +16,15 @@ import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
 
-/** The JSON of one type. */
+/**
+ * The JSON format of one type. It verifies that new classes survive a round trip, and keeps unknown properties in
+ * updates.
+ */
 final class JsonFormat<T> implements PayloadFormat<T> {
 
     private final JavaType type;
 
-    /** The form that values are written in: one of the two others. */
+    /** The form used for writing: either {@link #plain} or {@link #alternative}. */
     private final JsonForm<T> written;
 
     private final JsonForm<T> plain;
@@ -33,10 +36,12 @@ final class JsonFormat<T> implements PayloadFormat<T> {
     private final StoredProperties properties;
     private final WrittenTypes types;
 
-    /** Whether a value was read back as it was written, so that the next ones need not be. */
+    /** Whether a value has survived a round trip. Later values of the same classes skip the check. */
     private volatile boolean isVerified;
 
-    /** Whether a value was refused. From then on each is verified, because its class is not new any more. */
+    /**
+     * Whether a value has failed the round trip. Its class no longer counts as new, so every later value is checked.
+     */
     private volatile boolean isUnsuitable;
 
     private JsonFormat(
@@ -56,7 +61,7 @@ final class JsonFormat<T> implements PayloadFormat<T> {
         this.types = types;
     }
 
-    /** Each format has mappers of its own, whose caches tell which classes are new in values of this type. */
+    /** Gives each format its own mappers, because a miss in their serializer cache reveals a new class. */
     static <T> JsonFormat<T> of(JavaType type, JsonMapper mapper, boolean writesMapperSettings) {
         StoredProperties properties = new StoredProperties();
         WrittenTypes types = new WrittenTypes();
@@ -83,13 +88,13 @@ final class JsonFormat<T> implements PayloadFormat<T> {
     public byte[] encode(T value) {
         long before = types.count();
         byte[] bytes = write(value);
-        boolean hasHalfCharacter = hasHalfCharacter(bytes);
-        if (!isVerified || types.count() != before || hasHalfCharacter) {
+        boolean hasUnpairedSurrogate = hasUnpairedSurrogate(bytes);
+        if (!isVerified || types.count() != before || hasUnpairedSurrogate) {
             try {
                 requireReadable(value, bytes);
                 isVerified = !isUnsuitable;
             } catch (IllegalArgumentException e) {
-                isUnsuitable |= !hasHalfCharacter;
+                isUnsuitable |= !hasUnpairedSurrogate;
                 isVerified = !isUnsuitable && isVerified;
                 throw e;
             }
@@ -108,10 +113,10 @@ final class JsonFormat<T> implements PayloadFormat<T> {
     }
 
     /**
-     * Whether a text was cut within a character. Jackson writes half of a surrogate pair as an escape, which it accepts in
+     * Returns whether the JSON contains an unpaired surrogate. Jackson writes it as an escape, and reads that escape in
      * values but not in names.
      */
-    private static boolean hasHalfCharacter(byte[] json) {
+    private static boolean hasUnpairedSurrogate(byte[] json) {
         for (int i = 0; i < json.length - 3; i++) {
             if (json[i] == '\\' && json[i + 1] == 'u' && json[i + 2] == 'D' && json[i + 3] >= '8') {
                 return true;
@@ -120,7 +125,7 @@ final class JsonFormat<T> implements PayloadFormat<T> {
         return false;
     }
 
-    /** Refuses a value that could be written but not read: no node could ever update it. */
+    /** Rejects a value that cannot be read back, because no node could ever update it. */
     private void requireReadable(T value, byte[] bytes) {
         T read;
         byte[] again;
@@ -131,7 +136,7 @@ final class JsonFormat<T> implements PayloadFormat<T> {
             throw unreadable("it cannot be read back: " + e.getMessage());
         }
         if (!Arrays.equals(bytes, again) && !sorted(JsonForm.tree(bytes)).equals(sorted(JsonForm.tree(again)))) {
-            throw unreadable("what is read back is written as other JSON");
+            throw unreadable("the decoded value produces different JSON");
         }
         String difference = types.difference(value, read);
         if (difference != null) {
@@ -144,7 +149,7 @@ final class JsonFormat<T> implements PayloadFormat<T> {
                 "a value of " + type.toCanonical() + " does not survive being stored as JSON; " + reason);
     }
 
-    /** The same JSON with its arrays in one order: sets are written in any. */
+    /** Returns the JSON with sorted arrays, because sets have no defined order. */
     private static JsonNode sorted(JsonNode node) {
         if (node instanceof ObjectNode object) {
             ObjectNode result = object.objectNode();
@@ -164,20 +169,20 @@ final class JsonFormat<T> implements PayloadFormat<T> {
 
     @Override
     public boolean dependsOnStored() {
-        return properties.unknownMet();
+        return properties.hasSeenUnknown();
     }
 
-    /** An update keeps the properties that the stored value has and this version of the type does not know. */
+    /** Keeps the stored properties that this version of the type does not declare. */
     @Override
     public byte[] encodeUpdate(T value, byte[] stored) {
-        if (!properties.unknownMet()) {
+        if (!properties.hasSeenUnknown()) {
             return encode(value);
         }
         Reading<T> reading = read(stored, () -> null);
         if (reading.value == null || reading.differences.unknownCount() == 0) {
             return encode(value);
         }
-        encode(value); // verifies it
+        encode(value); // Verifies the round trip.
         JsonForm<T> form = reading.form;
         return JsonForm.write(UnknownProperties.carryOver(
                 JsonForm.tree(stored), JsonForm.tree(form.write(reading.value)), JsonForm.tree(form.write(value))));
@@ -218,7 +223,7 @@ final class JsonFormat<T> implements PayloadFormat<T> {
         return value;
     }
 
-    /** Reads in the form that fits better. */
+    /** Reads the value in the form that leaves fewer unknown properties. */
     private Reading<T> read(byte[] bytes, Supplier<? extends @Nullable T> initial) {
         Reading<T> first = read(plain, bytes, initial);
         if (alternative == null || (first.failure == null && first.differences.unknownCount() == 0)) {
@@ -253,7 +258,7 @@ final class JsonFormat<T> implements PayloadFormat<T> {
                     && (other.failure != null || differences.unknownCount() < other.differences.unknownCount());
         }
 
-        /** Whether the type knows no property at all of the stored object, so that reading it gives nothing but defaults. */
+        /** Returns whether every stored property is unknown, so that the value would consist of defaults only. */
         boolean matchesNothing(byte[] bytes) {
             Set<String> unknown = value == null ? Set.of() : differences.unknownTo(value);
             return !unknown.isEmpty()
@@ -263,8 +268,8 @@ final class JsonFormat<T> implements PayloadFormat<T> {
     }
 
     /**
-     * Says what went wrong and where, but nothing of the content, which may be confidential: the messages of
-     * Jackson quote it, and so may those of the type itself. Hence neither a message nor a cause is passed on.
+     * Reports the kind and location of the failure. The original message and cause are omitted, because they may quote
+     * confidential content.
      */
     private UndecodableStateException undecodable(int size, RuntimeException failure) {
         StringBuilder message = new StringBuilder("the stored ")

@@ -21,7 +21,7 @@ final class MapperSettings {
 
     private MapperSettings() {}
 
-    /** Whether values look different with the settings of this mapper. */
+    /** Returns whether the mapper's settings change the JSON. */
     static boolean haveEffect(JsonMapper mapper) {
         SerializationConfig config = mapper.serializationConfig();
         return config.getPropertyNamingStrategy() != null
@@ -31,7 +31,7 @@ final class MapperSettings {
                 || !(config.getDateFormat() instanceof StdDateFormat);
     }
 
-    /** Whether properties without a value are not written. */
+    /** Returns whether the mapper omits null or empty properties. */
     static boolean omitsValues(MapperConfig<?> config) {
         return omitsValues(config.getDefaultPropertyInclusion());
     }
@@ -63,8 +63,7 @@ final class MapperSettings {
     }
 
     private static JsonMapper.Builder tolerant(JsonMapper mapper, StoredProperties properties, WrittenTypes types) {
-        // Jackson asks the module that was added first last, and modules for other languages insist on being asked
-        // first.
+        // Jackson consults modules in reverse order, and modules for other JVM languages must be consulted first.
         Collection<JacksonModule> modules = List.copyOf(mapper.registeredModules());
         JsonMapper.Builder builder = mapper.rebuild();
         return builder.removeAllModules()
@@ -72,7 +71,7 @@ final class MapperSettings {
                 .addModules(modules)
                 .annotationIntrospector(new StrictIntrospector(builder.annotationIntrospector()))
                 .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
-                // Jackson 3 switched this on, and then refuses a record that has got a new int since it was stored.
+                // Jackson 3 enables this by default, which rejects stored records after an int component is added.
                 .disable(DeserializationFeature.FAIL_ON_NULL_FOR_PRIMITIVES)
                 .enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
                 // Dates keep the zone and the offset that they were written with.
@@ -84,7 +83,7 @@ final class MapperSettings {
                 .deactivateDefaultTyping();
     }
 
-    /** Reports unknown properties of classes that ignore them, too: an update must not remove them. */
+    /** Reports unknown properties even for classes that ignore them, because an update must keep them. */
     private static final class StrictIntrospector extends AnnotationIntrospectorPair {
 
         private static final long serialVersionUID = 1L;

@@ -3,7 +3,7 @@ package io.distsync.codec;
 import tools.jackson.core.Version;
 import tools.jackson.databind.JacksonModule;
 
-/** Installs what observes stored properties and written types. */
+/** Registers {@link StoredProperties} and {@link WrittenTypes} with a mapper. */
 final class StorageModule extends JacksonModule {
 
     private final StoredProperties properties;

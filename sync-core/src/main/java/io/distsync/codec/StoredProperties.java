@@ -25,22 +25,22 @@ import tools.jackson.databind.deser.bean.PropertyValueBuffer;
 import tools.jackson.databind.introspect.BeanPropertyDefinition;
 
 /**
- * Notices where stored JSON and the type differ: in properties that the type does not know, and in properties that are missing
- * in the JSON. Most reads meet neither and cost nothing more. The others are repeated with a {@link Differences}.
+ * Detects unknown and missing properties in stored JSON. Most reads find none and have no extra cost. A read that finds
+ * one is repeated with a {@link Differences} to record the details.
  */
 final class StoredProperties {
 
     private final AtomicLong differences = new AtomicLong();
-    private volatile boolean unknownMet;
+    private volatile boolean hasSeenUnknown;
 
-    /** A read during which this number does not change has met no difference. */
+    /** Returns a counter that increases whenever a read finds an unknown or missing property. */
     long differences() {
         return differences.get();
     }
 
-    /** Whether any read has met a property that its type does not know. */
-    boolean unknownMet() {
-        return unknownMet;
+    /** Returns whether any read has found an unknown property. */
+    boolean hasSeenUnknown() {
+        return hasSeenUnknown;
     }
 
     DeserializationProblemHandler unknown() {
@@ -51,7 +51,7 @@ final class StoredProperties {
         return new Missing();
     }
 
-    /** The differences that one read has met. Supplies the values of missing properties. */
+    /** Records the unknown properties of one read, and supplies values for missing properties. */
     static final class Differences {
 
         private final IdentityHashMap<Object, Set<String>> unknown = new IdentityHashMap<>();
@@ -73,7 +73,10 @@ final class StoredProperties {
             return unknownCount;
         }
 
-        /** The names that the type of this object does not know; none if it has no properties at all. */
+        /**
+         * Returns the stored property names that the bean's type does not declare. The set is empty for a type without
+         * properties.
+         */
         Set<String> unknownTo(Object bean) {
             return unknown.getOrDefault(bean, Set.of());
         }
@@ -100,7 +103,7 @@ final class StoredProperties {
                     : null;
         }
 
-        /** The same place in the initial value; elements of arrays have none. */
+        /** Returns the node at the same path in the initial value, or null inside an array. */
         private static @Nullable JsonNode find(JsonNode root, TokenStreamContext place) {
             TokenStreamContext parent = place.getParent();
             if (parent == null) {
@@ -111,7 +114,7 @@ final class StoredProperties {
         }
     }
 
-    private static @Nullable Differences met(DeserializationContext context) {
+    private static @Nullable Differences recorded(DeserializationContext context) {
         return (Differences) context.getAttribute(Differences.class);
     }
 
@@ -125,12 +128,12 @@ final class StoredProperties {
                 Object beanOrClass,
                 String name) {
             differences.incrementAndGet();
-            unknownMet = true;
-            Differences met = met(context);
-            if (met != null) {
-                met.unknownCount++;
+            hasSeenUnknown = true;
+            Differences recorded = recorded(context);
+            if (recorded != null) {
+                recorded.unknownCount++;
                 if (!deserializer.getKnownPropertyNames().isEmpty()) {
-                    met.unknown
+                    recorded.unknown
                             .computeIfAbsent(beanOrClass, bean -> new HashSet<>())
                             .add(name);
                 }
@@ -149,7 +152,10 @@ final class StoredProperties {
                     : original;
         }
 
-        /** Properties whose annotations keep null or empty values out of the JSON: a missing one has such a value. */
+        /**
+         * Returns the properties whose annotations omit null or empty values. If such a property is missing, it was
+         * null or empty.
+         */
         private static Set<String> omittedOnPurpose(BeanDescription type) {
             boolean all = MapperSettings.omitsValues(type.findPropertyInclusion(JsonInclude.Value.empty()));
             return type.findProperties().stream()
@@ -183,8 +189,8 @@ final class StoredProperties {
             for (SettableBeanProperty property : properties) {
                 if (!values.hasParameter(property) && !omittedOnPurpose.contains(property.getName())) {
                     differences.incrementAndGet();
-                    Differences met = met(context);
-                    Object value = met == null ? null : met.missing(context, property);
+                    Differences recorded = recorded(context);
+                    Object value = recorded == null ? null : recorded.missing(context, property);
                     if (value != null) {
                         values.assignParameter(property, value);
                     }

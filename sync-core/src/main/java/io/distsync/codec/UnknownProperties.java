@@ -11,21 +11,21 @@ import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
- * Carries the properties that a type does not know from the stored value to the next one. A property is unknown if the value
- * that was read lacks it when it is written again.
+ * Copies unknown properties from the stored value to the updated value. A property is unknown if decoding and encoding
+ * the stored value drops it.
  */
 final class UnknownProperties {
 
     private UnknownProperties() {}
 
     /**
-     * Adds unknown properties to the next value, in nested objects too.
+     * Adds unknown properties to the next value, including those of nested objects.
      *
-     * @param stored what the store holds
-     * @param known the same value without unknown properties
-     * @param next the value that replaces it
-     * @throws NotAppliedException if an object in an array has unknown properties and was changed: arrays do not tell which
-     *     object has become which
+     * @param stored the value in the store
+     * @param known the stored value without unknown properties
+     * @param next the updated value
+     * @throws NotAppliedException if the update changes an array element that has unknown properties, because elements
+     *     have no identity to match them by
      */
     static JsonNode carryOver(JsonNode stored, JsonNode known, JsonNode next) {
         return merge("", stored, known, next);
@@ -97,7 +97,7 @@ final class UnknownProperties {
         return -1;
     }
 
-    /** The path of an unknown property, or {@code null} if there is none. */
+    /** Returns the path of the first unknown property, or {@code null} if there is none. */
     private static @Nullable String firstUnknown(String path, @Nullable JsonNode stored, @Nullable JsonNode known) {
         if (stored instanceof ObjectNode object && known instanceof ObjectNode part) {
             for (Map.Entry<String, JsonNode> property : object.properties()) {
@@ -119,7 +119,10 @@ final class UnknownProperties {
         return null;
     }
 
-    /** Whether an object has everything of another one: a set may be written in another order than it was read. */
+    /**
+     * Returns whether both nodes agree in their common properties. Equal indexes do not prove this, because a set may
+     * change its order.
+     */
     private static boolean isPartOf(JsonNode part, @Nullable JsonNode whole) {
         if (part instanceof ObjectNode object && whole instanceof ObjectNode other) {
             return object.properties().stream()

@@ -17,18 +17,18 @@ import tools.jackson.databind.ValueSerializer;
 import tools.jackson.databind.ser.BeanPropertyWriter;
 import tools.jackson.databind.ser.ValueSerializerModifier;
 
-/** Notices when a class is written for the first time, and compares what was written with what was read back. */
+/** Detects when a class is written for the first time, and compares a written value with its decoded copy. */
 final class WrittenTypes extends ValueSerializerModifier {
 
     private static final long serialVersionUID = 1L;
 
-    /** Deeper values are taken to be equal; JSON that is written has at most 500 levels. */
+    /** The comparison stops at this depth. Written JSON has at most 500 levels. */
     private static final int MAX_DEPTH = 1_000;
 
     private final transient AtomicLong count = new AtomicLong();
     private final transient Map<Class<?>, List<BeanPropertyWriter>> properties = new ConcurrentHashMap<>();
 
-    /** A write during which this number changes has written a new class. */
+    /** Returns a counter that increases whenever a new class is written. */
     long count() {
         return count.get();
     }
@@ -67,7 +67,7 @@ final class WrittenTypes extends ValueSerializerModifier {
         return false;
     }
 
-    /** Stands for a class whose state would not be in the JSON. */
+    /** Rejects a class that has fields but no JSON properties. */
     private static final class Unwritable extends ValueSerializer<Object> {
 
         private final Class<?> type;
@@ -84,11 +84,10 @@ final class WrittenTypes extends ValueSerializerModifier {
     }
 
     /**
-     * Finds the first part of a value that was read back as something else; {@code null} if there is none. Parts that do not
-     * define equality are compared by their properties. Numbers and texts in the place of an {@code Object} may come back as
-     * the types that JSON has.
+     * Finds the first part of a value that changed in the round trip. Objects without {@code equals} are compared by
+     * their properties. A number or string in an {@code Object} property may change to the corresponding JSON type.
      *
-     * @return its path and type
+     * @return the path and type of that part, or {@code null} if the values match
      */
     @Nullable
     String difference(@Nullable Object written, @Nullable Object read) {

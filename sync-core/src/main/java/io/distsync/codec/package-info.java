@@ -1,4 +1,4 @@
-/** How values become bytes, for the backends that need bytes. */
+/** Codecs that convert values to bytes for remote stores. */
 @NullMarked
 package io.distsync.codec;
 

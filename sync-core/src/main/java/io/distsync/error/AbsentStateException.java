@@ -1,6 +1,6 @@
 package io.distsync.error;
 
-/** An update met an absent state, and its topic declares no initial value to start from. */
+/** Thrown when an update finds no stored state and the topic declares no initial value. */
 public final class AbsentStateException extends NotAppliedException {
 
     private static final long serialVersionUID = 1L;

@@ -1,6 +1,6 @@
 package io.distsync.error;
 
-/** The store could not be reached, and this attempt certainly did not reach it. Worth a later try. */
+/** Thrown when the store is unavailable and certainly did not apply this attempt. A later retry may succeed. */
 public final class BackendUnavailableException extends NotAppliedException {
 
     private static final long serialVersionUID = 1L;

@@ -2,7 +2,7 @@ package io.distsync.error;
 
 import io.distsync.version.Version;
 
-/** Other writers kept winning until the budget of retries was used up; carries the version that won last. */
+/** Thrown when an update has used all its retries because other writers kept changing the state. */
 public final class ConflictException extends NotAppliedException {
 
     private static final long serialVersionUID = 1L;
@@ -14,7 +14,7 @@ public final class ConflictException extends NotAppliedException {
         this.current = current;
     }
 
-    /** The version that was current when the last attempt lost. */
+    /** Returns the version that the last attempt conflicted with. */
     public Version current() {
         return current;
     }

@@ -1,6 +1,6 @@
 package io.distsync.error;
 
-/** The deadline passed before anything was sent, or after every attempt was refused. */
+/** Thrown when the deadline passes and no attempt can have been applied. */
 public final class DeadlineExceededException extends NotAppliedException {
 
     private static final long serialVersionUID = 1L;

@@ -1,10 +1,10 @@
 package io.distsync.error;
 
 /**
- * The operation certainly had no effect and will have none. It is safe to call again.
+ * Thrown when an operation certainly had no effect and will have none. It is safe to call again.
  *
- * <p>Subclasses say why, where a caller can act on it; this class itself stands for the remaining reasons, such as an
- * interrupted wait.
+ * <p>Subclasses identify the reasons that a caller can act on. This class itself covers the remaining reasons, such as
+ * an interrupted wait.
  */
 public class NotAppliedException extends SyncException {
 

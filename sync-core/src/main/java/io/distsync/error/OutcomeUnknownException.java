@@ -1,8 +1,8 @@
 package io.distsync.error;
 
 /**
- * The operation was sent and no answer is known: it was applied once, or not at all. Never retried by the library;
- * fetch the state to find out, or repeat only what is harmless to repeat.
+ * Thrown when an operation was sent but no reply arrived. The store applied it either once or not at all, and the
+ * library has stopped retrying. Fetch the state to find the outcome, or retry only if the operation is idempotent.
  */
 public final class OutcomeUnknownException extends SyncException {
 

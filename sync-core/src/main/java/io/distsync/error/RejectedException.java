@@ -1,6 +1,9 @@
 package io.distsync.error;
 
-/** The request can never succeed as it stands: over a limit, a request id used twice, a number out of range, a foreign or newer data layout. Repeating it unchanged is pointless. */
+/**
+ * Thrown when a request can never succeed unchanged. Examples are an exceeded limit, a reused request id, a number out
+ * of range and an unknown data layout.
+ */
 public final class RejectedException extends NotAppliedException {
 
     private static final long serialVersionUID = 1L;

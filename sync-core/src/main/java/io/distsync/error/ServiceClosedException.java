@@ -1,6 +1,6 @@
 package io.distsync.error;
 
-/** The service, map or handle was closed before the operation took effect. */
+/** Thrown when the service, map or handle was closed before the operation took effect. */
 public final class ServiceClosedException extends NotAppliedException {
 
     private static final long serialVersionUID = 1L;

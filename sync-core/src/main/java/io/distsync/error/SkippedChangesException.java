@@ -3,8 +3,8 @@ package io.distsync.error;
 import io.distsync.version.Version;
 
 /**
- * Changes were skipped on the way to a subscriber that has no other way to learn it: it was too slow for the bounded
- * buffer, or the history it was following is gone. Subscribing again starts from the present state.
+ * Signals to a subscriber that it missed changes, because its buffer overflowed or the history was lost. A new
+ * subscription starts from the current state.
  */
 public final class SkippedChangesException extends SyncException {
 
@@ -15,17 +15,17 @@ public final class SkippedChangesException extends SyncException {
 
     public SkippedChangesException(Version from, Version to) {
         super("changes after " + from + " up to " + to
-                + " were skipped; subscribe again to go on from the present state");
+                + " were skipped; subscribe again to continue from the current state");
         this.from = from;
         this.to = to;
     }
 
-    /** The last version that was delivered. */
+    /** Returns the last version that was delivered. */
     public Version from() {
         return from;
     }
 
-    /** The version at which the feed goes on. */
+    /** Returns the version at which the feed continues. */
     public Version to() {
         return to;
     }

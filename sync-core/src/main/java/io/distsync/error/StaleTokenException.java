@@ -2,7 +2,7 @@ package io.distsync.error;
 
 import io.distsync.version.Version;
 
-/** Somebody has written with a newer fencing token: whoever has this one is not the holder any more. Nothing was written. */
+/** Thrown when the topic has seen a newer fencing token, so the caller is no longer the holder. Nothing was written. */
 public final class StaleTokenException extends NotAppliedException {
 
     private static final long serialVersionUID = 1L;
@@ -14,7 +14,7 @@ public final class StaleTokenException extends NotAppliedException {
         this.newest = newest;
     }
 
-    /** The newest token the topic has seen. */
+    /** Returns the newest token that the topic has seen. */
     public Version newest() {
         return newest;
     }

@@ -1,9 +1,9 @@
 package io.distsync.error;
 
 /**
- * Root of everything distsync throws about an operation. The two subclasses that matter tell what the caller knows:
- * {@link NotAppliedException} (nothing was written, nor ever will be by this call) and {@link
- * OutcomeUnknownException} (it may or may not have been written). The one is never turned into the other.
+ * The base class of all failures of an operation. {@link NotAppliedException} means that the call wrote nothing and
+ * never will. {@link OutcomeUnknownException} means that the call may have written. The library never reports one in
+ * place of the other.
  */
 public abstract class SyncException extends RuntimeException {
 

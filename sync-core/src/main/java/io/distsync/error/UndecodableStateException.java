@@ -1,6 +1,9 @@
 package io.distsync.error;
 
-/** The stored value cannot be decoded as the topic's type. It was left as it is; other topics are not affected. */
+/**
+ * Thrown when the stored value cannot be decoded as the topic's type. The value is unchanged, and other topics are not
+ * affected.
+ */
 public final class UndecodableStateException extends NotAppliedException {
 
     private static final long serialVersionUID = 1L;

@@ -1,4 +1,4 @@
-/** What can go wrong, named by what the caller knows afterwards. */
+/** Exceptions. Each type states whether the failed operation may have been applied. */
 @NullMarked
 package io.distsync.error;
 

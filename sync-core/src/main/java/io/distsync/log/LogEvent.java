@@ -6,25 +6,31 @@ import org.slf4j.spi.LoggingEventBuilder;
 import org.slf4j.spi.NOPLoggingEventBuilder;
 
 /**
- * What operators are told by the log, each with a name that goes along with the text and stays the same when that changes: as {@value
- * #KEY}, of which structured formats make the field of that name. The list of docs/failures.md is made from this.
+ * The events that the library logs. Each line carries the stable name of its event under {@value #KEY}, which
+ * structured log formats write as a field. The table in docs/failures.md is generated from this enum.
  */
 public enum LogEvent {
-    DISPATCHER_FAILED("sync.dispatcher.failed", Level.ERROR, "a defect of the library"),
-    LISTENERS_INTERRUPTED("sync.listeners.interrupted", Level.WARN, "listeners outlasted the shutdown grace"),
-    TIMER_FAILED("sync.timer.failed", Level.ERROR, "a defect of the library"),
-    CALLBACK_FAILED("sync.callback.failed", Level.ERROR, "a callback of an application about something held threw"),
-    LEASE_LOSS_UNTOLD("sync.lease.loss_untold", Level.ERROR, "a callback about a loss threw"),
+    DISPATCHER_FAILED("sync.dispatcher.failed", Level.ERROR, "a bug in the library"),
+    LISTENERS_INTERRUPTED(
+            "sync.listeners.interrupted",
+            Level.WARN,
+            "listeners were still running when the shutdown grace period ended"),
+    TIMER_FAILED("sync.timer.failed", Level.ERROR, "a bug in the library"),
+    CALLBACK_FAILED(
+            "sync.callback.failed",
+            Level.ERROR,
+            "an application's callback for a lock, permit or other leased resource threw"),
+    LEASE_LOSS_UNTOLD("sync.lease.loss_untold", Level.ERROR, "a callback for a lost lease threw"),
     PIPELINE_FORESIGHT_FAILED(
             "sync.pipeline.foresight_failed", Level.WARN, "a defect of a backend; commits go one by one"),
-    PIPELINE_FAILED("sync.pipeline.failed", Level.ERROR, "a defect of the library; the calls concerned fail"),
-    HANDLE_NOT_CLOSED("sync.handle.not_closed", Level.ERROR, "while the service was closed"),
+    PIPELINE_FAILED("sync.pipeline.failed", Level.ERROR, "a bug in the library; the affected calls fail"),
+    HANDLE_NOT_CLOSED("sync.handle.not_closed", Level.ERROR, "a handle failed to close during shutdown"),
     VIEW_RESET("sync.view.reset", Level.WARN, "history was lost, rewound or trimmed; listeners are reset"),
     VALUE_UNDECODABLE("sync.value.undecodable", Level.ERROR, "the codec cannot read a stored value"),
     TYPE_MUTABLE(
             "sync.type.mutable",
             Level.WARN,
-            "a state type has setters; a change of the object itself is never written"),
+            "a state type has setters; mutating the object does not write it to the store"),
     TYPE_NOT_STORABLE(
             "sync.type.not_storable",
             Level.WARN,
@@ -32,96 +38,111 @@ public enum LogEvent {
     LISTENER_FAILED("sync.listener.failed", Level.ERROR, "a listener threw"),
     LISTENER_ERROR_CALLBACK_FAILED("sync.listener.error_callback_failed", Level.ERROR, "its `onError` threw, too"),
     LISTENER_OUTLASTED_CLOSE(
-            "sync.listener.outlasted_close", Level.WARN, "a callback did not return while its subscription was closed"),
-    FOLLOWER_FAILED("sync.follower.failed", Level.ERROR, "a defect of the library; what was missed is read again"),
+            "sync.listener.outlasted_close",
+            Level.WARN,
+            "a callback did not return in time when its subscription was closed"),
+    FOLLOWER_FAILED(
+            "sync.follower.failed",
+            Level.ERROR,
+            "a bug in the library; the subscription reads the missed changes again"),
     FOLLOWER_RESET(
             "sync.follower.reset",
             Level.INFO,
-            "a follower is not on the history there is: it was away for too long, or history was lost or deleted"),
+            "the log no longer contains the subscription's position: the node fell too far behind, or "
+                    + "history was lost or deleted"),
     FOLLOWER_READ_FAILED(
-            "sync.follower.read_failed", Level.WARN, "three reads in a row failed although the store is there"),
+            "sync.follower.read_failed", Level.WARN, "three reads in a row failed although the store is connected"),
     FOLLOWER_LISTENER_FAILED("sync.follower.listener_failed", Level.ERROR, "a listener of the SPI threw"),
-    STORE_CONNECTED("sync.store.connected", Level.INFO, "Redis answers"),
+    STORE_CONNECTED("sync.store.connected", Level.INFO, "the connection to Redis is ready"),
     STORE_REPLACED(
             "sync.store.replaced",
             Level.INFO,
             "Redis was restarted or replaced; the next commit to each topic opens a new epoch"),
-    STORE_EVICTS("sync.store.evicts", Level.WARN, "the `maxmemory-policy` is one for caches"),
-    STORE_UNREACHABLE("sync.store.unreachable", Level.WARN, "no connection could be made; told once"),
-    STORE_LOST("sync.store.lost", Level.WARN, "there was a connection"),
-    STORE_DEMOTED("sync.store.demoted", Level.INFO, "the cluster has another master for its slots"),
-    FEED_MESSAGE_FOREIGN("sync.feed.message_foreign", Level.WARN, "somebody else publishes on a channel of ours"),
-    FEED_ENTRY_FOREIGN("sync.feed.entry_foreign", Level.WARN, "somebody else writes to a log of ours"),
-    FEED_HEAD_FOREIGN("sync.feed.head_foreign", Level.WARN, "somebody else writes to the state of a topic"),
-    SWEEP_TOPIC_FOREIGN("sync.sweep.topic_foreign", Level.WARN, "somebody else writes there"),
-    SWEEP_SLOT_FOREIGN("sync.sweep.slot_foreign", Level.WARN, "somebody else writes there"),
-    SWEEP_FAILED("sync.sweep.failed", Level.WARN, "what is due there expires later"),
+    STORE_EVICTS("sync.store.evicts", Level.WARN, "the `maxmemory-policy` allows Redis to evict state"),
+    STORE_UNREACHABLE("sync.store.unreachable", Level.WARN, "connecting failed; logged once per outage"),
+    STORE_LOST("sync.store.lost", Level.WARN, "an established connection was lost"),
+    STORE_DEMOTED("sync.store.demoted", Level.INFO, "another master has taken over the hash slots of this server"),
+    FEED_MESSAGE_FOREIGN("sync.feed.message_foreign", Level.WARN, "another client published on a distsync channel"),
+    FEED_ENTRY_FOREIGN("sync.feed.entry_foreign", Level.WARN, "another client wrote to the log of a topic"),
+    FEED_HEAD_FOREIGN("sync.feed.head_foreign", Level.WARN, "another client wrote to the state of a topic"),
+    SWEEP_TOPIC_FOREIGN("sync.sweep.topic_foreign", Level.WARN, "another client wrote to this distsync key"),
+    SWEEP_SLOT_FOREIGN("sync.sweep.slot_foreign", Level.WARN, "another client wrote to this distsync key"),
+    SWEEP_FAILED("sync.sweep.failed", Level.WARN, "expiry in this topic is delayed"),
     OUTBOX_COMMIT_MISSING(
             "sync.outbox.commit_missing",
             Level.WARN,
-            "a commit cannot be broadcast any more, or never came to be, which is harmless"),
-    OUTBOX_UNREADABLE("sync.outbox.unreadable", Level.WARN, "tried again with the next sweep"),
+            "the commit was trimmed from the log and cannot be broadcast, or it was never applied, "
+                    + "which is harmless"),
+    OUTBOX_UNREADABLE("sync.outbox.unreadable", Level.WARN, "the next sweep retries"),
     OUTBOX_OVERFLOWED("sync.outbox.overflowed", Level.WARN, "the oldest commits were dropped"),
-    OUTBOX_ENTRY_FOREIGN("sync.outbox.entry_foreign", Level.ERROR, "somebody else writes there"),
-    OUTBOX_COMMIT_FOREIGN("sync.outbox.commit_foreign", Level.ERROR, "its entry in the log is not one of ours"),
-    OUTBOX_READ_FAILED("sync.outbox.read_failed", Level.WARN, "tried again"),
-    BROADCAST_CONNECTED("sync.broadcast.connected", Level.INFO, "for the first time, or again"),
-    BROADCAST_UNREACHABLE("sync.broadcast.unreachable", Level.WARN, "told once"),
-    BROADCAST_TOPIC_CREATED("sync.broadcast.topic_created", Level.INFO, "it was missing"),
+    OUTBOX_ENTRY_FOREIGN("sync.outbox.entry_foreign", Level.ERROR, "another client wrote to this distsync key"),
+    OUTBOX_COMMIT_FOREIGN("sync.outbox.commit_foreign", Level.ERROR, "the log entry of the commit is malformed"),
+    OUTBOX_READ_FAILED("sync.outbox.read_failed", Level.WARN, "the read is retried"),
+    BROADCAST_CONNECTED(
+            "sync.broadcast.connected", Level.INFO, "a broker responded for the first time, or after an outage"),
+    BROADCAST_UNREACHABLE("sync.broadcast.unreachable", Level.WARN, "no broker responds; logged once per outage"),
+    BROADCAST_TOPIC_CREATED("sync.broadcast.topic_created", Level.INFO, "the Kafka topic was missing"),
     BROADCAST_TOPIC_CHANGED(
-            "sync.broadcast.topic_changed", Level.INFO, "it did not take every record, or would have lost some"),
-    BROADCAST_TOPIC_UNUSABLE("sync.broadcast.topic_unusable", Level.ERROR, "why a Kafka topic is not used"),
+            "sync.broadcast.topic_changed",
+            Level.INFO,
+            "a setting of the Kafka topic would have rejected or lost records"),
+    BROADCAST_TOPIC_UNUSABLE(
+            "sync.broadcast.topic_unusable", Level.ERROR, "a Kafka topic cannot be used; the line gives the reason"),
     BROADCAST_HANDOVER_FAILED(
-            "sync.broadcast.handover_failed", Level.ERROR, "a defect of the library; the commit stays in the outbox"),
-    BROADCAST_FAILED("sync.broadcast.failed", Level.WARN, "stays in the outbox"),
+            "sync.broadcast.handover_failed", Level.ERROR, "a bug in the library; the commit stays in the outbox"),
+    BROADCAST_FAILED("sync.broadcast.failed", Level.WARN, "the commit stays in the outbox"),
     BROADCAST_READ_FAILED("sync.broadcast.read_failed", Level.WARN, "changes are read from Redis meanwhile"),
     BROADCAST_READ_MOVED(
             "sync.broadcast.read_moved", Level.INFO, "records were deleted or truncated before they were read"),
-    BROADCAST_READ_FORBIDDEN("sync.broadcast.read_forbidden", Level.WARN, "a right is missing"),
+    BROADCAST_READ_FORBIDDEN("sync.broadcast.read_forbidden", Level.WARN, "the Kafka user lacks a permission"),
     BROADCAST_RECORD_FOREIGN(
-            "sync.broadcast.record_foreign", Level.WARN, "somebody else writes to Kafka topics of ours"),
-    BROADCAST_NOT_CLOSED("sync.broadcast.not_closed", Level.WARN, "while the backend was closed"),
-    BROADCAST_UNRESOLVED("sync.broadcast.unresolved", Level.WARN, "of all brokers that are configured"),
-    BROADCAST_CLIENTS_FAILED("sync.broadcast.clients_failed", Level.ERROR, "settings that Kafka's clients do not take"),
-    QUEUE_ANSWER_LOST("sync.queue.answer_lost", Level.ERROR, "a defect of the library"),
-    REGISTRY_REGISTERED("sync.registry.registered", Level.INFO, "for the first time; from now on it is listed"),
+            "sync.broadcast.record_foreign", Level.WARN, "another producer wrote to a distsync Kafka topic"),
+    BROADCAST_NOT_CLOSED("sync.broadcast.not_closed", Level.WARN, "a Kafka client failed to close during shutdown"),
+    BROADCAST_UNRESOLVED("sync.broadcast.unresolved", Level.WARN, "none of the configured broker names resolves"),
+    BROADCAST_CLIENTS_FAILED("sync.broadcast.clients_failed", Level.ERROR, "the Kafka clients reject their settings"),
+    QUEUE_ANSWER_LOST("sync.queue.answer_lost", Level.ERROR, "a bug in the library"),
+    REGISTRY_REGISTERED("sync.registry.registered", Level.INFO, "the instance is listed for the first time"),
     REGISTRY_HEALTH_TURNED("sync.registry.health_turned", Level.INFO, "`up` or `down`"),
     REGISTRY_ENTRY_LOST(
             "sync.registry.entry_lost",
             Level.WARN,
-            "the process stood still, the store was away for too long, or lost its data"),
-    REGISTRY_ENTRY_BACK("sync.registry.entry_back", Level.INFO, "after it was lost"),
-    REGISTRY_REFUSED("sync.registry.refused", Level.WARN, "the reason is with it"),
-    REGISTRY_REPLACED("sync.registry.replaced", Level.WARN, "two processes have one id"),
+            "the process paused, the store was unreachable for too long, or the store lost its data"),
+    REGISTRY_ENTRY_BACK("sync.registry.entry_back", Level.INFO, "a lost registration was restored"),
+    REGISTRY_REFUSED("sync.registry.refused", Level.WARN, "the store rejected the write; the line gives the reason"),
+    REGISTRY_REPLACED("sync.registry.replaced", Level.WARN, "two processes use the same instance id"),
     REGISTRY_CHECK_FAILED(
-            "sync.registry.check_failed", Level.WARN, "the first failure in a row; further ones at `DEBUG`"),
+            "sync.registry.check_failed",
+            Level.WARN,
+            "a health check threw; further failures in a row are logged at `DEBUG`"),
     REGISTRY_LISTENER_FAILED("sync.registry.listener_failed", Level.ERROR, "a listener of a service threw"),
     REGISTRY_LISTENER_OUTLASTED_CLOSE(
             "sync.registry.listener_outlasted_close",
             Level.WARN,
-            "it did not return while its subscription was closed"),
-    ELECTION_WON("sync.election.won", Level.INFO, "this node leads from now on"),
+            "a listener did not return in time when its subscription was closed"),
+    ELECTION_WON("sync.election.won", Level.INFO, "this node is the leader"),
     ELECTION_TERM_ENDED(
-            "sync.election.term_ended", Level.INFO, "this node does not lead any more; the reason is with it"),
+            "sync.election.term_ended", Level.INFO, "this node is no longer the leader; the line gives the reason"),
     ELECTION_LISTENER_FAILED("sync.election.listener_failed", Level.ERROR, "`elected` or `revoked` threw"),
-    ELECTION_LISTENER_NOT_CALLED("sync.election.listener_not_called", Level.ERROR, "there is no thread for it"),
+    ELECTION_LISTENER_NOT_CALLED(
+            "sync.election.listener_not_called", Level.ERROR, "no thread was available for the listener"),
     ELECTION_HEALTH_TURNED("sync.election.health_turned", Level.INFO, "`healthy` or `not healthy`"),
-    ELECTION_HEALTH_FAILED("sync.election.health_failed", Level.WARN, "the check threw"),
-    ELECTION_REFUSED("sync.election.refused", Level.WARN, "the reason is with it"),
-    ELECTION_FAILED("sync.election.failed", Level.ERROR, "a defect of the library"),
-    ELECTION_NO_THREAD("sync.election.no_thread", Level.ERROR, "the process has as many threads as it may"),
-    CIRCUIT_FAILED("sync.circuit.failed", Level.ERROR, "a consumer of its events threw"),
+    ELECTION_HEALTH_FAILED("sync.election.health_failed", Level.WARN, "the health check threw"),
+    ELECTION_REFUSED("sync.election.refused", Level.WARN, "the store rejected the write; the line gives the reason"),
+    ELECTION_FAILED("sync.election.failed", Level.ERROR, "a bug in the library"),
+    ELECTION_NO_THREAD("sync.election.no_thread", Level.ERROR, "the process has reached its thread limit"),
+    CIRCUIT_FAILED("sync.circuit.failed", Level.ERROR, "a consumer of circuit breaker events threw"),
     CIRCUIT_CLOSED("sync.circuit.closed", Level.INFO, "calls go to the store again"),
     CIRCUIT_OPEN(
             "sync.circuit.open",
             Level.WARN,
-            "calls fail at once from now on; opened by hand, or since when there was no answer"),
+            "calls fail fast; the store did not respond, or the circuit was opened manually"),
     LISTENER_STOPPED("sync.listener.stopped", Level.ERROR, "a method with `STOP_LISTENER` threw"),
     LISTENER_ERROR_HANDLER_FAILED(
             "sync.listener.error_handler_failed", Level.ERROR, "a `SyncListenerErrorHandler` threw"),
-    LOCK_LOST_IN_CALL("sync.lock.lost_in_call", Level.WARN, "a method with `@SyncLocked` went on without its lock");
+    LOCK_LOST_IN_CALL(
+            "sync.lock.lost_in_call", Level.WARN, "a `@SyncLocked` method lost its lock while it was running");
 
-    /** The key of the name, as the Elastic Common Schema has it. */
+    /** The key of the event name, as defined by the Elastic Common Schema. */
     public static final String KEY = "event.action";
 
     private final String id;
@@ -134,22 +155,21 @@ public enum LogEvent {
         this.meaning = meaning;
     }
 
-    /**
-     * Whether so many of the same are worth a line: the first, the second, the fourth, and so on. What is said of each would
-     * fill the log, as whoever writes nonsense writes much of it.
-     */
+    /** Returns whether the count is a power of two. Callers use this to rate-limit repeated warnings. */
     public static boolean isMilestone(long count) {
         return Long.bitCount(count) == 1;
     }
 
-    /** A line about this event, at its level, to be completed with a text. Its arguments become {@linkplain Text#printable printable}. */
+    /**
+     * Starts a log line for this event at its level. The arguments of the line are {@linkplain Text#printable escaped}.
+     */
     public LoggingEventBuilder on(Logger log) {
         return log.isEnabledForLevel(level)
                 ? new SingleLineEvent(log.atLevel(level)).addKeyValue(KEY, id)
                 : NOPLoggingEventBuilder.singleton();
     }
 
-    /** The name that goes along with the line. */
+    /** Returns the stable name of the event. */
     public String id() {
         return id;
     }
@@ -158,7 +178,7 @@ public enum LogEvent {
         return level;
     }
 
-    /** What it means, for the document. */
+    /** Returns the explanation for the table in docs/failures.md. */
     public String meaning() {
         return meaning;
     }

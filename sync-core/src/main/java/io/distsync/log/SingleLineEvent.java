@@ -8,19 +8,19 @@ import org.slf4j.Marker;
 import org.slf4j.spi.CallerBoundaryAware;
 import org.slf4j.spi.LoggingEventBuilder;
 
-/** Makes what is put into the text of a log line {@linkplain Text#printable printable}. Everything else is up to the logger. */
+/** A decorator that {@linkplain Text#printable escapes} the arguments of a log line. */
 final class SingleLineEvent implements LoggingEventBuilder {
 
     private LoggingEventBuilder line;
 
     SingleLineEvent(LoggingEventBuilder line) {
         this.line = line;
-        if (line instanceof CallerBoundaryAware aware) { // or the logger takes this class for the place that logs
+        if (line instanceof CallerBoundaryAware aware) { // Otherwise the logger reports this class as the caller.
             aware.setCallerBoundary(SingleLineEvent.class.getName());
         }
     }
 
-    /** Numbers stay what they are for structured formats, and a throwable may be the cause. */
+    /** Numbers keep their type for structured formats, and a throwable may be the cause of the event. */
     private static @Nullable Object printable(@Nullable Object argument) {
         if (argument == null || argument instanceof Number || argument instanceof Throwable) {
             return argument;

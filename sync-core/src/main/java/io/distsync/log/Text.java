@@ -5,7 +5,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Texts as people read them in messages and logs. */
+/** Formats values for exception messages and log lines. */
 public final class Text {
 
     private static final int LONGEST_QUOTE = 60;
@@ -15,8 +15,8 @@ public final class Text {
     private Text() {}
 
     /**
-     * The text on one line. Line breaks and other control characters become escapes such as {@code \n}, so that a text from a user
-     * cannot look like a line of the log. Letters of all languages stay as they are.
+     * Escapes line breaks and other control characters, for example as {@code \n}, so that user input cannot forge a
+     * log line. Letters of all languages are unchanged.
      */
     public static String printable(String text) {
         if (text.codePoints().noneMatch(Text::isControl)) {
@@ -33,7 +33,7 @@ public final class Text {
         return printable.toString();
     }
 
-    /** Also what reverses the direction of the text after it, and half of a surrogate pair. */
+    /** Includes text direction overrides and unpaired surrogates. */
     private static boolean isControl(int codePoint) {
         return switch (Character.getType(codePoint)) {
             case Character.CONTROL, Character.LINE_SEPARATOR, Character.PARAGRAPH_SEPARATOR, Character.SURROGATE ->
@@ -56,7 +56,7 @@ public final class Text {
         }
     }
 
-    /** The beginning of a text that may be long, {@link #printable}. */
+    /** Truncates a long text and {@linkplain #printable escapes} it. */
     public static String quote(String text) {
         if (text.length() <= LONGEST_QUOTE) {
             return printable(text);
@@ -65,7 +65,7 @@ public final class Text {
         return printable(text.substring(0, halvesPair ? LONGEST_QUOTE - 1 : LONGEST_QUOTE)) + "...";
     }
 
-    /** A duration with its units, exact: {@code 250 ms}, {@code 1.5 s}, {@code 2 min 30 s}, {@code 365 d}. */
+    /** Formats a duration without rounding: {@code 250 ms}, {@code 1.5 s}, {@code 2 min 30 s}, {@code 365 d}. */
     public static String of(Duration duration) {
         BigDecimal allSeconds =
                 BigDecimal.valueOf(duration.getSeconds()).add(BigDecimal.valueOf(duration.getNano(), 9));

@@ -1,4 +1,4 @@
-/** The events that are logged, with names that stay the same when texts change, and texts for people. For the library itself. */
+/** Log events with stable names, and formatting for messages. Internal: not for applications. */
 @NullMarked
 package io.distsync.log;
 

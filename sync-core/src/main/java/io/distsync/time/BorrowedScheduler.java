@@ -2,16 +2,16 @@ package io.distsync.time;
 
 import java.time.Duration;
 
-/** A scheduler that somebody else closes. */
-record BorrowedScheduler(Scheduler lender) implements Scheduler {
+/** Wraps a scheduler that the application provided and closes itself. */
+record BorrowedScheduler(Scheduler delegate) implements Scheduler {
 
     @Override
     public Cancellable schedule(Runnable task, Duration delay) {
-        return lender.schedule(task, delay);
+        return delegate.schedule(task, delay);
     }
 
     @Override
     public void close() {
-        // It stays the lender's.
+        // The application closes the delegate.
     }
 }

@@ -4,33 +4,33 @@ import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs short tasks later. A task must not block: it runs on the scheduler's only thread, and what takes longer is
- * handed to an executor. After {@link #close()} nothing more runs and {@link #schedule} does nothing.
+ * Runs short tasks after a delay. A task must not block, because the scheduler has only one thread; pass longer work to
+ * an executor. After {@link #close()}, no task runs and {@link #schedule} has no effect.
  */
 public interface Scheduler extends AutoCloseable {
 
-    /** Runs the task once after the delay, unless cancelled before. */
+    /** Runs the task once after the delay, unless it is cancelled first. */
     Cancellable schedule(Runnable task, Duration delay);
 
     @Override
     void close();
 
-    /** A task that is due later. */
+    /** A scheduled task. */
     interface Cancellable {
 
-        /** Prevents the task from running if it has not begun; harmless otherwise. */
+        /** Cancels the task. Has no effect if the task has already started. */
         void cancel();
     }
 
-    /**
-     * A scheduler with one daemon thread of the given name; the thread is started by the first task, and ended by
-     * {@link #close()}.
-     */
+    /** Creates a scheduler with one daemon thread. The first task starts the thread, and {@link #close()} stops it. */
     static Scheduler threaded(String threadName) {
         return new ThreadedScheduler(threadName);
     }
 
-    /** The given scheduler if there is one, which {@link #close()} leaves to whoever gave it; else a {@link #threaded} one. */
+    /**
+     * Wraps the given scheduler so that {@link #close()} leaves it open, or creates a {@link #threaded} scheduler if
+     * the argument is null.
+     */
     static Scheduler givenOrThreaded(@Nullable Scheduler given, String threadName) {
         return given == null ? threaded(threadName) : new BorrowedScheduler(given);
     }

@@ -8,7 +8,7 @@ import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** One thread, owned by this object: {@link ScheduledThreadPoolExecutor} starts it with the first task. */
+/** A scheduler with its own thread, which starts with the first task. */
 final class ThreadedScheduler implements Scheduler {
 
     private static final Logger log = LoggerFactory.getLogger(ThreadedScheduler.class);
@@ -23,7 +23,8 @@ final class ThreadedScheduler implements Scheduler {
         });
         executor.setRemoveOnCancelPolicy(true);
         executor.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
-        executor.setRejectedExecutionHandler((task, closed) -> log.trace("scheduler closed, task dropped"));
+        executor.setRejectedExecutionHandler(
+                (task, closed) -> log.trace("Dropped a task because the scheduler is closed"));
     }
 
     @Override
@@ -36,7 +37,7 @@ final class ThreadedScheduler implements Scheduler {
         try {
             task.run();
         } catch (Throwable e) {
-            LogEvent.TIMER_FAILED.on(log).setCause(e).log("timer task failed");
+            LogEvent.TIMER_FAILED.on(log).setCause(e).log("Timer task failed");
         }
     }
 

@@ -2,21 +2,21 @@ package io.distsync.time;
 
 import java.time.Instant;
 
-/** Where distsync reads the time. Both clocks run forward only; a jump of the wall clock does not show in them. */
+/** The clocks of the library. Both are monotonic and unaffected by jumps of the wall clock. */
 public interface TimeSource {
 
-    /** Monotonic nanoseconds from an arbitrary origin; only differences mean something. */
+    /** Returns nanoseconds since an arbitrary origin. Only differences are meaningful. */
     long nanos();
 
-    /** Milliseconds since 1970, anchored once at the start and carried on by the monotonic clock. */
+    /** Returns milliseconds since 1970: the wall clock at startup plus the monotonic time since then. */
     long epochMillis();
 
-    /** {@link #epochMillis()} as an instant. */
+    /** Returns {@link #epochMillis()} as an instant. */
     default Instant instant() {
         return Instant.ofEpochMilli(epochMillis());
     }
 
-    /** A time source on the clocks of this machine. */
+    /** Creates a time source that uses the system clocks. */
     static TimeSource system() {
         return new SystemTimeSource();
     }

@@ -4,25 +4,27 @@ import io.distsync.log.Text;
 import java.time.Duration;
 import java.util.Map;
 
-/** The limits every backend shares; each check names the value and the limit it broke. */
+/** The limits that apply to every backend. A failed check names the value and the limit. */
 public final class Limits {
 
-    /** Longest topic name, in characters. */
+    /** Maximum length of a topic name, in characters. */
     public static final int MAX_TOPIC_LENGTH = 200;
 
-    /** Longest entry key, in characters. */
+    /** Maximum length of an entry key, in characters. */
     public static final int MAX_KEY_LENGTH = 1_024;
 
-    /** Most mutations in one commit. */
+    /** Maximum number of mutations in one commit. */
     public static final int MAX_MUTATIONS = 256;
 
-    /** Most entries one page may ask for. */
+    /** Maximum number of entries in one page. */
     public static final int MAX_PAGE = 1_000;
 
-    /** Largest absolute value an {@code add} may reach: 2^53 - 1, the integers a double holds exactly. */
+    /**
+     * Maximum absolute result of an {@code add}: 2^53 - 1. A double represents all integers up to this value exactly.
+     */
     public static final long MAX_INTEGER = (1L << 53) - 1;
 
-    /** Default bound of the payload bytes in one commit. */
+    /** Default limit for the payload bytes in one commit. */
     public static final int DEFAULT_MAX_PAYLOAD_BYTES = 1 << 20;
 
     /** Shortest time to live of a lease. */
@@ -31,16 +33,16 @@ public final class Limits {
     /** Longest time to live of a lease. */
     public static final Duration MAX_LEASE = Duration.ofDays(365);
 
-    /** Most headers of one change. */
+    /** Maximum number of headers of one change. */
     public static final int MAX_HEADERS = 16;
 
-    /** Longest headers of one change, in characters, names and values together. */
+    /** Maximum total length of the header names and values of one change, in characters. */
     public static final int MAX_HEADERS_LENGTH = 1_024;
 
-    /** What names of headers must not begin with: Kafka's records have headers of the library's own. */
+    /** The header name prefix that the library reserves for its own Kafka record headers. */
     public static final String RESERVED_HEADERS = "sync-";
 
-    /** Digits a sequential key is padded to: enough for every positive long, so that text order is number order. */
+    /** Number of digits in a sequential key. Zero padding makes the text order equal to the numeric order. */
     public static final int SEQUENCE_DIGITS = 19;
 
     private Limits() {}
@@ -65,7 +67,7 @@ public final class Limits {
         return name;
     }
 
-    /** Whether {@link #checkTopic} takes it. */
+    /** Returns whether {@link #checkTopic} accepts the name. */
     static boolean isTopic(String name) {
         return !name.isEmpty()
                 && name.length() <= MAX_TOPIC_LENGTH
@@ -73,7 +75,8 @@ public final class Limits {
     }
 
     /**
-     * Checks an entry key: at most {@value #MAX_KEY_LENGTH} characters; the empty key is the singleton's.
+     * Checks that an entry key has at most {@value #MAX_KEY_LENGTH} characters. A topic with a single state uses the
+     * empty key.
      *
      * @return the key
      * @throws IllegalArgumentException naming the length and the limit

@@ -9,17 +9,18 @@ import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
 
 /**
- * The topic of a lock, a counter or anything else with a name of its own. Any text is a name, and two names never share a topic. For
- * the library itself.
+ * Maps the name of a lock, counter or other recipe to a topic name. Any non-empty text is accepted, and different names
+ * map to different topics. Internal: not for applications.
  *
- * <p>A name that fits into the name of a topic is used as it is, as in release 0.1.0. Any other name gives a digest, after as much
- * of the name as there is room for: {@code nightly report} gives {@code lock:nightly_20report::sha256::} and the digest.
+ * <p>A name that is valid in a topic name is used unchanged, as in release 0.1.0. Any other name is escaped, truncated
+ * and followed by its digest: {@code nightly report} becomes {@code lock:nightly_20report::sha256::<digest>}.
  */
 public final class TopicName {
 
     /*
-     * In the readable part an underscore begins an escape: two hexadecimal digits for a character below 256, or u and four digits.
-     * A name that already looks like one with a digest gets a digest, too. Otherwise it could have the topic of another name.
+     * In the readable part, an underscore starts an escape: two hexadecimal digits for a character below 256, or u and
+     * four digits. A name that already ends in a digest gets another digest, because it could otherwise collide with
+     * another name.
      */
 
     private static final String MARK = "::sha256::";
@@ -27,8 +28,8 @@ public final class TopicName {
     private static final HexFormat HEX = HexFormat.of();
 
     /**
-     * Locks of Spring Integration. Release 0.1.0 has digests of another form for them. That form stays, so that nodes of both
-     * releases share these locks. A key and its own digest after {@code sha256:} share a lock, as they did.
+     * The prefix of Spring Integration locks. These keep the digest format of release 0.1.0, so that nodes of both
+     * releases share them. In that format, a key collides with the key {@code sha256:<its digest>}.
      */
     private static final String INTEGRATION = "integration:";
 
@@ -37,10 +38,10 @@ public final class TopicName {
     private TopicName() {}
 
     /**
-     * The name of the topic.
+     * Returns the topic name for a recipe name.
      *
-     * @param prefix of all topics of this kind
-     * @throws IllegalArgumentException if the name is empty, or the prefix is no part of a topic name, or too long for a digest
+     * @param prefix the prefix of all topics of this recipe
+     * @throws IllegalArgumentException if the name is empty, or the prefix is invalid or leaves no room for a digest
      */
     public static String of(String prefix, String name) {
         String plain = prefix + require(name);
@@ -54,9 +55,9 @@ public final class TopicName {
     }
 
     /**
-     * The name of a lock or the like, if it can be one.
+     * Validates and returns a recipe name.
      *
-     * @throws IllegalArgumentException if it is empty
+     * @throws IllegalArgumentException if the name is empty
      */
     public static String require(String name) {
         if (name.isEmpty()) {
@@ -65,19 +66,21 @@ public final class TopicName {
         return name;
     }
 
-    /** The name of a topic like {@link #of}, but always with a digest: for a name that would give the topic of something else. */
+    /**
+     * Works like {@link #of}, but always adds a digest. Use it when the plain name would collide with another topic.
+     */
     public static String withDigest(String prefix, String name) {
         int room = Limits.MAX_TOPIC_LENGTH - prefix.length() - MARK.length() - DIGEST_LENGTH;
         return Limits.checkTopic(prefix + readable(name, room) + MARK + digest(name));
     }
 
-    /** The name that people know the topic by: the prefix and the given name, which is cut if it was too long for the topic. */
+    /** Returns the display name of a topic: the prefix and the original name, truncated if it did not fit. */
     public static String given(String topic) {
         if (!hasDigest(topic)) {
             return topic;
         }
         int end = topic.length() - DIGEST_LENGTH - MARK.length();
-        int begin = topic.lastIndexOf(':', end - 1) + 1; // there is none in the readable part
+        int begin = topic.lastIndexOf(':', end - 1) + 1; // The readable part contains no colon.
         String name = original(topic.substring(begin, end));
         String digest = topic.substring(topic.length() - DIGEST_LENGTH);
         String rest = digest(name).equals(digest) ? "" : "..." + digest.substring(0, 8);
@@ -138,11 +141,14 @@ public final class TopicName {
             digest.update(bytes(name));
             return HEX.formatHex(digest.digest());
         } catch (NoSuchAlgorithmException impossible) {
-            throw new IllegalStateException("every Java has SHA-256", impossible);
+            throw new IllegalStateException("every JVM must support SHA-256", impossible);
         }
     }
 
-    /** In UTF-8. Text with half of a surrogate pair has no such form; it begins with a byte that UTF-8 does not have. */
+    /**
+     * Encodes the name as UTF-8. A name with an unpaired surrogate is encoded as UTF-16 after a byte that is invalid in
+     * UTF-8.
+     */
     private static ByteBuffer bytes(String name) {
         try {
             return StandardCharsets.UTF_8.newEncoder().encode(CharBuffer.wrap(name));

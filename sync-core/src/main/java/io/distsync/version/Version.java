@@ -1,22 +1,23 @@
 package io.distsync.version;
 
 /**
- * A version is the identity of one change in the history of a topic, and of every entry that change wrote.
+ * Identifies one change in the history of a topic, and the entry that the change wrote.
  *
- * <p>Versions of one topic are ordered by epoch, then revision. Order alone is no identity: a store that was rolled
- * back hands out the same numbers again for other contents. The {@code link} tells such versions apart, because it
- * hashes the whole chain of changes up to this one. Two versions are equal only when all three parts are; {@link
- * #compareTo} looks at epoch and revision alone and is therefore not consistent with equals across histories.
+ * <p>Versions of one topic are ordered by epoch, then revision. These two numbers are not unique, because a store that
+ * was rolled back reuses them for different changes. The {@code link} distinguishes such versions: it is a hash of all
+ * changes up to this one. {@link #equals} compares all three parts. {@link #compareTo} ignores the link and is
+ * therefore inconsistent with equals across histories.
  *
- * <p>A version also serves as a position: "after this change". {@link #ABSENT} then means "before the first change".
+ * <p>A version is also a position in the log, meaning "after this change". As a position, {@link #ABSENT} means "before
+ * the first change".
  *
- * @param epoch identity of a history; grows whenever the store lost or rewound one
- * @param revision place in the topic's log; grows by one with each effective mutation
- * @param link hash of the previous link, the epoch, the revision and the request that made the change
+ * @param epoch identifies a history; increases whenever the store loses or rewinds the history
+ * @param revision the position in the topic's log; increases by one with each effective mutation
+ * @param link the hash of the previous link, the epoch, the revision and the request id
  */
 public record Version(long epoch, long revision, long link) implements Comparable<Version> {
 
-    /** The version of what is not there; smaller than every version that was ever given out. */
+    /** The version of an absent entry. It is lower than every version that a store assigns. */
     public static final Version ABSENT = new Version(0, 0, 0);
 
     public Version {
@@ -26,12 +27,12 @@ public record Version(long epoch, long revision, long link) implements Comparabl
         }
     }
 
-    /** Whether this is {@link #ABSENT}. */
+    /** Returns whether this is {@link #ABSENT}. */
     public boolean isAbsent() {
         return epoch == 0 && revision == 0;
     }
 
-    /** Whether this version was written later than the other one, by epoch and revision. */
+    /** Returns whether this version is later than the other, by epoch and revision. */
     public boolean isNewerThan(Version other) {
         return epoch > other.epoch || (epoch == other.epoch && revision > other.revision);
     }
@@ -42,7 +43,7 @@ public record Version(long epoch, long revision, long link) implements Comparabl
         return byEpoch != 0 ? byEpoch : Long.compare(revision, other.revision);
     }
 
-    /** {@code epoch-revision@link}, or {@code absent}; for logs and people, not for parsing. */
+    /** Returns {@code epoch-revision@link} or {@code absent}. The format is for display, not for parsing. */
     @Override
     public String toString() {
         return isAbsent() ? "absent" : epoch + "-" + revision + "@" + Long.toHexString(link);

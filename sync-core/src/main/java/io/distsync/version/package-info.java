@@ -1,4 +1,4 @@
-/** Identity and order of what is stored: versions, and the limits every part checks against. */
+/** Versions, topic names and the limits that apply to every backend. */
 @NullMarked
 package io.distsync.version;
 

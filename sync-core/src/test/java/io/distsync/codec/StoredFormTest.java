@@ -220,7 +220,7 @@ class StoredFormTest {
             assertRefused(new Job("7", new Running("me")), "cannot be read back");
             assertRefused(new Silent(5), "no JSON properties");
             assertRefused(new Pair("a", new Silent(5)), "no JSON properties");
-            assertRefused(new Halved(5), "other JSON");
+            assertRefused(new Halved(5), "different JSON");
             assertRefused(new Rounded(5), "value (");
             assertRefused(new WithoutCreator(3, "s"), "cannot be read back");
         }
