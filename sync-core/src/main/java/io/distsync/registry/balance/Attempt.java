@@ -4,9 +4,8 @@ import io.distsync.registry.ServiceInstance;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
- * A call to an instance, from the choice to its outcome. It is counted as a job until it is ended by one of {@link
- * #succeeded()}, {@link #failed()} and {@link #close()}; the first of them counts, further ones do nothing, and none
- * throws. May be ended by another thread than began it.
+ * One call to an instance. The call counts as a job until {@link #succeeded()}, {@link #failed()} or {@link #close()}
+ * ends it. Only the first of these has an effect, and none of them throws. Any thread may end the attempt.
  */
 public final class Attempt implements AutoCloseable {
 
@@ -21,26 +20,26 @@ public final class Attempt implements AutoCloseable {
         this.outliers = outliers;
     }
 
-    /** Which instance is to be called. */
+    /** Returns the instance to call. */
     public ServiceInstance instance() {
         return instance;
     }
 
-    /** It has answered. */
+    /** Records that the instance responded. */
     public void succeeded() {
         if (end()) {
             outliers.succeeded(instance);
         }
     }
 
-    /** It has not, or with something that shows that it cannot serve. */
+    /** Records that the instance did not respond or could not serve the call. */
     public void failed() {
         if (end()) {
             outliers.failed(instance);
         }
     }
 
-    /** The call is over and says nothing about the instance. */
+    /** Ends the call without recording a success or a failure. */
     @Override
     public void close() {
         end();

@@ -10,18 +10,18 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Gives calls to the instances of one service: asks a {@link LoadBalancer strategy} for one of those that are up, have a
- * weight, and are not ejected for their failures. If all of them are ejected, none is: a poor answer is better than none,
- * and failures everywhere speak against the caller or the network. Instances that are down or draining get no calls,
- * even if there are no others.
+ * Distributes calls over the instances of one service. A {@link LoadBalancer strategy} chooses among the instances that
+ * are up, have a positive weight and are not ejected. If all of them are ejected, the balancer ignores the ejections,
+ * because the fault is then probably in the caller or the network. Instances that are down or draining never receive
+ * calls.
  *
- * <p>Safe to share between threads. Does no I/O, and has no threads.
+ * <p>This class is thread-safe. It performs no I/O and starts no threads.
  */
 public final class Balancer {
 
     /*
-     * Threads. Any thread that calls; the one that finds other instances, or others ejected, makes the next view while
-     * the rest wait. A thread that comes late with an older list may bring that back for one call.
+     * Threads. The first caller that sees a changed instance list or ejection set builds the next view while the other
+     * callers wait. A delayed thread may restore an older list for one call.
      */
 
     private final Supplier<? extends List<ServiceInstance>> instances;
@@ -43,18 +43,18 @@ public final class Balancer {
         this.outliers = new OutlierDetector(options, time);
     }
 
-    /** One with {@link OutlierOptions#defaults()}. */
+    /** Creates a balancer with {@link OutlierOptions#defaults()}. */
     public static Balancer of(Supplier<? extends List<ServiceInstance>> instances, LoadBalancer strategy) {
         return of(instances, strategy, OutlierOptions.defaults(), TimeSource.system());
     }
 
     /**
-     * A balancer.
+     * Creates a balancer.
      *
-     * @param instances the present instances of the service, from memory: asked at every choice. The list must not
-     *     change, and must be another object if, and only if, the instances are others
-     * @param strategy for this balancer alone
-     * @param time measures how long an instance is ejected
+     * @param instances supplies the current instances from memory, for every choice. It must return the same immutable
+     *     list until the instances change
+     * @param strategy a strategy that no other balancer uses
+     * @param time the clock for ejections
      */
     public static Balancer of(
             Supplier<? extends List<ServiceInstance>> instances,
@@ -64,22 +64,25 @@ public final class Balancer {
         return new Balancer(instances, strategy, outliers, time);
     }
 
-    /** The instance for the next call; {@code null} if none takes calls. The call is neither counted nor judged. */
+    /**
+     * Returns the instance for the next call, or {@code null} if none is available. The balancer does not track the
+     * call.
+     */
     public @Nullable ServiceInstance choose() {
         return strategy.choose(candidates(), null);
     }
 
-    /** The instance for the next call about something; {@code null} if none takes calls. */
+    /** Returns the instance for the next call with the given key, or {@code null} if none is available. */
     public @Nullable ServiceInstance choose(String key) {
         return strategy.choose(candidates(), key);
     }
 
-    /** Begins a call; empty if no instance takes calls. */
+    /** Begins a call. The result is empty if no instance is available. */
     public Optional<Attempt> begin() {
         return begun(choose());
     }
 
-    /** Begins a call about something; empty if no instance takes calls. */
+    /** Begins a call with the given key. The result is empty if no instance is available. */
     public Optional<Attempt> begin(String key) {
         return begun(choose(key));
     }
@@ -89,22 +92,22 @@ public final class Balancer {
     }
 
     /**
-     * Makes a call on this thread, counts it while it lasts, and judges the instance by whether it throws ({@link
-     * OutlierOptions#withFailures}). Does not repeat it.
+     * Runs a call on this thread, counts it as a job, and records its outcome (see {@link
+     * OutlierOptions#withFailures}). The balancer does not retry.
      *
-     * @throws NoInstanceException if no instance takes calls; nothing was called
-     * @throws E what the call throws
+     * @throws NoInstanceException if no instance is available; the call did not run
+     * @throws E if the call throws
      */
     public <T extends @Nullable Object, E extends Exception> T call(Call<T, E> call) throws E {
-        return judged(begin(), call);
+        return runAndRecord(begin(), call);
     }
 
-    /** The same, about something. */
+    /** Works like {@link #call(Call)}, with a key for strategies that use one. */
     public <T extends @Nullable Object, E extends Exception> T call(String key, Call<T, E> call) throws E {
-        return judged(begin(key), call);
+        return runAndRecord(begin(key), call);
     }
 
-    private <T extends @Nullable Object, E extends Exception> T judged(Optional<Attempt> begun, Call<T, E> call)
+    private <T extends @Nullable Object, E extends Exception> T runAndRecord(Optional<Attempt> begun, Call<T, E> call)
             throws E {
         Attempt attempt = begun.orElseThrow(() -> new NoInstanceException("no instance takes calls"));
         try {
@@ -134,12 +137,12 @@ public final class Balancer {
         }
     }
 
-    /** Who is ejected at present, and until when. */
+    /** Returns the current ejections. */
     public List<Ejection> ejections() {
         return outliers.ejections();
     }
 
-    /** How many jobs the instances have. */
+    /** Returns the job counts of the instances. */
     public JobCounts jobCounts() {
         return jobs;
     }
@@ -148,12 +151,12 @@ public final class Balancer {
         List<ServiceInstance> present = instances.get();
         Ejected ejected = outliers.ejected();
         View last = view;
-        return last.isOf(present, ejected) ? last.candidates : renew(present);
+        return last.isOf(present, ejected) ? last.candidates : rebuild(present);
     }
 
-    private synchronized Candidates renew(List<ServiceInstance> present) {
+    private synchronized Candidates rebuild(List<ServiceInstance> present) {
         if (view.instances != present) {
-            outliers.follow(present);
+            outliers.setInstances(present);
         }
         Ejected ejected = outliers.ejected();
         if (!view.isOf(present, ejected)) {
@@ -169,7 +172,7 @@ public final class Balancer {
         T to(ServiceInstance instance) throws E;
     }
 
-    /** Candidates, and what they were made of; both known by identity. */
+    /** The candidates and their two inputs, which are compared by identity. */
     private record View(List<ServiceInstance> instances, Ejected ejected, Candidates candidates) {
 
         private boolean isOf(List<ServiceInstance> otherInstances, Ejected otherEjected) {

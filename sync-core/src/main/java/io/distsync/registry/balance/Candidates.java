@@ -8,9 +8,9 @@ import java.util.Set;
 import java.util.function.ToIntFunction;
 
 /**
- * The instances that may get a call: those that are {@link InstanceStatus#UP} and have a weight. Immutable, in the order
- * of the list it was made of. Strategies keep tables for the candidates they saw last and know them by identity, so they
- * are to be made once for each list, not for each call.
+ * An immutable list of the instances that may receive a call: those that are {@link InstanceStatus#UP} and have a
+ * positive weight, in their original order. Strategies cache tables by the identity of this object, so create it once
+ * per instance list, not once per call.
  */
 public final class Candidates {
 
@@ -20,13 +20,13 @@ public final class Candidates {
         this.instances = instances;
     }
 
-    /** Those of the list that may get a call. */
+    /** Selects the instances that may receive a call. */
     public static Candidates of(List<ServiceInstance> instances) {
         return new Candidates(
                 instances.stream().filter(InstanceFilters.available()).toArray(ServiceInstance[]::new));
     }
 
-    /** The same without those that are ejected; if that leaves none, with them. */
+    /** Returns the candidates that are not ejected, or all candidates if all are ejected. */
     Candidates without(Set<String> ejectedIds) {
         ServiceInstance[] rest = List.of(instances).stream()
                 .filter(instance -> !ejectedIds.contains(instance.id()))
@@ -34,13 +34,13 @@ public final class Candidates {
         return rest.length == 0 ? this : new Candidates(rest);
     }
 
-    /** How many there are. */
+    /** Returns the number of candidates. */
     public int size() {
         return instances.length;
     }
 
     /**
-     * One of them.
+     * Returns the candidate at the index.
      *
      * @param index from 0 to {@code size() - 1}
      */
@@ -48,7 +48,6 @@ public final class Candidates {
         return instances[index];
     }
 
-    /** A copy, in the order of the indexes. */
     ServiceInstance[] toArray() {
         return instances.clone();
     }

@@ -6,25 +6,24 @@ import java.util.function.IntSupplier;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
-/** Goes round a {@link Ring} from the place of the key to the first instance that has room. */
+/** Walks a {@link Ring} from the key's position to the first instance that has spare capacity. */
 final class ConsistentHash implements LoadBalancer {
 
     /*
-     * Room. With m jobs under way and one to come, an instance whose share of the weights is s may have up to
-     * ceil(c s (m + 1)) jobs, c = 5/4. It has room if it has fewer now, which is jobs < c s (m + 1), in whole numbers
-     * 4 W jobs < 5 w (m + 1). These bounds sum up to more than m, so somebody has room. Counts that change meanwhile
-     * may say otherwise for a moment: then the key's own instance has it.
+     * With m active jobs, an instance with weight w out of a total W may have up to ceil(5/4 * w/W * (m + 1)) jobs. In
+     * integers, it has room if 4 W jobs < 5 w (m + 1). The bounds add up to more than m, so some instance has room. If
+     * concurrent changes of the counts hide that instance, the key's own instance receives the call.
      */
 
     private static final long FACTOR_NUMERATOR = 5;
     private static final long FACTOR_DENOMINATOR = 4;
 
-    private final Derived<Table> tables;
+    private final TableCache<Table> tables;
     private final @Nullable JobCounts counts;
     private final LongSupplier randomness;
 
     ConsistentHash(@Nullable JobCounts counts, LongSupplier randomness) {
-        this.tables = new Derived<>(candidates -> new Table(new Ring(candidates), counts));
+        this.tables = new TableCache<>(candidates -> new Table(new Ring(candidates), counts));
         this.counts = counts;
         this.randomness = randomness;
     }
@@ -43,7 +42,7 @@ final class ConsistentHash implements LoadBalancer {
     private static int firstWithRoom(Table table, int own, JobCounts counts) {
         Ring ring = table.ring;
         if (table.jobsAt(own) == 0) {
-            return own; // there is always room for one, whatever the others have
+            return own; // An idle instance always has room.
         }
         long jobs = counts.total() + 1;
         int point = own;
@@ -67,7 +66,7 @@ final class ConsistentHash implements LoadBalancer {
         private final Ring ring;
         private final IntSupplier[] jobs;
         private final int[] weights;
-        private final long weightOfAll;
+        private final long totalWeight;
 
         private Table(Ring ring, @Nullable JobCounts counts) {
             this.ring = ring;
@@ -76,16 +75,16 @@ final class ConsistentHash implements LoadBalancer {
                     ? new IntSupplier[0]
                     : Arrays.stream(instances).map(counts::of).toArray(IntSupplier[]::new);
             weights = Arrays.stream(instances).mapToInt(ServiceInstance::weight).toArray();
-            weightOfAll = Arrays.stream(weights).asLongStream().sum();
+            totalWeight = Arrays.stream(weights).asLongStream().sum();
         }
 
         private int jobsAt(int point) {
             return jobs[ring.rankAt(point)].getAsInt();
         }
 
-        private boolean hasRoom(int point, long jobsOfAll) {
-            return FACTOR_DENOMINATOR * weightOfAll * jobsAt(point)
-                    < FACTOR_NUMERATOR * weights[ring.rankAt(point)] * jobsOfAll;
+        private boolean hasRoom(int point, long totalJobs) {
+            return FACTOR_DENOMINATOR * totalWeight * jobsAt(point)
+                    < FACTOR_NUMERATOR * weights[ring.rankAt(point)] * totalJobs;
         }
     }
 }

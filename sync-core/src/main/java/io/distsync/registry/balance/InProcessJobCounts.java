@@ -12,12 +12,12 @@ import java.util.concurrent.atomic.LongAdder;
 import java.util.function.IntSupplier;
 import org.jspecify.annotations.Nullable;
 
-/** Counts in memory. */
+/** Counts the jobs of this process in memory. */
 final class InProcessJobCounts implements JobCounts {
 
     /*
-     * A counter lives for as long as a job or the table of a strategy refers to it, so nobody has to say that an instance
-     * is gone, and one that comes back while jobs of its former life are under way still has them.
+     * A counter lives as long as a job or a strategy's table refers to it. Removed instances therefore need no cleanup,
+     * and an instance that returns keeps the count of its active jobs.
      */
 
     private final ConcurrentMap<String, Entry> counters = new ConcurrentHashMap<>();
@@ -37,7 +37,7 @@ final class InProcessJobCounts implements JobCounts {
     @Override
     public Job begin(ServiceInstance instance) {
         Counter counter = counter(instance.id());
-        total.increment(); // first, so that the total does not miss what the counter has
+        total.increment(); // First, so that the total is never less than the counter.
         counter.incrementAndGet();
         return new Running(counter, total);
     }
@@ -68,7 +68,7 @@ final class InProcessJobCounts implements JobCounts {
         }
     }
 
-    /** For tests: how many instances have a counter. */
+    /** Returns the number of counters, for tests. */
     int size() {
         forgetUnused();
         return counters.size();

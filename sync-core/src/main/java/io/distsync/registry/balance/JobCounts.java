@@ -5,48 +5,48 @@ import io.distsync.registry.ServiceInstance;
 import java.util.function.IntSupplier;
 
 /**
- * How many jobs (calls that have begun and not ended) each instance of one service has. Safe to share between threads.
- * Everything here answers from memory: strategies ask while a call waits.
+ * The number of jobs, that is active calls, at each instance of one service. Implementations must be thread-safe and
+ * must not perform I/O, because strategies use them while a call waits.
  */
 public interface JobCounts {
 
     /**
-     * Tells how many jobs the instance has at any later time, without a lookup and without allocation. Strategies keep it
-     * for as long as the instance is a candidate. It counts by id: another record of the same instance has the same jobs.
+     * Returns a live view of the instance's job count that needs no lookup or allocation. Strategies keep the view
+     * while the instance is a candidate. Jobs are counted by instance id.
      */
     IntSupplier of(ServiceInstance instance);
 
     /**
-     * How many jobs there are at all instances. May count some that have just ended and those at instances that are no
-     * candidates any more; never misses one that {@link #of} counts, save for a moment while others begin and end.
+     * Returns the number of jobs at all instances. The number may include jobs that have just ended and jobs at former
+     * candidates. Apart from concurrent updates, it includes every job that {@link #of} counts.
      */
     long total();
 
     /** Counts a job until it is closed. */
     Job begin(ServiceInstance instance);
 
-    /** Counts of the jobs that this process begins. They are gone with it, as the jobs are. */
+    /** Creates counts for the jobs of this process. */
     static JobCounts inProcess() {
         return new InProcessJobCounts();
     }
 
     /**
-     * Counts of the jobs that all processes begin, as far as they are known here: those of this process at once, others' within
-     * the interval of the counter and the delay of the feed. Jobs of a process that crashed count until its lease is over.
-     * When the counter is closed, jobs begin and end without being counted. Ids of instances may have 987 characters at most:
-     * beginning a job at one with a longer id throws {@link IllegalArgumentException}.
+     * Creates counts for the jobs of all processes. Local jobs are visible immediately, and remote jobs after the
+     * counter's interval plus the feed's delay. The jobs of a crashed process count until its lease expires. After the
+     * counter is closed, jobs are not counted. Beginning a job throws {@link IllegalArgumentException} if the instance
+     * id has more than 987 characters.
      *
-     * @param counter for this service only; stays the caller's to close
+     * @param counter a counter for this service only; the caller closes it
      */
     static JobCounts shared(LeasedCounter counter) {
         return new SharedJobCounts(counter);
     }
 
-    /** A job under way. */
+    /** An active job. */
     @FunctionalInterface
     interface Job extends AutoCloseable {
 
-        /** Ends it. Never throws; a second time does nothing. */
+        /** Ends the job. This method is idempotent and never throws. */
         @Override
         void close();
     }

@@ -5,17 +5,17 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Looks round from a place that is drawn by weight. The first idle one it meets ends the search, so a service that is
- * mostly idle is served in proportion to the weights, and in little time.
+ * Scans for the least loaded instance from a random, weighted start. The scan stops at the first idle instance, so it
+ * is short and respects the weights when most instances are idle.
  */
 final class LeastConnections implements LoadBalancer {
 
-    private final Derived<Loads> loads;
+    private final TableCache<Loads> loads;
     private final JobCounts counts;
     private final LongSupplier randomness;
 
     LeastConnections(JobCounts counts, LongSupplier randomness) {
-        this.loads = new Derived<>(candidates -> new Loads(candidates, counts));
+        this.loads = new TableCache<>(candidates -> new Loads(candidates, counts));
         this.counts = counts;
         this.randomness = randomness;
     }

@@ -27,12 +27,12 @@ final class Loads {
         return jobs[index].getAsInt();
     }
 
-    /** Whether so many jobs at the one are fewer for its weight than so many at the other. */
+    /** Returns whether the first instance has fewer jobs per weight than the second. */
     boolean isLess(int jobs, int index, int otherJobs, int otherIndex) {
         return (long) jobs * weights[otherIndex] < (long) otherJobs * weights[index];
     }
 
-    /** An index, with a probability in proportion to its weight. */
+    /** Draws an index with a probability proportional to its weight. */
     int draw(long random) {
         return draw.draw(random);
     }

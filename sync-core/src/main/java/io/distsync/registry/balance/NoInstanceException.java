@@ -2,7 +2,7 @@ package io.distsync.registry.balance;
 
 import io.distsync.error.NotAppliedException;
 
-/** No instance takes calls; the call was not made. */
+/** Thrown when no instance is available. The call was not made. */
 public final class NoInstanceException extends NotAppliedException {
 
     private static final long serialVersionUID = 1L;

@@ -10,18 +10,18 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
 
-/** Ejects instances whose calls fail one after the other, and lets them return. */
+/** Temporarily ejects instances after consecutive failures. */
 final class OutlierDetector {
 
     /*
-     * Modelled on Envoy's outlier detection by consecutive errors, without its periodic sweep: an ejection ends when
-     * somebody looks after its time.
+     * Modelled on Envoy's outlier detection by consecutive errors. Ejections end lazily, on the first access after
+     * their end time.
      *
-     * Threads. Everything changes under the monitor. A success after a success, and a look at who is ejected, do not need
-     * it: standings and what is published are immutable and replaced.
+     * Threads. The monitor guards all changes. Repeated successes and reads of the ejected set need no lock, because
+     * they read immutable values.
      */
 
-    /** Who is ejected, and when the first of them returns. Another object whenever that changes; compared by identity. */
+    /** The ejected instances and the time at which the first returns. Compared by identity. */
     static final class Ejected {
 
         static final Ejected NONE = new Ejected(Set.of(), 0);
@@ -41,9 +41,9 @@ final class OutlierDetector {
 
     private final OutlierOptions options;
     private final TimeSource time;
-    private final Map<String, Standing> standings = new ConcurrentHashMap<>();
+    private final Map<String, FailureHistory> histories = new ConcurrentHashMap<>();
     private Set<String> known = Set.of();
-    private Set<String> takingCalls = Set.of();
+    private Set<String> available = Set.of();
     private volatile Ejected ejected = Ejected.NONE;
 
     OutlierDetector(OutlierOptions options, TimeSource time) {
@@ -51,21 +51,21 @@ final class OutlierDetector {
         this.time = time;
     }
 
-    /** These are the instances there are from now on. Others are forgotten. */
-    synchronized void follow(List<ServiceInstance> instances) {
+    /** Sets the current instances and drops the history of all others. */
+    synchronized void setInstances(List<ServiceInstance> instances) {
         known = instances.stream().map(ServiceInstance::id).collect(Collectors.toSet());
-        takingCalls = instances.stream()
+        available = instances.stream()
                 .filter(InstanceFilters.available())
                 .map(ServiceInstance::id)
                 .collect(Collectors.toSet());
-        if (standings.keySet().retainAll(known)) {
+        if (histories.keySet().retainAll(known)) {
             publish();
         }
     }
 
     void succeeded(ServiceInstance instance) {
-        Standing standing = standings.get(instance.id());
-        if (standing != null && standing.failures() > 0) {
+        FailureHistory history = histories.get(instance.id());
+        if (history != null && history.failures() > 0) {
             update(instance.id(), true);
         }
     }
@@ -78,28 +78,28 @@ final class OutlierDetector {
         long now = time.nanos();
         synchronized (this) {
             endEjections(now);
-            Standing standing = standings.getOrDefault(id, Standing.GOOD);
-            if (standing.ejected() || !known.contains(id)) {
-                return; // a call that began before
+            FailureHistory history = histories.getOrDefault(id, FailureHistory.GOOD);
+            if (history.ejected() || !known.contains(id)) {
+                return; // The call began before the ejection or removal.
             }
-            Standing next = success ? standing.succeeded() : standing.failed();
+            FailureHistory next = success ? history.succeeded() : history.failed();
             if (next.failures() >= options.consecutiveFailures() && mayEjectOneMore()) {
-                standings.put(id, next.eject(now, options));
+                histories.put(id, next.eject(now, options));
                 publish();
             } else if (next.isGood(now, options)) {
-                standings.remove(id);
+                histories.remove(id);
             } else {
-                standings.put(id, next);
+                histories.put(id, next);
             }
         }
     }
 
     private boolean mayEjectOneMore() {
-        long present = ejected.ids.stream().filter(takingCalls::contains).count();
-        return present < options.mayBeEjected(takingCalls.size());
+        long present = ejected.ids.stream().filter(available::contains).count();
+        return present < options.maxEjected(available.size());
     }
 
-    /** Who is ejected now. Reads the clock only if somebody is. */
+    /** Returns the ejected instances. Reads the clock only if there are any. */
     Ejected ejected() {
         Ejected present = ejected;
         if (present.ids.isEmpty()) {
@@ -119,7 +119,7 @@ final class OutlierDetector {
         Set<String> ids = ejected().ids;
         long now = time.nanos();
         return ids.stream()
-                .map(id -> Map.entry(id, standings.getOrDefault(id, Standing.GOOD)))
+                .map(id -> Map.entry(id, histories.getOrDefault(id, FailureHistory.GOOD)))
                 .filter(entry -> entry.getValue().ejected())
                 .map(entry -> new Ejection(
                         entry.getKey(),
@@ -134,16 +134,16 @@ final class OutlierDetector {
             return;
         }
         for (String id : ejected.ids) {
-            standings.computeIfPresent(id, (same, standing) -> standing.isOver(now) ? standing.returned() : standing);
+            histories.computeIfPresent(id, (same, history) -> history.isOver(now) ? history.returned() : history);
         }
         publish();
     }
 
     private void publish() {
-        Map<String, Standing> out = new HashMap<>(standings);
-        out.values().removeIf(standing -> !standing.ejected());
+        Map<String, FailureHistory> out = new HashMap<>(histories);
+        out.values().removeIf(history -> !history.ejected());
         ejected = out.values().stream()
-                .map(Standing::untilNanos)
+                .map(FailureHistory::untilNanos)
                 .reduce((one, other) -> one - other < 0 ? one : other)
                 .map(first -> new Ejected(Set.copyOf(out.keySet()), first))
                 .orElse(Ejected.NONE);

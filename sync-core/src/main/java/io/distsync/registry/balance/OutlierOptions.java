@@ -5,7 +5,7 @@ import io.distsync.version.Limits;
 import java.time.Duration;
 import java.util.function.Predicate;
 
-/** When an instance whose calls fail is ejected, and for how long. */
+/** Options that control when a failing instance is ejected, and for how long. */
 public final class OutlierOptions {
 
     private static final Duration SHORTEST = Duration.ofMillis(1);
@@ -32,17 +32,18 @@ public final class OutlierOptions {
     }
 
     /**
-     * After 5 failures in a row for 30 seconds, the next time for 60 and so on up to 5 minutes; at most half of the
-     * instances at once. Whatever a call throws is a failure.
+     * Returns the defaults. Five consecutive failures eject an instance for 30 seconds, and each further ejection lasts
+     * 30 seconds longer, up to 5 minutes. At most half of the instances are ejected. Every exception counts as a
+     * failure.
      */
     public static OutlierOptions defaults() {
         return DEFAULTS;
     }
 
     /**
-     * The same with another number of failures, with no success between them, that eject an instance.
+     * Returns a copy with the number of consecutive failures that eject an instance.
      *
-     * @throws IllegalArgumentException if it is less than 1
+     * @throws IllegalArgumentException if the value is less than 1
      */
     public OutlierOptions withConsecutiveFailures(int value) {
         if (value < 1) {
@@ -52,25 +53,25 @@ public final class OutlierOptions {
     }
 
     /**
-     * The same with other times: the first ejection lasts for the base, each one after it for the base longer, none for
-     * longer than the maximum. An ejection is forgotten for each base that an instance has taken calls since.
+     * Returns a copy with the given ejection times. The nth ejection lasts n times the base, up to the maximum. For
+     * each base period without an ejection, n decreases by one.
      *
-     * @throws IllegalArgumentException if the base is shorter than a millisecond, or the maximum shorter than the base or
-     *     longer than a year
+     * @throws IllegalArgumentException if the base is shorter than a millisecond, or the maximum is shorter than the
+     *     base or longer than a year
      */
     public OutlierOptions withEjection(Duration base, Duration maximum) {
         if (base.compareTo(SHORTEST) < 0 || maximum.compareTo(base) < 0 || maximum.compareTo(Limits.MAX_LEASE) > 0) {
             throw new IllegalArgumentException("an ejection must last at least " + Text.of(SHORTEST) + " and at most "
-                    + Text.of(Limits.MAX_LEASE) + ", but is to last from " + Text.of(base) + " to " + Text.of(maximum));
+                    + Text.of(Limits.MAX_LEASE) + ", but the range is " + Text.of(base) + " to " + Text.of(maximum));
         }
         return new OutlierOptions(consecutiveFailures, base, maximum, maximumEjectedPercent, failures);
     }
 
     /**
-     * The same with another bound on how many of the instances that could take calls are ejected at once. One may always
-     * be, if there are others; the last one never is. With 0 none is.
+     * Returns a copy with the maximum percentage of available instances that may be ejected. Zero disables ejection.
+     * Any other value allows at least one ejection, but the last instance is never ejected.
      *
-     * @throws IllegalArgumentException if it is not from 0 to 100
+     * @throws IllegalArgumentException if the value is not between 0 and 100
      */
     public OutlierOptions withMaximumEjectedPercent(int value) {
         if (value < 0 || value > 100) {
@@ -81,8 +82,9 @@ public final class OutlierOptions {
     }
 
     /**
-     * The same, but of what {@link Balancer#call} throws only this is held against the instance; anything else is an
-     * answer, and proof that it lives. Called on the thread of the call; if it throws itself, what the call threw is a failure.
+     * Returns a copy with a predicate that selects which exceptions of {@link Balancer#call} count as failures. Other
+     * exceptions count as successes, because the instance responded. The predicate runs on the calling thread. If it
+     * throws, the call counts as a failure.
      */
     public OutlierOptions withFailures(Predicate<Throwable> value) {
         return new OutlierOptions(consecutiveFailures, baseEjection, maximumEjection, maximumEjectedPercent, value);
@@ -104,8 +106,7 @@ public final class OutlierOptions {
         return failures.test(thrown);
     }
 
-    /** How many of so many may be ejected at once. */
-    int mayBeEjected(int instances) {
+    int maxEjected(int instances) {
         if (maximumEjectedPercent == 0) {
             return 0;
         }

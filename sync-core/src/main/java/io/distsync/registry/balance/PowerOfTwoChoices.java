@@ -4,15 +4,15 @@ import io.distsync.registry.ServiceInstance;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
-/** Compares two. If one is drawn twice it is compared with its neighbour, so that two instances are always compared. */
+/** Compares two random instances. If both draws give the same instance, its neighbour becomes the second. */
 final class PowerOfTwoChoices implements LoadBalancer {
 
-    private final Derived<Loads> loads;
+    private final TableCache<Loads> loads;
     private final JobCounts counts;
     private final LongSupplier randomness;
 
     PowerOfTwoChoices(JobCounts counts, LongSupplier randomness) {
-        this.loads = new Derived<>(candidates -> new Loads(candidates, counts));
+        this.loads = new TableCache<>(candidates -> new Loads(candidates, counts));
         this.counts = counts;
         this.randomness = randomness;
     }

@@ -4,11 +4,11 @@ import io.distsync.registry.ServiceInstance;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
-/** Any, in proportion to its weight. */
+/** Chooses a random instance by weight. */
 final class RandomChoice implements LoadBalancer {
 
-    private final Derived<WeightedDraw> draws =
-            new Derived<>(candidates -> new WeightedDraw(candidates.mapToInt(ServiceInstance::weight)));
+    private final TableCache<WeightedDraw> draws =
+            new TableCache<>(candidates -> new WeightedDraw(candidates.mapToInt(ServiceInstance::weight)));
     private final LongSupplier randomness;
 
     RandomChoice(LongSupplier randomness) {

@@ -4,22 +4,20 @@ import io.distsync.registry.ServiceInstance;
 import java.util.Arrays;
 import java.util.Comparator;
 
-/** Instances at the points of a circle of hashes. A key belongs to the instance at the first point at or after its hash. */
+/** A hash ring. A key belongs to the instance at the first point at or after the key's hash. */
 final class Ring {
 
     /*
-     * Karger et al., Consistent Hashing and Random Trees, 1997. What follows decides which instance has a key, and must
-     * never change:
+     * Karger et al., Consistent Hashing and Random Trees, 1997. These rules assign keys to instances and must never
+     * change:
      *
-     *   - An instance has up to 128 points, in proportion to its weight, with the greatest weight having all and nobody
-     *     none: floor((128 w + m / 2) / m) with m the greatest weight. Its points 1, 2, ... are XXH64(id, seed = number
-     *     of the point); the place of a key is XXH64(key, seed = 0).
-     *   - Places are compared by their upper 44 bits, without sign. Of points in the same place that of the smaller id
-     *     comes first.
+     * - An instance with weight w has max(1, floor((128 w + m / 2) / m)) points, where m is the highest weight. Point n
+     *   (from 1) is at XXH64(id, seed = n). A key is at XXH64(key, seed = 0).
+     * - Positions are compared by their upper 44 bits, unsigned. At equal positions, the smaller id comes first.
      *
-     * The lower 20 bits of a point hold the rank of its instance among the ids, so one sorted array of longs is the whole
-     * ring; the sign bit is turned over so that signed order is unsigned order. A directory has the first point for each
-     * value of a hash's uppermost bits, as many values as there are points, so that a search takes one step on average.
+     * The lower 20 bits of a point hold the rank of its instance id, so the ring is one sorted array of longs. The sign
+     * bit is flipped to make signed order equal unsigned order. A directory maps the top bits of a hash to the first
+     * matching point. It has about as many rows as there are points, so a search takes one step on average.
      */
 
     static final int POINTS = 128;
@@ -33,7 +31,7 @@ final class Ring {
     private final int directoryShift;
 
     /**
-     * The ring of these.
+     * Builds the ring.
      *
      * @throws IllegalArgumentException if there are more than 1,048,576 instances
      */
@@ -87,17 +85,17 @@ final class Ring {
         return (int) ((point ^ Long.MIN_VALUE) >>> shift);
     }
 
-    /** How many points there are; 0 if there is no instance. */
+    /** Returns the number of points. */
     int size() {
         return points.length;
     }
 
-    /** The instances; ranks are indexes in it. */
+    /** Returns the instances, indexed by rank. */
     ServiceInstance[] byId() {
         return byId.clone();
     }
 
-    /** The first point at or after the hash. */
+    /** Returns the first point at or after the hash. */
     int pointOf(long hash) {
         long place = place(hash);
         int point = directory[prefix(place, directoryShift)];

@@ -6,19 +6,19 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** Goes round an order, in which an instance may stand more than once. */
+/** Cycles through a sequence in which an instance may occur more than once. */
 final class RoundRobin implements LoadBalancer {
 
-    private final Derived<ServiceInstance[]> order;
+    private final TableCache<ServiceInstance[]> order;
     private final AtomicLong turns;
 
     RoundRobin(Function<Candidates, ServiceInstance[]> order, long firstTurn) {
-        this.order = new Derived<>(order);
+        this.order = new TableCache<>(order);
         this.turns = new AtomicLong(firstTurn);
     }
 
-    /** A first turn that differs between processes, so that those that start together do not all begin with one instance. */
-    static long anywhere() {
+    /** Returns a random start, so that processes that start together do not all call the same instance first. */
+    static long randomStart() {
         return ThreadLocalRandom.current().nextInt(Integer.MAX_VALUE);
     }
 

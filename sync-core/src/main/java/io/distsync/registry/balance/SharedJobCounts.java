@@ -8,7 +8,7 @@ import java.util.function.IntSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Counts in the whole cluster. */
+/** Counts the jobs of all processes in a leased counter. */
 final class SharedJobCounts implements JobCounts {
 
     private static final Logger log = LoggerFactory.getLogger(SharedJobCounts.class);
@@ -35,7 +35,7 @@ final class SharedJobCounts implements JobCounts {
         try {
             counter.add(instance.id(), 1);
         } catch (ServiceClosedException e) {
-            log.trace("the counter is closed, and the call goes on without it", e);
+            log.trace("The counter is closed; the call proceeds uncounted", e);
             return () -> {};
         }
         AtomicBoolean ended = new AtomicBoolean();
@@ -50,7 +50,7 @@ final class SharedJobCounts implements JobCounts {
         try {
             counter.add(id, -1);
         } catch (ServiceClosedException e) {
-            log.trace("the counter has taken back all jobs already", e);
+            log.trace("The counter is closed and has already removed this job", e);
         }
     }
 }

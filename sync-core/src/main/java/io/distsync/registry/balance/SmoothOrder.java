@@ -10,16 +10,14 @@ import java.util.stream.IntStream;
 final class SmoothOrder {
 
     /*
-     * nginx's algorithm (commit 52327e0627, "Upstream: smooth weighted round-robin balancing") adds to each instance's
-     * current value its weight, takes the first with the greatest, and subtracts the sum of all weights from that. After
-     * as many steps as that sum all values are 0 again, so one cycle says everything.
+     * In each step, nginx's algorithm (commit 52327e0627, "Upstream: smooth weighted round-robin balancing") adds each
+     * instance's weight to its current value, picks the first instance with the highest value, and subtracts the total
+     * weight from that value. After as many steps as the total weight, all values are 0 and the cycle repeats.
      *
-     * Done literally, a cycle costs its length times the number of instances: a thousand million steps for a thousand
-     * instances. But instances of the same weight differ in nothing but how often they were taken, so they are taken
-     * in turns, in the order of their indexes. It is enough to look at one of each weight: the next in turn, whose value
-     * is that of its weight less the sum for each round that is complete.
+     * A direct implementation costs cycle length times instances: a billion steps for a thousand instances. Instances
+     * with equal weights are always picked in index order, so this class tracks only the next instance of each weight.
      *
-     * A cycle that is too long gets weights that sum up to about as many turns as allowed, at least one for each.
+     * If the cycle would be too long, the weights are scaled down. Each instance keeps at least one turn.
      */
 
     static final int MAX_TURNS = 65_536;
@@ -32,7 +30,7 @@ final class SmoothOrder {
         return Arrays.stream(order(turns)).mapToObj(candidates::get).toArray(ServiceInstance[]::new);
     }
 
-    /** How often each has its turn in a cycle. */
+    /** Returns the number of turns that each instance has in a cycle. */
     static int[] turns(int[] weights) {
         int divisor = Math.max(1, Arrays.stream(weights).reduce(0, SmoothOrder::greatestCommonDivisor));
         long cycle = Arrays.stream(weights).asLongStream().sum() / divisor;
@@ -44,7 +42,7 @@ final class SmoothOrder {
                 .toArray();
     }
 
-    /** The indexes in the order of their turns. */
+    /** Returns the instance indexes in the order of their turns. */
     static int[] order(int[] turns) {
         SameWeight[] all = bySameWeight(turns);
         int sum = Arrays.stream(turns).sum();

@@ -7,9 +7,9 @@ final class WeightedDraw {
 
     /*
      * The alias method (Walker 1977; Vose, A Linear Algorithm for Generating Random Numbers with a Given Distribution,
-     * 1991), in integers. Each index has a column as high as the sum of the weights. It fills its own up to its weight
-     * times their number; what is left is filled by one index that has more than a column. A draw picks a column and a
-     * height in it.
+     * 1991), in integers. Each index has a column whose height is the total weight. The index fills its column up to
+     * its weight times the number of columns. One index with a surplus, the alias, fills the rest. A draw picks a
+     * column and a height.
      */
 
     private final long height;
@@ -23,33 +23,32 @@ final class WeightedDraw {
                 .mapToLong(weight -> (long) weight * columns)
                 .toArray();
         alias = new int[columns];
-        int[] open =
-                new int[columns]; // those that lack something from the front, those that have too much from the back
-        int lacking = 0;
-        int rich = columns;
+        int[] open = new int[columns]; // Underfull columns from the front, overfull columns from the back.
+        int underfull = 0;
+        int overfull = columns;
         for (int i = 0; i < columns; i++) {
             if (own[i] < height) {
-                open[lacking++] = i;
+                open[underfull++] = i;
             } else {
-                open[--rich] = i;
+                open[--overfull] = i;
             }
         }
-        while (lacking > 0 && rich < columns) {
-            int filled = open[--lacking];
-            int filler = open[rich];
+        while (underfull > 0 && overfull < columns) {
+            int filled = open[--underfull];
+            int filler = open[overfull];
             alias[filled] = filler;
             own[filler] -= height - own[filled];
             if (own[filler] < height) {
-                rich++;
-                open[lacking++] = filler;
+                overfull++;
+                open[underfull++] = filler;
             }
         }
     }
 
     /**
-     * An index.
+     * Draws an index.
      *
-     * @param random 64 random bits: the upper half picks the column, the lower the height
+     * @param random 64 random bits: the upper half picks the column, and the lower half picks the height
      */
     int draw(long random) {
         int column = (int) (((random >>> 32) * own.length) >>> 32);

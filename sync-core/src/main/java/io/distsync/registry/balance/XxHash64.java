@@ -1,12 +1,12 @@
 package io.distsync.registry.balance;
 
-/** XXH64 of the UTF-16 code units of a text, each as two bytes, the lower one first. */
+/** XXH64 of a string's UTF-16 code units, in little-endian byte order. */
 final class XxHash64 {
 
     /*
      * Written from the specification (Collet, xxHash fast digest algorithm, "XXH64 algorithm description"). UTF-16
-     * because a String yields it without a copy; its bytes are even in number, so the single byte that XXH64 may have to
-     * take at the end comes in pairs here. What this returns decides which instance has a key: it must never change.
+     * avoids copying the string, and trailing bytes always come in pairs. The result assigns keys to instances, so it
+     * must never change.
      */
 
     private static final long PRIME_1 = 0x9E3779B185EBCA87L;

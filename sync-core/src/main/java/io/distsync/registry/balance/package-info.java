@@ -1,4 +1,4 @@
-/** Which instance of a service gets the next call, and which gets none for a while because its calls failed. */
+/** Client-side load balancing: strategies that choose an instance, and ejection of failing instances. */
 @NullMarked
 package io.distsync.registry.balance;
 

@@ -259,17 +259,17 @@ class BalancerTest {
     @DisplayName("R34: what a call throws is thrown, and a failure, though judging it throws")
     void judgeThatThrows() {
         IllegalStateException wrong = new IllegalStateException("by the judge");
-        Balancer judged =
+        Balancer runAndRecord =
                 balancer(OutlierOptions.defaults().withConsecutiveFailures(1).withFailures(e -> {
                     throw wrong;
                 }));
-        assertThatThrownBy(() -> judged.call(instance -> {
+        assertThatThrownBy(() -> runAndRecord.call(instance -> {
                     throw new IOException("refused");
                 }))
                 .isInstanceOf(IOException.class)
                 .hasSuppressedException(wrong);
-        assertThat(judged.ejections()).hasSize(1);
-        assertThat(judged.jobCounts().total()).isZero();
+        assertThat(runAndRecord.ejections()).hasSize(1);
+        assertThat(runAndRecord.jobCounts().total()).isZero();
     }
 
     @Test

@@ -13,23 +13,26 @@ class StandingTest {
 
     @Test
     void eachEjectionIsLongerUpToTheMaximum() {
-        Standing standing = Standing.GOOD;
+        FailureHistory history = FailureHistory.GOOD;
         long now = Long.MAX_VALUE - BASE; // the monotonic clock may overflow
         for (int seconds : new int[] {10, 20, 30, 35, 35}) {
-            standing = standing.eject(now, OPTIONS);
-            assertThat(standing.untilNanos() - now)
+            history = history.eject(now, OPTIONS);
+            assertThat(history.untilNanos() - now)
                     .isEqualTo(Duration.ofSeconds(seconds).toNanos());
-            assertThat(standing.isOver(standing.untilNanos() - 1)).isFalse();
-            assertThat(standing.isOver(standing.untilNanos())).isTrue();
-            now = standing.untilNanos();
-            standing = standing.returned();
+            assertThat(history.isOver(history.untilNanos() - 1)).isFalse();
+            assertThat(history.isOver(history.untilNanos())).isTrue();
+            now = history.untilNanos();
+            history = history.returned();
         }
     }
 
     @Test
     void anEjectionIsForgottenForEachBaseTimeSince() {
-        Standing twice =
-                Standing.GOOD.eject(0, OPTIONS).returned().eject(BASE, OPTIONS).returned();
+        FailureHistory twice = FailureHistory.GOOD
+                .eject(0, OPTIONS)
+                .returned()
+                .eject(BASE, OPTIONS)
+                .returned();
         long until = twice.untilNanos();
         assertThat(twice.eject(until + BASE - 1, OPTIONS).ejections()).isEqualTo(3);
         assertThat(twice.eject(until + BASE, OPTIONS).ejections()).isEqualTo(2);
@@ -41,8 +44,8 @@ class StandingTest {
 
     @Test
     void aSuccessEndsARowOfFailures() {
-        Standing standing = Standing.GOOD.failed().failed();
-        assertThat(standing.failures()).isEqualTo(2);
-        assertThat(standing.succeeded()).isEqualTo(Standing.GOOD);
+        FailureHistory history = FailureHistory.GOOD.failed().failed();
+        assertThat(history.failures()).isEqualTo(2);
+        assertThat(history.succeeded()).isEqualTo(FailureHistory.GOOD);
     }
 }
