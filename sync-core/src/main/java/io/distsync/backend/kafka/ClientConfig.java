@@ -23,9 +23,9 @@ import org.apache.kafka.common.serialization.ByteArraySerializer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The clients of one backend. The application decides how they reach the brokers. Settings that guarantees or latency depend
- * on are always set here, because the application chose its own for other records. Each client has an id of its own, because
- * Kafka names its threads and MBeans by it.
+ * Configures and creates the Kafka clients of one backend. The application provides the connection settings. This class
+ * overrides the settings that affect guarantees or latency, because the application tuned them for its own records.
+ * Each client gets a unique id, which Kafka uses to name threads and MBeans.
  */
 final class ClientConfig {
 
@@ -34,17 +34,17 @@ final class ClientConfig {
     private static final int FETCH_BYTES = 50 << 20;
     private static final long BUFFER_BYTES = 32 << 20;
 
-    /** Of one partition: topics that share it are read as quickly as each alone. */
+    /** The fetch size per partition. It is large enough for topics that share a partition. */
     private static final int PARTITION_FETCH_BYTES = 1 << 20;
 
     private static final int REQUEST_TIMEOUT_MILLIS = 30_000;
 
     private static final String DEFAULT_ID = "distsync";
 
-    /** Long enough for topics that are seldom written; Kafka forgets the others after five minutes. */
+    /** Keeps the metadata of rarely written topics, which the producer would drop after five minutes. */
     private static final Duration METADATA_IDLE = Duration.ofDays(30);
 
-    /** There is no group, and Kafka refuses some of these without one, or in combination. */
+    /** The feed uses no consumer group, and Kafka rejects some of these settings without one. */
     private static final Set<String> GROUP_SETTINGS = Set.of(
             ConsumerConfig.GROUP_ID_CONFIG,
             ConsumerConfig.GROUP_INSTANCE_ID_CONFIG,
@@ -77,7 +77,6 @@ final class ClientConfig {
         this.maxPayloadBytes = maxPayloadBytes;
     }
 
-    /** For messages. */
     String bootstrapServers() {
         return String.valueOf(admin.get(CommonClientConfigs.BOOTSTRAP_SERVERS_CONFIG));
     }
@@ -94,12 +93,11 @@ final class ClientConfig {
         return new KafkaConsumer<>(consumerConfig(), new ByteArrayDeserializer(), new ByteArrayDeserializer());
     }
 
-    /** The size a record may have. */
     int maxRecordBytes() {
         return maxPayloadBytes + RecordFormat.OVERHEAD;
     }
 
-    /** Room for two of the largest commits: one on its way to the brokers, and the next. */
+    /** Returns room for two commits of maximum size: one in flight and the next. */
     private long bufferBytes() {
         long largestCommit = maxPayloadBytes + (long) Limits.MAX_MUTATIONS * RecordFormat.OVERHEAD;
         return Math.max(BUFFER_BYTES, 2 * largestCommit);
@@ -118,16 +116,16 @@ final class ClientConfig {
         config.put(ProducerConfig.ENABLE_IDEMPOTENCE_CONFIG, true);
         config.put(ProducerConfig.RETRIES_CONFIG, Integer.MAX_VALUE); // within delivery.timeout.ms
         config.put(ProducerConfig.MAX_IN_FLIGHT_REQUESTS_PER_CONNECTION, 5); // with more, the order is lost
-        // Threads of the Redis driver send, and must not block: what does not fit now stays in the outbox.
+        // Redis driver threads send and must not block. A commit that does not fit stays in the outbox.
         config.put(ProducerConfig.MAX_BLOCK_MS_CONFIG, 0);
         config.put(ProducerConfig.METADATA_MAX_IDLE_CONFIG, METADATA_IDLE.toMillis());
         config.put(ProducerConfig.LINGER_MS_CONFIG, 0);
         config.put(ProducerConfig.BATCH_SIZE_CONFIG, Math.min(BATCH_BYTES, maxRecordBytes()));
         config.put(ProducerConfig.MAX_REQUEST_SIZE_CONFIG, Math.max(REQUEST_BYTES, maxRecordBytes()));
         config.put(ProducerConfig.BUFFER_MEMORY_CONFIG, bufferBytes());
-        config.compute( // Kafka refuses one that is shorter than that of a request
+        config.compute( // Kafka rejects a delivery timeout below the request timeout.
                 ProducerConfig.DELIVERY_TIMEOUT_MS_CONFIG,
-                (name, given) -> Math.max(requestTimeout(config), within(2_000, given, 120_000)));
+                (name, given) -> Math.max(requestTimeout(config), clamp(2_000, given, 120_000)));
         config.remove(ProducerConfig.PARTITIONER_CLASS_CONFIG);
         config.keySet().removeIf(name -> name.startsWith("transaction"));
         return config;
@@ -139,7 +137,7 @@ final class ClientConfig {
         config.put(ConsumerConfig.ENABLE_AUTO_COMMIT_CONFIG, false);
         config.put(ConsumerConfig.AUTO_OFFSET_RESET_CONFIG, "none");
         config.put(ConsumerConfig.ALLOW_AUTO_CREATE_TOPICS_CONFIG, false);
-        // No record of this library is in a transaction, so the feed does not wait for the end of others.
+        // The library uses no transactions, so the feed need not wait for those of other producers.
         config.put(ConsumerConfig.ISOLATION_LEVEL_CONFIG, "read_uncommitted");
         config.put(ConsumerConfig.CHECK_CRCS_CONFIG, true);
         config.put(ConsumerConfig.MAX_POLL_RECORDS_CONFIG, ConsumerConfig.DEFAULT_MAX_POLL_RECORDS);
@@ -147,19 +145,19 @@ final class ClientConfig {
         config.put(ConsumerConfig.FETCH_MIN_BYTES_CONFIG, 1);
         config.put(ConsumerConfig.FETCH_MAX_BYTES_CONFIG, Math.max(FETCH_BYTES, maxRecordBytes()));
         config.put(ConsumerConfig.MAX_PARTITION_FETCH_BYTES_CONFIG, Math.max(PARTITION_FETCH_BYTES, maxRecordBytes()));
-        // A new partition, and the close of the consumer, wait for the fetch that is under way.
-        config.compute(ConsumerConfig.FETCH_MAX_WAIT_MS_CONFIG, (name, given) -> within(10, given, 500));
+        // Assigning a partition and closing the consumer both wait for the fetch in flight.
+        config.compute(ConsumerConfig.FETCH_MAX_WAIT_MS_CONFIG, (name, given) -> clamp(10, given, 500));
         return config;
     }
 
-    /** What the ids of these clients have in common. */
+    /** Returns the random part that the client ids share. */
     String id() {
         return id;
     }
 
     private Map<String, Object> common(Map<String, Object> given, String role) {
         Map<String, Object> config = new HashMap<>(given);
-        config.merge(CommonClientConfigs.CLIENT_ID_CONFIG, DEFAULT_ID, (name, ours) -> name);
+        config.merge(CommonClientConfigs.CLIENT_ID_CONFIG, DEFAULT_ID, (name, fallback) -> name);
         config.compute(CommonClientConfigs.CLIENT_ID_CONFIG, (key, name) -> name + "-" + id + "-" + role);
         config.put(CommonClientConfigs.REQUEST_TIMEOUT_MS_CONFIG, requestTimeout(config));
         config.put(CommonClientConfigs.RETRY_BACKOFF_MS_CONFIG, 100);
@@ -170,11 +168,11 @@ final class ClientConfig {
     }
 
     private static int requestTimeout(Map<String, Object> config) {
-        return within(1_000, config.get(CommonClientConfigs.REQUEST_TIMEOUT_MS_CONFIG), REQUEST_TIMEOUT_MILLIS);
+        return clamp(1_000, config.get(CommonClientConfigs.REQUEST_TIMEOUT_MS_CONFIG), REQUEST_TIMEOUT_MILLIS);
     }
 
-    /** The time that the application gives, moved into these bounds; the upper one is Kafka's default. */
-    private static int within(int least, @Nullable Object given, int most) {
+    /** Clamps the application's value. The upper bound is Kafka's default. */
+    private static int clamp(int least, @Nullable Object given, int most) {
         try {
             return given == null
                     ? most
@@ -186,7 +184,7 @@ final class ClientConfig {
         }
     }
 
-    /** Whether no name of a broker could be resolved, which may be different in a moment. */
+    /** Returns whether the failure means that no broker name resolves, which may be temporary. */
     static boolean isUnresolved(KafkaException failure) {
         return failure.getCause() instanceof ConfigException cause
                 && String.valueOf(cause.getMessage()).contains("No resolvable bootstrap");

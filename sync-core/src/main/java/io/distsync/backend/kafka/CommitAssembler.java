@@ -12,22 +12,22 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Puts the changes of one topic together to commits, as they come from one partition: those of a commit in any order, more
- * than once, and among those of others. Remembers a bounded number of unfinished commits, and so many bytes of them; what is
- * forgotten followers read from the log. Belongs to the thread that reads the partition.
+ * Reassembles the commits of one topic from records that may be reordered, duplicated and interleaved. The number and
+ * size of incomplete commits are bounded; subscriptions read evicted commits from the log. Only the polling thread uses
+ * this class.
  */
 final class CommitAssembler {
 
-    /** Commits of one topic are seldom sent at once, and hardly ever by more nodes than this. */
-    private static final int UNFINISHED = 16;
+    /** More nodes than this rarely send commits of one topic at the same time. */
+    private static final int MAX_INCOMPLETE = 16;
 
-    private final long mostBytes;
-    private @Nullable Map<Version, Parts> unfinished;
+    private final long maxBytes;
+    private @Nullable Map<Version, Parts> incomplete;
     private long bytes;
 
-    /** @param mostBytes of payloads that are kept */
-    CommitAssembler(long mostBytes) {
-        this.mostBytes = mostBytes;
+    /** @param maxBytes the limit for the payloads of incomplete commits */
+    CommitAssembler(long maxBytes) {
+        this.maxBytes = maxBytes;
     }
 
     private static final class Parts {
@@ -42,22 +42,22 @@ final class CommitAssembler {
         }
     }
 
-    /** The whole commit if this change was its last one missing, else {@code null}. */
+    /** Adds a change, and returns its commit if that is now complete. */
     @Nullable
     List<Change> add(Change change) {
         if (change.count() == 1) {
             return List.of(change);
         }
-        Map<Version, Parts> known = unfinished;
+        Map<Version, Parts> known = incomplete;
         if (known == null) {
             known = new LinkedHashMap<>();
-            unfinished = known;
+            incomplete = known;
         }
         Version commit = commitOf(change);
         Parts parts = known.get(commit);
         if (parts == null) {
-            if (known.size() == UNFINISHED) {
-                forgetFirst(known);
+            if (known.size() == MAX_INCOMPLETE) {
+                evictOldest(known);
             }
             parts = new Parts(change.count());
             known.put(commit, parts);
@@ -71,8 +71,8 @@ final class CommitAssembler {
         parts.bytes += size;
         bytes += size;
         if (parts.missing > 0) {
-            while (bytes > mostBytes) {
-                forgetFirst(known);
+            while (bytes > maxBytes) {
+                evictOldest(known);
             }
             return null;
         }
@@ -83,7 +83,7 @@ final class CommitAssembler {
         return whole;
     }
 
-    private void forgetFirst(Map<Version, Parts> known) {
+    private void evictOldest(Map<Version, Parts> known) {
         Iterator<Parts> oldest = known.values().iterator();
         bytes -= oldest.next().bytes;
         oldest.remove();
@@ -94,7 +94,7 @@ final class CommitAssembler {
         return payload == null ? 0 : payload.bytes().length;
     }
 
-    /** The same for all changes of a commit: where it begins, and the hash that their links share. */
+    /** Identifies the commit by its first revision and the hash that all its links share. */
     private static Version commitOf(Change change) {
         Version version = change.version();
         return new Version(version.epoch(), version.revision() - change.index(), version.link() >>> Byte.SIZE);

@@ -37,28 +37,27 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps topics in Redis, as {@link RedisSyncBackend} does, and broadcasts their changes by Kafka: for followers on other
- * nodes, and for whoever else reads them there. Redis holds the truth. A commit is one when Redis has it, whatever becomes of
- * Kafka; its broadcast follows, and is caught up by any node if whoever made it is gone.
+ * A backend that stores topics in Redis, like {@link RedisSyncBackend}, and broadcasts their changes through Kafka to
+ * other nodes and external consumers. Redis is the source of truth: a commit takes effect there even if Kafka is down.
+ * If the committing node dies before the broadcast, another node sends it.
  *
- * <p>Each change is a record (docs/kafka.md says what it looks like). Those of one topic are in one partition, and nearly
- * always in their order; they may come twice, and out of order after a failure or from several nodes. Followers of a
- * backend see neither: what does not fit they ask Redis for, as well as what has not come within a second.
+ * <p>Each change is one record, in the format of docs/kafka.md. All records of a topic go to one partition. They may be
+ * duplicated, and failures or concurrent writers may reorder them. Subscriptions hide this: they read gaps, and records
+ * that are a second late, from Redis.
  *
- * <p>Kafka may be away when the backend is made, and later; followers read from Redis then, and {@link #info()} says so.
+ * <p>While Kafka is unreachable, even at startup, subscriptions read from Redis and {@link #info()} reports the outage.
  */
 public final class KafkaSyncBackend implements SyncBackend {
 
     /*
-     * Threads. Commits are sent by the thread of the Redis driver that brings their result, after whoever waits was told.
-     * One thread reads records and calls followers (RecordFeed); one scheduler's thread looks after topics and brokers; the
-     * producer and the admin client have theirs. Nothing here blocks but close().
+     * Threads. The Redis driver's thread completes a commit and then sends its records. The thread of RecordFeed reads
+     * records and delivers them. The scheduler monitors Kafka topics and brokers. Only awaitTopics() and close() block.
      */
 
     private static final Logger log = LoggerFactory.getLogger(KafkaSyncBackend.class);
 
     private final RedisSyncBackend store;
-    private final Carrier carrier;
+    private final KafkaBroadcaster broadcaster;
     private final Scheduler scheduler;
     private final Outbox outbox;
     private final Duration brokerWait;
@@ -68,16 +67,16 @@ public final class KafkaSyncBackend implements SyncBackend {
         TopicNames names = new TopicNames(builder.store.prefix(), builder.topics);
         scheduler = Scheduler.givenOrThreaded(builder.scheduler, "distsync-kafka");
         brokerWait = builder.brokerWait;
-        carrier = new Carrier(clients, names, builder.targets(clients), scheduler, builder.time);
+        broadcaster = new KafkaBroadcaster(clients, names, builder.kafkaTopics(clients), scheduler, builder.time);
         try {
-            store = builder.store.broadcaster(carrier).build();
+            store = builder.store.broadcaster(broadcaster).build();
         } catch (RuntimeException e) {
             scheduler.close();
             throw e;
         }
         outbox = store.outbox();
         try {
-            carrier.start(outbox);
+            broadcaster.start(outbox);
         } catch (RuntimeException e) {
             close();
             throw e;
@@ -85,11 +84,10 @@ public final class KafkaSyncBackend implements SyncBackend {
     }
 
     /**
-     * A backend on a store that was not built yet; this one builds and closes it.
+     * Returns a builder. The Kafka backend builds and closes the Redis backend.
      *
-     * @param store where topics are kept
-     * @param config of Kafka's clients, as its documentation names the settings: {@code bootstrap.servers}, and what it
-     *     takes to be let in
+     * @param store the builder of the Redis backend
+     * @param config the Kafka client properties, such as {@code bootstrap.servers} and the security settings
      */
     public static Builder builder(RedisSyncBackend.Builder store, Map<String, ?> config) {
         return new Builder(store, config);
@@ -102,40 +100,41 @@ public final class KafkaSyncBackend implements SyncBackend {
 
     @Override
     public CompletionStage<CommitResult> commit(Commit commit) {
-        CompletableFuture<CommitResult> told = new CompletableFuture<>();
+        CompletableFuture<CommitResult> response = new CompletableFuture<>();
         store.commit(commit).whenComplete((result, failure) -> {
             if (result == null) {
-                told.completeExceptionally(Objects.requireNonNull(failure));
+                response.completeExceptionally(Objects.requireNonNull(failure));
                 return;
             }
             List<Change> changes = changes(commit, result);
             if (changes.isEmpty() || brokerWait.isZero()) {
-                told.complete(result);
+                response.complete(result);
             }
             try {
                 if (!changes.isEmpty()) {
-                    tellAfter(carrier.send(commit.topic(), changes), told, result);
+                    completeAfter(broadcaster.send(commit.topic(), changes), response, result);
                 }
-            } catch (RuntimeException e) { // committed is committed
+            } catch (RuntimeException e) { // The commit succeeded, and the outbox retries the broadcast.
                 LogEvent.BROADCAST_HANDOVER_FAILED
                         .on(log)
                         .setCause(e)
-                        .log("topic '{}': a commit could not be handed to Kafka", commit.topic());
-                told.complete(result);
+                        .log("Failed to pass a commit of topic '{}' to the Kafka producer", commit.topic());
+                response.complete(result);
             }
         });
-        return told;
+        return response;
     }
 
-    private void tellAfter(CompletableFuture<Boolean> sent, CompletableFuture<CommitResult> told, CommitResult result) {
-        if (!told.isDone() && !sent.isDone()) {
-            Scheduler.Cancellable late = scheduler.schedule(() -> told.complete(result), brokerWait);
+    private void completeAfter(
+            CompletableFuture<Boolean> sent, CompletableFuture<CommitResult> response, CommitResult result) {
+        if (!response.isDone() && !sent.isDone()) {
+            Scheduler.Cancellable late = scheduler.schedule(() -> response.complete(result), brokerWait);
             var unused = sent.whenComplete((arrived, failure) -> {
                 late.cancel();
-                told.complete(result);
+                response.complete(result);
             });
         } else {
-            told.complete(result);
+            response.complete(result);
         }
     }
 
@@ -161,11 +160,11 @@ public final class KafkaSyncBackend implements SyncBackend {
     @Override
     public Subscription follow(String topic, Version after, Scope scope, ChangeListener listener) {
         Subscription subscription = store.follow(topic, after, scope, listener);
-        carrier.follow(topic);
+        broadcaster.follow(topic);
         AtomicBoolean ended = new AtomicBoolean();
         return () -> {
             if (ended.compareAndSet(false, true)) {
-                carrier.unfollow(topic);
+                broadcaster.unfollow(topic);
             }
             subscription.close();
         };
@@ -190,38 +189,41 @@ public final class KafkaSyncBackend implements SyncBackend {
                 info.maxPayloadBytes(),
                 info.unreachableSince(),
                 info.details(),
-                carrier.info(outbox.waiting()));
+                broadcaster.info(outbox.waiting()));
     }
 
     /**
-     * Waits until every Kafka topic was looked at, made where it was missing, and can be sent to if it is usable, or a broker
-     * failed to answer once. What is committed before has to wait for its broadcast for two seconds.
+     * Waits until every Kafka topic is ready or known to be unusable, or until a heartbeat fails. Commits made before
+     * that are broadcast from the outbox, two seconds later.
      *
-     * @param patience how long brokers are given to answer
-     * @return why a Kafka topic cannot be used, or {@code null} if all can, or no broker answered
+     * @param timeout the maximum time to wait for the brokers
+     * @return the reason why a Kafka topic is unusable, or {@code null} if all are usable or no broker responded
      */
-    public @Nullable String awaitTopics(Duration patience) throws InterruptedException {
+    public @Nullable String awaitTopics(Duration timeout) throws InterruptedException {
         try {
-            carrier.looked().get(patience.toMillis(), TimeUnit.MILLISECONDS);
+            broadcaster.firstInspection().get(timeout.toMillis(), TimeUnit.MILLISECONDS);
         } catch (TimeoutException e) {
-            return carrier.refusal();
+            return broadcaster.topicProblem();
         } catch (ExecutionException e) {
-            throw new IllegalStateException("never fails", e);
+            throw new IllegalStateException("the first check of the Kafka topics failed unexpectedly", e);
         }
-        return carrier.refusal();
+        return broadcaster.topicProblem();
     }
 
     /** For tests. */
-    Carrier carrier() {
-        return carrier;
+    KafkaBroadcaster broadcaster() {
+        return broadcaster;
     }
 
-    /** What is being sent is given two seconds to arrive if there is a broker; what does not stays in the outbox. */
+    /**
+     * Waits up to two seconds for records in flight if a broker is reachable. Unacknowledged commits stay in the
+     * outbox.
+     */
     @Override
     public void close() {
         scheduler.close();
         try {
-            carrier.close();
+            broadcaster.close();
         } finally {
             store.close();
         }
@@ -252,9 +254,9 @@ public final class KafkaSyncBackend implements SyncBackend {
         }
 
         /**
-         * Settings of the producer in place of those for all clients: how it reaches the brokers, and compression. Those that
-         * guarantees or latency depend on are always the backend's, such as {@code acks}, {@code linger.ms} and sizes. An
-         * interceptor gets byte arrays.
+         * Sets the producer's properties, such as connection and compression, in place of the common ones. The backend
+         * overrides properties that affect guarantees or latency, such as {@code acks}, {@code linger.ms} and sizes.
+         * Interceptors receive byte arrays.
          */
         public Builder producer(Map<String, ?> value) {
             producer = Map.copyOf(value);
@@ -262,8 +264,8 @@ public final class KafkaSyncBackend implements SyncBackend {
         }
 
         /**
-         * Settings of the consumer in place of those for all clients. Those that guarantees or latency depend on are always
-         * the backend's, such as the ones of groups, offsets and fetches. An interceptor gets byte arrays.
+         * Sets the consumer's properties in place of the common ones. The backend overrides properties that affect
+         * guarantees or latency, such as those for groups, offsets and fetches. Interceptors receive byte arrays.
          */
         public Builder consumer(Map<String, ?> value) {
             consumer = Map.copyOf(value);
@@ -271,8 +273,8 @@ public final class KafkaSyncBackend implements SyncBackend {
         }
 
         /**
-         * Topics that have a Kafka topic of their own; all others share one. Every node has to name the same: changes of a
-         * topic that is looked for elsewhere are read from Redis, a second later.
+         * Sets the topics that get a dedicated Kafka topic. All other topics share one. Use the same set on every node.
+         * A node with a different set misses the records and reads the changes from Redis a second later.
          */
         public Builder topics(Set<String> value) {
             topics = Set.copyOf(value);
@@ -280,15 +282,18 @@ public final class KafkaSyncBackend implements SyncBackend {
         }
 
         /**
-         * Whether Kafka topics that are missing are made, and those that do not take the largest payloads are changed; if
-         * not, they are refused.
+         * Sets whether the backend creates missing Kafka topics and corrects their settings. The default is true. If
+         * false, the backend reports such topics as unusable.
          */
         public Builder createTopics(boolean value) {
             createTopics = value;
             return this;
         }
 
-        /** How many partitions the shared Kafka topic is made with; those of one topic get one, which keeps its order. */
+        /**
+         * Sets the number of partitions for creating the shared Kafka topic. The default is 6. A dedicated Kafka topic
+         * has one partition.
+         */
         public Builder partitions(int value) {
             if (value < 1 || value > 10_000) {
                 throw new IllegalArgumentException("partitions must be from 1 to 10000, but is " + value);
@@ -297,7 +302,7 @@ public final class KafkaSyncBackend implements SyncBackend {
             return this;
         }
 
-        /** How many replicas Kafka topics are made with; what the brokers do by default if it is not set. */
+        /** Sets the replication factor of new Kafka topics. The default is the brokers' default. */
         public Builder replicationFactor(int value) {
             if (value < 1 || value > Short.MAX_VALUE) {
                 throw new IllegalArgumentException(
@@ -307,7 +312,7 @@ public final class KafkaSyncBackend implements SyncBackend {
             return this;
         }
 
-        /** How long Kafka topics that are made keep records; what the brokers do by default if it is not set. */
+        /** Sets the retention time of new Kafka topics. The default is the brokers' default. */
         public Builder retention(Duration value) {
             if (value.toMillis() < 1) {
                 throw new IllegalArgumentException("retention must be at least 1 ms, but is " + Text.of(value));
@@ -317,8 +322,8 @@ public final class KafkaSyncBackend implements SyncBackend {
         }
 
         /**
-         * Makes each commit wait for its broadcast, but no longer than this: it is committed anyway, and a broker that is
-         * away delays it and does no more. Not at all by default.
+         * Sets how long a commit waits for the acknowledgement of its broadcast. The commit succeeds even if this time
+         * elapses. The default is zero.
          */
         public Builder waitForBroker(Duration longest) {
             if (longest.isNegative() || longest.compareTo(Duration.ofMinutes(5)) > 0) {
@@ -329,7 +334,10 @@ public final class KafkaSyncBackend implements SyncBackend {
             return this;
         }
 
-        /** How often the brokers are asked for a sign of life; silence shows after twice this. */
+        /**
+         * Sets the interval between broker heartbeats. A heartbeat fails after twice this time. The default is 1
+         * second.
+         */
         public Builder heartbeat(Duration value) {
             if (value.compareTo(Duration.ofMillis(10)) < 0 || value.compareTo(Duration.ofMinutes(1)) > 0) {
                 throw new IllegalArgumentException(
@@ -339,22 +347,25 @@ public final class KafkaSyncBackend implements SyncBackend {
             return this;
         }
 
-        /** For {@link BackendInfo#broadcast()}. */
+        /** Sets the clock for the timestamps in {@link BackendInfo#broadcast()}. */
         public Builder time(TimeSource value) {
             time = Objects.requireNonNull(value, "time");
             return this;
         }
 
-        /** What looks after brokers and topics; stays the caller's to close. If not set, there is a thread for it. */
+        /**
+         * Sets the scheduler that monitors brokers and Kafka topics. The caller closes it. By default, the backend
+         * starts its own thread.
+         */
         public Builder scheduler(Scheduler value) {
             scheduler = Objects.requireNonNull(value, "scheduler");
             return this;
         }
 
         /**
-         * Makes the backend, which begins to connect and returns without waiting for it.
+         * Creates the backend, which connects in the background.
          *
-         * @throws org.apache.kafka.common.KafkaException if Kafka's clients do not take their settings
+         * @throws org.apache.kafka.common.KafkaException if the client settings are invalid
          */
         public KafkaSyncBackend build() {
             return new KafkaSyncBackend(this);
@@ -364,8 +375,8 @@ public final class KafkaSyncBackend implements SyncBackend {
             return new ClientConfig(config, producer, consumer, store.maxPayloadBytes());
         }
 
-        private Targets.Settings targets(ClientConfig clients) {
-            return new Targets.Settings(
+        private KafkaTopics.Settings kafkaTopics(ClientConfig clients) {
+            return new KafkaTopics.Settings(
                     createTopics, partitions, replication, retention, clients.maxRecordBytes(), heartbeat);
         }
     }

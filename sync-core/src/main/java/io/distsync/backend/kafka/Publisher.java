@@ -24,33 +24,32 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Sends commits to Kafka, each change as a record. A commit that is there goes out of the outbox; one that is not, for whatever
- * reason, stays in it and comes again. Nothing is repeated here, apart from what the producer does by itself.
+ * Sends commits to Kafka, one record per change, and removes acknowledged commits from the outbox. This class does not
+ * retry: a failed commit stays in the outbox, which offers it again later.
  */
 final class Publisher {
 
     /*
-     * Threads. Commits come from threads of the Redis driver, those of one topic in their order unless they are late;
-     * the producer takes records of one caller in the order they come. Results come on the producer's thread, or at once
-     * on the caller's if a record was not taken.
+     * Threads. Redis driver threads send the commits of a topic in order, except for retries from the outbox. Callbacks
+     * run on the producer's thread, or on the caller's thread if the producer rejects a record immediately.
      */
 
     private static final Logger log = LoggerFactory.getLogger(Publisher.class);
 
     private static final Duration LOOK_UP = Duration.ofMillis(10);
-    private static final Duration MEMORY = Duration.ofSeconds(30);
+    private static final Duration PROBLEM_RETENTION = Duration.ofSeconds(30);
     private static final Duration LONGEST_LOOK_UP = Duration.ofSeconds(1);
 
-    /** One in so many questions is answered with yes though sending fails, to see whether it still does. */
-    private static final int PROBE = 8;
+    /** While sending fails, every nth availability check still succeeds, to detect a recovery. */
+    private static final int PROBE_EVERY = 8;
 
     private final Producer<byte[], byte[]> producer;
-    private final Targets targets;
+    private final KafkaTopics kafkaTopics;
     private final Outbox outbox;
     private final Scheduler scheduler;
     private final Map<String, CompletableFuture<Void>> lookUps = new ConcurrentHashMap<>();
-    private final Map<Id, Sending> underWay = new ConcurrentHashMap<>();
-    private final AtomicInteger questions = new AtomicInteger();
+    private final Map<Id, PendingCommit> inFlight = new ConcurrentHashMap<>();
+    private final AtomicInteger availabilityChecks = new AtomicInteger();
     private final AtomicLong failures = new AtomicLong();
     private final AtomicBoolean forgetting = new AtomicBoolean();
     private volatile @Nullable String problem;
@@ -58,15 +57,15 @@ final class Publisher {
 
     private record Id(String topic, Version last) {}
 
-    Publisher(Producer<byte[], byte[]> producer, Targets targets, Outbox outbox, Scheduler scheduler) {
+    Publisher(Producer<byte[], byte[]> producer, KafkaTopics kafkaTopics, Outbox outbox, Scheduler scheduler) {
         this.producer = producer;
-        this.targets = targets;
+        this.kafkaTopics = kafkaTopics;
         this.outbox = outbox;
         this.scheduler = scheduler;
     }
 
-    /** A commit whose records are with the producer. */
-    private final class Sending implements Callback {
+    /** A commit whose records await acknowledgement. */
+    private final class PendingCommit implements Callback {
 
         private final Id id;
         private final AtomicInteger missing;
@@ -74,7 +73,7 @@ final class Publisher {
         private volatile @Nullable Throwable failure;
         private volatile boolean handedOver;
 
-        Sending(Id id, int records) {
+        PendingCommit(Id id, int records) {
             this.id = id;
             missing = new AtomicInteger(records);
         }
@@ -91,7 +90,7 @@ final class Publisher {
             if (missing.addAndGet(-records) > 0) {
                 return;
             }
-            underWay.remove(id);
+            inFlight.remove(id);
             Throwable cause = failure;
             if (cause == null) {
                 problem = null;
@@ -104,9 +103,9 @@ final class Publisher {
     }
 
     /**
-     * Lets the producer learn of a topic, which it does in the background; nothing is sent before it has.
+     * Starts loading the producer's metadata for a Kafka topic. No record is sent before it is loaded.
      *
-     * @return completes when it has, and never fails
+     * @return a future that completes when the metadata is loaded, and never fails
      */
     CompletableFuture<Void> prepare(String kafkaTopic) {
         CompletableFuture<Void> begun = new CompletableFuture<>();
@@ -126,7 +125,7 @@ final class Publisher {
             var unused = producer.partitionsFor(kafkaTopic);
             found.complete(null);
         } catch (KafkaException e) {
-            log.trace("Kafka topic {} is being looked up", kafkaTopic, e);
+            log.trace("Waiting for the metadata of Kafka topic {}", kafkaTopic, e);
             Duration next = pause.compareTo(LONGEST_LOOK_UP) < 0 ? pause.multipliedBy(2) : pause;
             scheduler.schedule(() -> lookUp(kafkaTopic, found, next), pause);
         }
@@ -137,28 +136,28 @@ final class Publisher {
         return lookUp != null && lookUp.isDone();
     }
 
-    /** Whether commits of others can be taken: not while sending fails, apart from a try now and then. */
+    /** Returns whether this node should take over commits from the outbox. */
     boolean isAble() {
-        List<String> usable = targets.usable();
+        List<String> usable = kafkaTopics.usable();
         return !usable.isEmpty()
                 && usable.stream().allMatch(this::isPrepared)
-                && (problem == null || questions.incrementAndGet() % PROBE == 0);
+                && (problem == null || availabilityChecks.incrementAndGet() % PROBE_EVERY == 0);
     }
 
     /**
-     * Sends a commit, unless it is being sent.
+     * Sends a commit, unless it is already in flight.
      *
-     * @return completes with whether the brokers have it; never fails
+     * @return a future that states whether the brokers acknowledged the commit, and never fails
      */
     CompletableFuture<Boolean> send(String topic, List<Change> commit) {
-        Targets.Target target = targets.of(topic);
+        KafkaTopics.KafkaTopic target = kafkaTopics.of(topic);
         int partitions = target.partitions();
         if (closed || partitions == 0 || !isPrepared(target.name())) {
             return CompletableFuture.completedFuture(false);
         }
         Id id = new Id(topic, commit.get(commit.size() - 1).version());
-        Sending sending = new Sending(id, commit.size());
-        Sending present = underWay.putIfAbsent(id, sending);
+        PendingCommit sending = new PendingCommit(id, commit.size());
+        PendingCommit present = inFlight.putIfAbsent(id, sending);
         if (present != null) {
             return present.done;
         }
@@ -171,7 +170,7 @@ final class Publisher {
                         producer.send(RecordFormat.record(target.name(), partition, key, commit.get(taken)), sending);
                 taken++;
             }
-        } catch (Throwable e) { // a library for compression that cannot be loaded, for example
+        } catch (Throwable e) { // For example, a compression library failed to load.
             sending.failure = e;
         }
         sending.handedOver = sending.failure == null;
@@ -181,38 +180,38 @@ final class Publisher {
         return sending.done;
     }
 
-    /** Commits that are with the producer. */
-    int underWay() {
-        return underWay.size();
+    /** Returns the number of commits that await acknowledgement. */
+    int inFlight() {
+        return inFlight.size();
     }
 
-    /** Why sending fails though there is a broker, or {@code null}. */
+    /** Returns the reason why sending fails although a broker is reachable, or {@code null}. */
     @Nullable
     String problem() {
         return problem;
     }
 
-    private void failed(Sending sending, Throwable failure) {
+    private void failed(PendingCommit sending, Throwable failure) {
         Id id = sending.id;
         boolean isTimeout = failure instanceof TimeoutException;
         if (isTimeout && !sending.handedOver && !(failure instanceof BufferExhaustedException)) {
-            lookUpAgain(targets.of(id.topic()).name());
-        } else if (!closed && !(isTimeout && !targets.isReachable())) {
+            lookUpAgain(kafkaTopics.of(id.topic()).name());
+        } else if (!closed && !(isTimeout && !kafkaTopics.isReachable())) {
             long count = failures.incrementAndGet();
             if (problem == null) {
                 LogEvent.BROADCAST_FAILED
                         .on(log)
                         .setCause(failure)
-                        .log("topic '{}': {} was not broadcast and is going to be tried again", id.topic(), id.last());
+                        .log("Broadcast of topic '{}' at {} failed; the outbox will retry it", id.topic(), id.last());
             }
             problem = "broadcasting fails: " + failure;
             forgetLater(count);
             return;
         }
-        log.debug("topic '{}': {} was not broadcast in time", id.topic(), id.last(), failure);
+        log.debug("Broadcast of topic '{}' at {} timed out", id.topic(), id.last(), failure);
     }
 
-    /** The producer knows the topic no more: it forgets what it knew when no broker is left that it could ask. */
+    /** Reloads the metadata, which the producer drops when it loses all brokers. */
     private void lookUpAgain(String kafkaTopic) {
         CompletableFuture<Void> known = lookUps.get(kafkaTopic);
         if (known != null && known.isDone() && lookUps.remove(kafkaTopic, known)) {
@@ -220,10 +219,10 @@ final class Publisher {
         }
     }
 
-    /** A problem that has not shown for a while may be over; whoever sends next will see. */
+    /** Clears the reported problem after a period without new failures. */
     private void forgetLater(long known) {
         if (forgetting.compareAndSet(false, true)) {
-            scheduler.schedule(() -> forgetUnlessMoreThan(known), MEMORY);
+            scheduler.schedule(() -> forgetUnlessMoreThan(known), PROBLEM_RETENTION);
         }
     }
 
@@ -237,9 +236,9 @@ final class Publisher {
         }
     }
 
-    /** Gives what is under way so long to arrive. */
-    void close(Duration patience) {
+    /** Waits up to the timeout for records in flight. */
+    void close(Duration timeout) {
         closed = true;
-        producer.close(patience);
+        producer.close(timeout);
     }
 }

@@ -1,7 +1,7 @@
 package io.distsync.backend.kafka;
 
 import io.distsync.backend.Change;
-import io.distsync.backend.kafka.Targets.Target;
+import io.distsync.backend.kafka.KafkaTopics.KafkaTopic;
 import io.distsync.backend.redis.Outbox;
 import io.distsync.backend.support.MalformedDataException;
 import io.distsync.log.LogEvent;
@@ -33,48 +33,48 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Reads the partitions of the topics that are followed here, from their end on, and hands whole commits to the followers.
- * Partitions are assigned by hand: there is no group, and nothing of a node is left on a broker.
+ * Reads the partitions of the subscribed topics from their end, and delivers complete commits. The feed assigns
+ * partitions manually, without a consumer group, so a node leaves no state on the brokers.
  *
- * <p>This is the fast way only. What was committed before a partition is read, and what does not come, followers read from
- * the log of the store; offsets mean nothing to them, so neither holes nor records of others matter.
+ * <p>This is only the fast path. Subscriptions read earlier and missing commits from the store's log. They do not use
+ * offsets, so offset gaps and foreign records are harmless.
  */
 final class RecordFeed {
 
     /*
-     * Threads. One thread of its own polls, and owns the consumer and the assemblers' contents. Who follows what, and which
-     * partitions are to be read, is guarded by the monitor; the thread takes it over before each poll, and waits on the
-     * monitor while there is nothing to read. Offsets are looked up by the admin client, so that a broker that is away
-     * holds up nobody. "read" and "followed" are for threads that only ask.
+     * Threads. One dedicated thread polls, and only it uses the consumer and the assemblers' contents. The monitor
+     * guards the subscriptions and the wanted partitions. The thread applies them before each poll, and waits on the
+     * monitor while there are none. The admin client looks up offsets asynchronously, so an unreachable broker blocks
+     * no caller. Any thread may read "assigned" and "assemblers".
      */
 
     private static final Logger log = LoggerFactory.getLogger(RecordFeed.class);
 
     private static final Duration POLL = Duration.ofSeconds(1);
-    private static final Duration PAUSE = Duration.ofMillis(500);
-    private static final Duration FORBIDDEN = Duration.ofSeconds(10);
-    private static final Duration LAST_WORDS = Duration.ofSeconds(1);
-    private static final Duration END = Duration.ofSeconds(5);
+    private static final Duration RETRY_DELAY = Duration.ofMillis(500);
+    private static final Duration AUTHORIZATION_RETRY = Duration.ofSeconds(10);
+    private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(1);
+    private static final Duration JOIN_TIMEOUT = Duration.ofSeconds(5);
 
-    /** So many records of the largest size are kept of the unfinished commits of a topic. */
+    /** The buffer for the incomplete commits of one topic, in records of maximum size. */
     private static final long LARGEST_RECORDS = 4;
 
     private final Supplier<Consumer<byte[], byte[]>> consumers;
     private final Admin admin;
-    private final Targets targets;
+    private final KafkaTopics kafkaTopics;
     private final Outbox outbox;
     private final Scheduler scheduler;
-    private final long mostUnfinishedBytes;
+    private final long maxIncompleteBytes;
     private final Thread thread;
 
-    private final Map<String, CommitAssembler> followed = new ConcurrentHashMap<>();
-    private final Map<String, TopicPartition> places = new ConcurrentHashMap<>();
-    private volatile Set<TopicPartition> read = Set.of();
+    private final Map<String, CommitAssembler> assemblers = new ConcurrentHashMap<>();
+    private final Map<String, TopicPartition> partitionByTopic = new ConcurrentHashMap<>();
+    private volatile Set<TopicPartition> assigned = Set.of();
     private volatile @Nullable String problem;
     private volatile long malformed;
     private volatile long delivered;
 
-    // monitor
+    // Guarded by the monitor.
     private final Map<TopicPartition, Long> located = new HashMap<>();
     private final Set<TopicPartition> locating = new HashSet<>();
     private boolean changed;
@@ -84,16 +84,16 @@ final class RecordFeed {
     RecordFeed(
             Supplier<Consumer<byte[], byte[]>> consumers,
             Admin admin,
-            Targets targets,
+            KafkaTopics kafkaTopics,
             Outbox outbox,
             Scheduler scheduler,
             int maxRecordBytes) {
         this.consumers = consumers;
         this.admin = admin;
-        this.targets = targets;
+        this.kafkaTopics = kafkaTopics;
         this.outbox = outbox;
         this.scheduler = scheduler;
-        mostUnfinishedBytes = LARGEST_RECORDS * maxRecordBytes;
+        maxIncompleteBytes = LARGEST_RECORDS * maxRecordBytes;
         thread = new Thread(this::run, "distsync-kafka-feed");
         thread.setDaemon(true);
     }
@@ -102,93 +102,98 @@ final class RecordFeed {
         thread.start();
     }
 
-    /** Whether records of the topic are being read. */
+    /** Returns whether the feed currently reads the topic's partition. */
     boolean brings(String topic) {
-        TopicPartition place = places.get(topic);
-        return place != null && read.contains(place) && targets.of(topic).partitions() > 0;
+        TopicPartition partition = partitionByTopic.get(topic);
+        return partition != null
+                && assigned.contains(partition)
+                && kafkaTopics.of(topic).partitions() > 0;
     }
 
-    /** Why something cannot be read though there is a broker, or {@code null}. */
+    /** Returns the reason why reading fails although a broker is reachable, or {@code null}. */
     @Nullable
     String problem() {
         return problem;
     }
 
-    /** Records that were not ours, or damaged. */
+    /** Returns the number of malformed records. */
     long malformed() {
         return malformed;
     }
 
-    /** Commits handed to followers. */
+    /** Returns the number of delivered commits. */
     long delivered() {
         return delivered;
     }
 
     synchronized void follow(String topic) {
-        followed.put(topic, new CommitAssembler(mostUnfinishedBytes));
-        place(topic);
+        assemblers.put(topic, new CommitAssembler(maxIncompleteBytes));
+        choosePartition(topic);
     }
 
     synchronized void unfollow(String topic) {
-        followed.remove(topic);
-        TopicPartition place = places.remove(topic);
-        if (place != null && !places.containsValue(place)) {
-            located.remove(place);
+        assemblers.remove(topic);
+        TopicPartition partition = partitionByTopic.remove(topic);
+        if (partition != null && !partitionByTopic.containsValue(partition)) {
+            located.remove(partition);
             change();
         }
     }
 
-    /** A Kafka topic can be used, or has got other partitions. */
-    synchronized void ready(Target target) {
-        for (String topic : followed.keySet()) {
-            if (targets.of(topic) == target) {
-                place(topic);
+    /** Updates the assignment after a Kafka topic became usable or changed its partition count. */
+    synchronized void ready(KafkaTopic target) {
+        for (String topic : assemblers.keySet()) {
+            if (kafkaTopics.of(topic) == target) {
+                choosePartition(topic);
             }
         }
     }
 
-    private void place(String topic) {
-        Target target = targets.of(topic);
+    private void choosePartition(String topic) {
+        KafkaTopic target = kafkaTopics.of(topic);
         int partitions = target.partitions();
         if (partitions > 0) {
-            TopicPartition place =
+            TopicPartition partition =
                     new TopicPartition(target.name(), RecordFormat.partition(RecordFormat.key(topic), partitions));
-            TopicPartition before = places.put(topic, place);
-            if (before != null && !places.containsValue(before)) {
+            TopicPartition before = partitionByTopic.put(topic, partition);
+            if (before != null && !partitionByTopic.containsValue(before)) {
                 located.remove(before);
                 change();
             }
-            locate(place);
+            locate(partition);
         }
     }
 
-    /** Finds the end of a partition: what comes behind it, is read. */
-    private synchronized void locate(TopicPartition place) {
-        if (closed || located.containsKey(place) || !places.containsValue(place) || !locating.add(place)) {
+    /** Looks up the end offset of a partition, where reading starts. */
+    private synchronized void locate(TopicPartition partition) {
+        if (closed
+                || located.containsKey(partition)
+                || !partitionByTopic.containsValue(partition)
+                || !locating.add(partition)) {
             return;
         }
-        admin.listOffsets(Map.of(place, OffsetSpec.latest()))
-                .partitionResult(place)
+        admin.listOffsets(Map.of(partition, OffsetSpec.latest()))
+                .partitionResult(partition)
                 .toCompletionStage()
                 .whenComplete((end, failure) -> {
                     if (failure == null) {
-                        located(place, end.offset());
+                        located(partition, end.offset());
                     } else {
-                        log.debug("the end of {} could not be found", place, failure);
-                        scheduler.schedule(() -> locateAgain(place), PAUSE);
+                        log.debug("Failed to look up the end offset of {}", partition, failure);
+                        scheduler.schedule(() -> locateAgain(partition), RETRY_DELAY);
                     }
                 });
     }
 
-    private synchronized void locateAgain(TopicPartition place) {
-        locating.remove(place);
-        locate(place);
+    private synchronized void locateAgain(TopicPartition partition) {
+        locating.remove(partition);
+        locate(partition);
     }
 
-    private synchronized void located(TopicPartition place, long end) {
-        locating.remove(place);
-        if (places.containsValue(place)) {
-            located.put(place, end);
+    private synchronized void located(TopicPartition partition, long end) {
+        locating.remove(partition);
+        if (partitionByTopic.containsValue(partition)) {
+            located.put(partition, end);
             change();
         }
     }
@@ -202,7 +207,7 @@ final class RecordFeed {
         }
     }
 
-    /** Ends the thread and waits for it, but not from a listener. */
+    /** Stops the polling thread and waits for it, unless the caller is that thread. */
     void close() {
         synchronized (this) {
             closed = true;
@@ -210,7 +215,7 @@ final class RecordFeed {
         }
         if (Thread.currentThread() != thread) {
             try {
-                thread.join(END.toMillis());
+                thread.join(JOIN_TIMEOUT.toMillis());
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
             }
@@ -229,8 +234,8 @@ final class RecordFeed {
                     poll(consumer);
                 }
             } catch (Throwable e) {
-                LogEvent.BROADCAST_READ_FAILED.on(log).log("reading from Kafka failed, trying again: {}", e.toString());
-                log.debug("reading from Kafka failed", e);
+                LogEvent.BROADCAST_READ_FAILED.on(log).log("Reading from Kafka failed; retrying: {}", e.toString());
+                log.debug("Reading from Kafka failed", e);
             } finally {
                 end();
                 closeQuietly(consumer);
@@ -241,23 +246,23 @@ final class RecordFeed {
     private static void closeQuietly(@Nullable Consumer<byte[], byte[]> consumer) {
         try {
             if (consumer != null) {
-                consumer.close(CloseOptions.timeout(LAST_WORDS));
+                consumer.close(CloseOptions.timeout(CLOSE_TIMEOUT));
             }
         } catch (KafkaException e) {
-            log.debug("closing a consumer failed", e);
+            log.debug("Failed to close a Kafka consumer", e);
         }
     }
 
-    /** Waits until there is something to read; false if there never is going to be. */
+    /** Waits for a partition to read. Returns false if the feed is closed. */
     private synchronized boolean awaitWork() {
         while (!closed && located.isEmpty()) {
             try {
                 wait();
             } catch (InterruptedException e) {
-                log.debug("nobody has to interrupt this thread", e);
+                log.debug("Ignored an interrupt of the Kafka feed", e);
             }
         }
-        boolean unused = Thread.interrupted(); // some listener was, or the poll would be
+        boolean unused = Thread.interrupted(); // An interrupt left by a listener would abort the next poll.
         return !closed;
     }
 
@@ -266,19 +271,19 @@ final class RecordFeed {
         changed = true;
     }
 
-    /** What was read up to now is not known any more: each partition is read from its end again, after a pause. */
+    /** The positions end with the consumer, so each partition restarts from its end after a delay. */
     private synchronized void end() {
         polling = null;
         if (!closed && !located.isEmpty()) {
-            lost(Set.copyOf(located.keySet()), PAUSE);
+            lost(Set.copyOf(located.keySet()), RETRY_DELAY);
         }
-        read = Set.of();
+        assigned = Set.of();
     }
 
     private synchronized void lost(Collection<TopicPartition> partitions, Duration pause) {
-        Set<TopicPartition> left = new HashSet<>(read);
+        Set<TopicPartition> left = new HashSet<>(assigned);
         left.removeAll(partitions);
-        read = Set.copyOf(left);
+        assigned = Set.copyOf(left);
         for (TopicPartition partition : partitions) {
             if (located.remove(partition) != null && locating.add(partition)) {
                 scheduler.schedule(() -> locateAgain(partition), pause);
@@ -287,21 +292,21 @@ final class RecordFeed {
         changed = true;
     }
 
-    /** Has the consumer read what is to be read; false if that is nothing. */
+    /** Assigns the wanted partitions to the consumer. Returns false if there are none. */
     private synchronized boolean assign(Consumer<byte[], byte[]> consumer) {
         if (closed || located.isEmpty()) {
             return false;
         }
         if (changed) {
             changed = false;
-            Set<TopicPartition> before = read;
+            Set<TopicPartition> before = assigned;
             consumer.assign(located.keySet());
             located.forEach((partition, end) -> {
                 if (!before.contains(partition)) {
                     consumer.seek(partition, end);
                 }
             });
-            read = Set.copyOf(located.keySet());
+            assigned = Set.copyOf(located.keySet());
         }
         return true;
     }
@@ -311,20 +316,20 @@ final class RecordFeed {
             deliver(consumer.poll(POLL));
             problem = null;
         } catch (WakeupException e) {
-            log.trace("woken up", e);
+            log.trace("Poll woken up", e);
         } catch (InvalidOffsetException e) {
             LogEvent.BROADCAST_READ_MOVED
                     .on(log)
-                    .log("{} begin and end elsewhere now, they are read from their end on", e.partitions());
-            lost(e.partitions(), PAUSE);
+                    .log("Offsets of {} are out of range; continuing from the end", e.partitions());
+            lost(e.partitions(), RETRY_DELAY);
         } catch (TopicAuthorizationException e) {
             problem = "Kafka topics " + e.unauthorizedTopics() + " may not be read";
             LogEvent.BROADCAST_READ_FORBIDDEN.on(log).log("{}; their changes are read from Redis", problem);
             lost(
-                    read.stream()
+                    assigned.stream()
                             .filter(partition -> e.unauthorizedTopics().contains(partition.topic()))
                             .toList(),
-                    FORBIDDEN);
+                    AUTHORIZATION_RETRY);
         }
     }
 
@@ -333,7 +338,7 @@ final class RecordFeed {
             byte[] key = record.key();
             if (key != null) {
                 String topic = new String(key, StandardCharsets.US_ASCII);
-                CommitAssembler assembler = followed.get(topic);
+                CommitAssembler assembler = assemblers.get(topic);
                 if (assembler != null) {
                     deliver(topic, assembler, record);
                 }
@@ -353,19 +358,19 @@ final class RecordFeed {
         }
     }
 
-    @SuppressWarnings("NonAtomicVolatileUpdate") // by one thread
+    @SuppressWarnings("NonAtomicVolatileUpdate") // Only the polling thread writes.
     private void count() {
         delivered++;
     }
 
-    @SuppressWarnings("NonAtomicVolatileUpdate") // by one thread
+    @SuppressWarnings("NonAtomicVolatileUpdate") // Only the polling thread writes.
     private void warn(ConsumerRecord<byte[], byte[]> record, MalformedDataException reason) {
         malformed++;
         if (LogEvent.isMilestone(malformed)) {
             LogEvent.BROADCAST_RECORD_FOREIGN
                     .on(log)
                     .log(
-                            "{} records on Kafka topics of ours are not ours; the last one, at {}-{}@{}: {}",
+                            "Skipped {} malformed Kafka records; the last is at {}-{}@{}: {}",
                             malformed,
                             record.topic(),
                             record.partition(),
@@ -374,8 +379,8 @@ final class RecordFeed {
         }
     }
 
-    /** For tests: what is read now. */
+    /** Returns the assigned partitions, for tests. */
     List<TopicPartition> partitions() {
-        return new ArrayList<>(read);
+        return new ArrayList<>(assigned);
     }
 }

@@ -21,12 +21,12 @@ import org.apache.kafka.common.utils.Utils;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A change as a record: the topic is its key, the payload its value, everything else is in headers, as text; the change's own
- * headers are headers of the record under their names. A record without a value is a delete, an expiry, or a write of a topic
- * that logs no payloads; the cause tells which.
+ * Converts between changes and Kafka records. The record key is the topic name, the value is the payload, and all other
+ * fields are text headers. The headers of the change keep their names. Deletes, expiries and writes to a keys-only
+ * topic have no value; the cause header distinguishes them.
  *
- * <p>The form is for others to read, so it is documented (docs/kafka.md) and has a number. A reader ignores headers it does
- * not know; what an older reader would misunderstand gets another number.
+ * <p>External consumers read this format, so it is documented in docs/kafka.md and versioned. Readers ignore unknown
+ * headers. An incompatible change needs a new format number.
  */
 final class RecordFormat {
 
@@ -42,7 +42,7 @@ final class RecordFormat {
 
     private static final int HEADERS = 9;
 
-    /** More than key and headers of a record can have. */
+    /** An upper bound for the size of a record's key and headers. */
     static final int OVERHEAD = 16 * 1_024;
 
     private static final byte[] ONE = {'1'};
@@ -53,7 +53,7 @@ final class RecordFormat {
         return topic.getBytes(StandardCharsets.US_ASCII);
     }
 
-    /** Where the records of a topic are: Kafka's own partitioner, which knows nothing but the key, would put them there. */
+    /** Returns the partition of a topic, by the formula of Kafka's default partitioner. */
     static int partition(byte[] topic, int partitions) {
         return Utils.toPositive(Utils.murmur2(topic)) % partitions;
     }
@@ -83,7 +83,7 @@ final class RecordFormat {
         return text.getBytes(StandardCharsets.US_ASCII);
     }
 
-    /** @throws MalformedDataException if the record is not one of ours, or of a later format */
+    /** @throws MalformedDataException if the record is malformed or has a newer format */
     static Change change(ConsumerRecord<byte[], byte[]> record) {
         Headers headers = record.headers();
         String format = text(headers, FORMAT);
@@ -96,7 +96,7 @@ final class RecordFormat {
             int index = Integer.parseInt(place, 0, slash, 10);
             int count = Integer.parseInt(place, slash + 1, place.length(), 10);
             if (index < 0 || index >= count || count > Limits.MAX_MUTATIONS) {
-                throw new MalformedDataException("no place in a commit: " + place);
+                throw new MalformedDataException("invalid position in a commit: " + place);
             }
             Cause cause = Cause.valueOf(text(headers, CAUSE));
             byte[] value = record.value();
@@ -116,11 +116,13 @@ final class RecordFormat {
                     count,
                     others(headers));
         } catch (IllegalArgumentException | IndexOutOfBoundsException e) {
-            throw new MalformedDataException("headers of a record are not as they should be: " + e.getMessage());
+            throw new MalformedDataException("malformed record headers: " + e.getMessage());
         }
     }
 
-    /** The headers of the change. Others may have added theirs on the way: what is too much is left out. */
+    /**
+     * Returns the headers of the change. Interceptors may have added more, so headers beyond the limits are dropped.
+     */
     private static Map<String, String> others(Headers headers) {
         Map<String, String> others = new HashMap<>();
         int length = 0;

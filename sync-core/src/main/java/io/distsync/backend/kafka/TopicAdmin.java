@@ -21,7 +21,7 @@ import org.apache.kafka.common.config.ConfigResource;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Describes, creates and changes Kafka topics. A call that gets no answer fails after five seconds. */
+/** Describes, creates and alters Kafka topics. Each call times out after five seconds. */
 final class TopicAdmin {
 
     private static final Logger log = LoggerFactory.getLogger(TopicAdmin.class);
@@ -51,7 +51,7 @@ final class TopicAdmin {
                 .toCompletionStage();
     }
 
-    /** The settings of a Kafka topic, those that it has from the brokers included. */
+    /** Returns the effective settings of a Kafka topic, including broker defaults. */
     CompletionStage<Config> settings(String topic) {
         return settings(new ConfigResource(ConfigResource.Type.TOPIC, topic));
     }
@@ -77,8 +77,8 @@ final class TopicAdmin {
     }
 
     /**
-     * The size of the largest request that the leader of the topic takes; it ends the connection of a client that sends a
-     * larger one. No limit if the broker does not say.
+     * Returns the request size limit of the partition leader, which disconnects clients that exceed it. An unreadable
+     * limit counts as unlimited.
      */
     CompletionStage<Long> largestRequest(TopicDescription topic) {
         Node leader = topic.partitions().get(0).leader();
@@ -89,12 +89,12 @@ final class TopicAdmin {
                 .thenApply(
                         config -> TopicSettings.number(TopicSettings.values(config), LARGEST_REQUEST, Long.MAX_VALUE))
                 .exceptionally(failure -> {
-                    log.debug("settings of broker {} could not be read", leader, failure);
+                    log.debug("Failed to read the settings of broker {}", leader, failure);
                     return Long.MAX_VALUE;
                 });
     }
 
-    /** The failure that a stage has wrapped. */
+    /** Returns the cause of a {@link CompletionException}. */
     static Throwable unwrap(Throwable failure) {
         return failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure;
     }

@@ -14,16 +14,15 @@ import java.util.regex.Pattern;
 import java.util.zip.CRC32;
 
 /**
- * Which Kafka topic carries which topic: {@code stream_{topic}} for those that have one of their own, {@code stream_shared}
- * for all others.
+ * Maps topics to Kafka topics: {@code stream_{topic}} for a declared topic, and {@code stream_shared} for all others.
  *
- * <p>A character that Kafka does not take is written {@code _xHH_}, its code in two hexadecimal digits; so is an underscore
- * that could be taken for the beginning of that. {@code stream_shared} is taken, so a topic of that name begins with {@code
- * _x73_}. With one prefix, no two topics have the same name in Kafka, and each can be read back.
+ * <p>A character that Kafka does not allow is escaped as {@code _xHH_}, with two hexadecimal digits. An underscore that
+ * looks like the start of an escape is escaped too. A topic named {@code shared} becomes {@code _x73_hared}. Within one
+ * prefix, the mapping is unique and reversible.
  *
- * <p>Two names may still exclude each other: Kafka refuses one that differs from another only in {@code .} and {@code _}, and
- * prefix and topic can run together to the name of another prefix and topic. One of the two then has a {@linkplain
- * #alternative alternative name}.
+ * <p>Names can still collide in two ways. Kafka rejects names that differ only in {@code .} and {@code _}, and
+ * different pairs of prefix and topic can concatenate to the same text. One of the colliding topics then uses its
+ * {@linkplain #alternative alternative name}.
  */
 final class TopicNames {
 
@@ -33,10 +32,12 @@ final class TopicNames {
     private static final Pattern ESCAPED = Pattern.compile("[^A-Za-z0-9._-]|_(?=x[0-9A-F]{2}[_:/])");
     private static final HexFormat HEX = HexFormat.of().withUpperCase();
 
-    /** Behind {@code stream_}, such a topic reads like the rest of a prefix and a topic: {@code x3A_stream_state}. */
+    /**
+     * Matches topics such as {@code x3A_stream_state}, which look like the end of a prefix followed by another topic.
+     */
     private static final Pattern LIKE_A_PREFIX = Pattern.compile("x(?:2F|3A|5F)[_:/].*" + STREAM + ".*");
 
-    /** An escaped point, which no usual name has. */
+    /** An escaped dot, which never occurs in a usual name. */
     private static final String ALTERNATIVE = "_x2E_";
 
     private final String prefix;
@@ -47,11 +48,11 @@ final class TopicNames {
     private final Set<String> taken = new HashSet<>();
 
     /**
-     * Names for one store.
+     * Computes the names for one store.
      *
-     * @param prefix put before each
-     * @param topics have a Kafka topic of their own
-     * @throws IllegalArgumentException if a topic has no valid name, or one that is too long for Kafka
+     * @param prefix the prefix of every Kafka topic
+     * @param topics the topics that get a dedicated Kafka topic
+     * @throws IllegalArgumentException if a topic name is invalid or too long for Kafka
      */
     TopicNames(String prefix, Set<String> topics) {
         this.prefix = prefix;
@@ -87,7 +88,7 @@ final class TopicNames {
         return name;
     }
 
-    /** The usual name of the Kafka topic of a topic. */
+    /** Returns the usual name of the Kafka topic that carries the topic. */
     String of(String topic) {
         return own.getOrDefault(topic, shared);
     }
@@ -96,27 +97,24 @@ final class TopicNames {
         return name.equals(shared);
     }
 
-    /** The usual name of every Kafka topic there is, always in the same order. */
+    /** Returns the usual names of all Kafka topics, sorted. */
     Set<String> all() {
         return alternatives.keySet();
     }
 
-    /** The name of a Kafka topic whose usual name another one has, or may have. */
+    /** Returns the name to use if the usual name collides. */
     String alternative(String name) {
         return Objects.requireNonNull(alternatives.get(name));
     }
 
-    /**
-     * Whether a new Kafka topic must not be made with its usual name, because that belongs to another one. A Kafka topic that
-     * exists keeps it.
-     */
+    /** Returns whether a new Kafka topic must use its alternative name. An existing Kafka topic keeps its name. */
     boolean isTaken(String name) {
         return taken.contains(name);
     }
 
     /**
-     * The Kafka topics that all exist if one has this name and belongs to this prefix: with an ambiguous name it may be that
-     * of another prefix, which has no shared topic here.
+     * Returns the Kafka topics that must all exist to prove that the name belongs to this prefix. For an ambiguous
+     * name, the proof includes the shared Kafka topic of this prefix.
      */
     List<String> evidence(String name) {
         return ambiguous.contains(name) && !isShared(name) ? List.of(name, shared) : List.of(name);

@@ -10,14 +10,14 @@ import org.apache.kafka.common.config.TopicConfig;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The settings that a Kafka topic needs, so that it takes every record and keeps it.
+ * The settings that a Kafka topic needs to accept and keep every record.
  *
- * @param maxRecordBytes size of the largest record
- * @param retention of Kafka topics that are made; {@code null} for what the brokers do by default
+ * @param maxRecordBytes the size of the largest record
+ * @param retention the retention of new Kafka topics, or {@code null} for the brokers' default
  */
 record TopicSettings(int maxRecordBytes, @Nullable Duration retention) {
 
-    /** For a Kafka topic that is made. */
+    /** Returns the settings for a new Kafka topic. */
     Map<String, String> initial() {
         Map<String, String> settings = new LinkedHashMap<>();
         settings.put(TopicConfig.CLEANUP_POLICY_CONFIG, TopicConfig.CLEANUP_POLICY_DELETE);
@@ -29,8 +29,8 @@ record TopicSettings(int maxRecordBytes, @Nullable Duration retention) {
     }
 
     /**
-     * The settings to change in a Kafka topic that another client made, or that was made for smaller records. A policy that was set for
-     * this topic stays: it may be there for a reason, and has to be refused.
+     * Returns the settings to change in an existing Kafka topic. An explicit cleanup policy is never changed, because
+     * an operator may have set it on purpose; {@link #problem} reports it instead.
      */
     Map<String, String> changes(Config present) {
         Map<String, String> changes = new LinkedHashMap<>();
@@ -46,12 +46,7 @@ record TopicSettings(int maxRecordBytes, @Nullable Duration retention) {
         return changes;
     }
 
-    /**
-     * Which setting would lose records, or refuse them; {@code null} if none does.
-     *
-     * @param present settings of the Kafka topic
-     * @param replicas of it
-     */
+    /** Describes a setting that would lose or reject records, or returns {@code null} if there is none. */
     @Nullable
     String problem(Map<String, String> present, int replicas) {
         String policy = present.get(TopicConfig.CLEANUP_POLICY_CONFIG);
@@ -63,12 +58,12 @@ record TopicSettings(int maxRecordBytes, @Nullable Duration retention) {
         long largest = largestRecord(present);
         if (largest < maxRecordBytes) {
             return "its max.message.bytes is " + largest + ", but must be at least " + maxRecordBytes
-                    + " for the largest payloads that are allowed, or these have to be smaller";
+                    + " for the maximum payload size; raise the setting or lower that size";
         }
         long insync = number(present, TopicConfig.MIN_IN_SYNC_REPLICAS_CONFIG, 0);
         if (insync > replicas) {
             return "its min.insync.replicas is " + insync + ", but it has " + replicas
-                    + " replicas: no record would ever be taken";
+                    + " replicas, so it rejects every record";
         }
         return null;
     }
@@ -81,7 +76,7 @@ record TopicSettings(int maxRecordBytes, @Nullable Duration retention) {
         return number(settings, TopicConfig.MAX_MESSAGE_BYTES_CONFIG, Long.MAX_VALUE);
     }
 
-    /** Those that have a value: not every broker tells every setting. */
+    /** Returns the settings that have a value. Some brokers omit settings. */
     static Map<String, String> values(Config config) {
         Map<String, String> values = new HashMap<>();
         for (ConfigEntry entry : config.entries()) {

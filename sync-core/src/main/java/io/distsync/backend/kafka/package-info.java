@@ -1,4 +1,4 @@
-/** The backend that keeps topics in Redis and broadcasts their changes by Kafka. */
+/** The backend that stores topics in Redis and broadcasts their changes through Kafka. */
 @NullMarked
 package io.distsync.backend.kafka;
 

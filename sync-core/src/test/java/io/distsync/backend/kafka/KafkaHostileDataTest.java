@@ -367,6 +367,6 @@ class KafkaHostileDataTest {
     }
 
     private static long malformed(KafkaSyncBackend node) {
-        return Objects.requireNonNull(node.carrier().feed()).malformed();
+        return Objects.requireNonNull(node.broadcaster().feed()).malformed();
     }
 }

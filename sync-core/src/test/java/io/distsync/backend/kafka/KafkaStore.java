@@ -86,13 +86,13 @@ final class KafkaStore implements AutoCloseable {
         Subscription unused = backend.follow(ANYTHING, Version.ABSENT, Scope.log(), new Nobody());
         await().atMost(BOUND)
                 .pollInterval(Duration.ofMillis(2))
-                .until(() ->
-                        backend.carrier().brings(ANYTHING) && backend.carrier().isAble());
+                .until(() -> backend.broadcaster().brings(ANYTHING)
+                        && backend.broadcaster().isAble());
     }
 
     /** Commits that came by Kafka. */
     static long delivered(KafkaSyncBackend backend) {
-        return Objects.requireNonNull(backend.carrier().feed()).delivered();
+        return Objects.requireNonNull(backend.broadcaster().feed()).delivered();
     }
 
     @Override

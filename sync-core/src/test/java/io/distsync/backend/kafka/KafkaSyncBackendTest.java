@@ -143,7 +143,7 @@ class KafkaSyncBackendTest {
         backend.close(); // it would take late commits for its own, and not know where they belong
         KafkaSyncBackend own = connected(builder().topics(Set.of(topic)));
         assertThat(own.awaitTopics(BOUND)).isNull();
-        eventually().until(() -> own.carrier().isAble());
+        eventually().until(() -> own.broadcaster().isAble());
         List<Change> first = commit(own, Mutation.put("a", text("1")), Mutation.put("b", text("2")));
         List<Change> second = commit(own, Mutation.delete("a"), Mutation.add("n", 5));
 
@@ -296,7 +296,8 @@ class KafkaSyncBackendTest {
         List<Change> changes = commit(backend, Mutation.put("a", text("1")));
 
         eventually().untilAsserted(() -> assertThat(told.changes).isEqualTo(changes));
-        assertThat(Objects.requireNonNull(backend.carrier().feed()).malformed()).isEqualTo(1);
+        assertThat(Objects.requireNonNull(backend.broadcaster().feed()).malformed())
+                .isEqualTo(1);
     }
 
     @Test
@@ -428,7 +429,7 @@ class KafkaSyncBackendTest {
     void nothingIsLeftOfAClosedBackend() {
         KafkaSyncBackend another = connected(builder());
         commit(another, Mutation.put("a", text("1")));
-        String clients = another.carrier().clientId();
+        String clients = another.broadcaster().clientId();
         assertThat(threadsOf(clients)).hasSizeGreaterThanOrEqualTo(2);
 
         another.close();
@@ -497,7 +498,7 @@ class KafkaSyncBackendTest {
         assertThat(both.awaitTopics(BOUND)).isNull();
 
         for (String each : List.of(point, underscore)) {
-            assertThat(both.carrier().send(each, List.of(change(1))))
+            assertThat(both.broadcaster().send(each, List.of(change(1))))
                     .succeedsWithin(BOUND)
                     .isEqualTo(true);
         }
@@ -597,7 +598,7 @@ class KafkaSyncBackendTest {
             String fresh = topic + i;
             KafkaSyncBackend own = made(builder().topics(Set.of(fresh)));
             assertThat(own.awaitTopics(BOUND)).isNull();
-            assertThat(own.carrier().send(fresh, List.of(change(1))))
+            assertThat(own.broadcaster().send(fresh, List.of(change(1))))
                     .as("whether the brokers have it")
                     .succeedsWithin(BOUND)
                     .isEqualTo(true);
@@ -651,7 +652,7 @@ class KafkaSyncBackendTest {
         }
 
         eventually()
-                .until(() -> Objects.requireNonNull(reader.carrier().feed())
+                .until(() -> Objects.requireNonNull(reader.broadcaster().feed())
                         .partitions()
                         .contains(new TopicPartition("grown_x3A_stream_shared", placeAmong(partitions))));
         awaitCarried(writer, reader, told);
@@ -738,16 +739,16 @@ class KafkaSyncBackendTest {
                 Scheduler looks = Scheduler.threaded("looks");
                 MockProducer<byte[], byte[]> producer = new MockProducer<>(
                         false, new RoundRobinPartitioner(), new ByteArraySerializer(), new ByteArraySerializer())) {
-            Targets targets = new Targets(
+            KafkaTopics targets = new KafkaTopics(
                     admin,
                     new TopicNames("", Set.of()),
-                    new Targets.Settings(true, 1, null, null, 1_000_000, Duration.ofSeconds(1)),
+                    new KafkaTopics.Settings(true, 1, null, null, 1_000_000, Duration.ofSeconds(1)),
                     looks,
                     TimeSource.system(),
                     null,
                     target -> {});
             targets.start();
-            targets.looked().get(BOUND.toSeconds(), TimeUnit.SECONDS);
+            targets.firstInspection().get(BOUND.toSeconds(), TimeUnit.SECONDS);
             Publisher publisher = new Publisher(producer, targets, mute.outbox(), time);
             assertThat(publisher.prepare("stream_shared")).isCompleted();
 

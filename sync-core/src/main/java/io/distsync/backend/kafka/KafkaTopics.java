@@ -29,39 +29,35 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The Kafka topics of a backend: makes those that are missing, corrects or refuses those that would lose or refuse what is
- * sent to them, and keeps an eye on the brokers.
+ * Manages the Kafka topics of a backend. Creates missing Kafka topics, corrects or rejects settings that would lose
+ * records, and sends heartbeats to the brokers.
  */
-final class Targets {
+final class KafkaTopics {
 
     /*
-     * Threads. Everything that changes happens under the monitor of this object; timers run on the scheduler, answers come
-     * on the thread of the admin client. Readers see volatile fields. The listener is called without the monitor.
+     * Threads. Each Kafka topic has one sequence of inspections, which alternates between the scheduler and the admin
+     * client's thread. The monitor guards changes of reachability. Other threads read volatile fields.
      */
 
-    private static final Logger log = LoggerFactory.getLogger(Targets.class);
+    private static final Logger log = LoggerFactory.getLogger(KafkaTopics.class);
 
     private static final Duration RETRY = Duration.ofSeconds(1);
     private static final Duration SOON = Duration.ofMillis(50);
 
-    /** What fails so often in a row is told, though it may pass. */
-    private static final int FAILURES_TO_TELL = 3;
+    private static final int FAILURES_BEFORE_REPORT = 3;
 
-    /**
-     * After so many beats, but no more than so long, each topic is looked at again: somebody may have given it more
-     * partitions, deleted it, or mended it.
-     */
+    /** Kafka topics are inspected periodically, because an operator may resize, delete or repair them. */
     private static final int BEATS_TO_REFRESH = 30;
 
     private static final Duration LONGEST_REFRESH = Duration.ofSeconds(30);
 
     /**
-     * How topics are made.
+     * The settings for creating Kafka topics.
      *
-     * @param create whether missing topics are made, and unfit settings are changed
-     * @param partitions of the shared topic; those of one topic need no more than one
-     * @param replication {@code null} for what the brokers do by default
-     * @param retention {@code null} for what the brokers do by default
+     * @param create whether to create missing Kafka topics and correct unsuitable settings
+     * @param partitions the partition count of the shared Kafka topic
+     * @param replication {@code null} for the brokers' default
+     * @param retention {@code null} for the brokers' default
      */
     record Settings(
             boolean create,
@@ -71,37 +67,34 @@ final class Targets {
             int maxRecordBytes,
             Duration heartbeat) {}
 
-    /** Told of what becomes of a topic. */
     interface Listener {
 
-        /** The topic can be used, or has another number of partitions than before. */
-        void ready(Target target);
+        /** Called when a Kafka topic becomes usable or changes its partition count. */
+        void ready(KafkaTopic target);
     }
 
-    /** One Kafka topic. */
-    static final class Target {
+    static final class KafkaTopic {
 
         private final String usualName;
         private volatile String name;
         private volatile int partitions;
         private volatile @Nullable String problem;
 
-        /** Of the one chain of looks at this topic: failures in a row, and whether it was just made. */
         private int failures;
 
-        private boolean made;
+        private boolean justCreated;
 
-        private Target(String usualName, String name) {
+        private KafkaTopic(String usualName, String name) {
             this.usualName = usualName;
             this.name = name;
         }
 
-        /** Its name, or the one that it is going to have. */
+        /** Returns the actual name, or the planned name if the Kafka topic does not exist yet. */
         String name() {
             return name;
         }
 
-        /** How many there are, or 0 as long as the topic cannot be used. */
+        /** Returns the partition count, or 0 while the Kafka topic is unusable. */
         int partitions() {
             return partitions;
         }
@@ -116,12 +109,12 @@ final class Targets {
     private final TimeSource time;
     private final Duration refresh;
     private final Listener listener;
-    private final Map<String, Target> targets = new LinkedHashMap<>();
-    private final CompletableFuture<Void> looked = new CompletableFuture<>();
+    private final Map<String, KafkaTopic> kafkaTopics = new LinkedHashMap<>();
+    private final CompletableFuture<Void> firstInspection = new CompletableFuture<>();
     private volatile @Nullable Instant unreachableSince;
     private volatile boolean closed;
 
-    Targets(
+    KafkaTopics(
             Admin admin,
             TopicNames names,
             Settings settings,
@@ -140,28 +133,28 @@ final class Targets {
         refresh = beats.compareTo(LONGEST_REFRESH) < 0 ? beats : LONGEST_REFRESH;
         this.unreachableSince = unreachableSince;
         this.listener = listener;
-        names.all().forEach(name -> targets.put(name, new Target(name, nameToCreate(name))));
+        names.all().forEach(name -> kafkaTopics.put(name, new KafkaTopic(name, nameToCreate(name))));
     }
 
     void start() {
-        beat();
-        targets.values().forEach(this::look);
+        heartbeat();
+        kafkaTopics.values().forEach(this::inspect);
     }
 
-    /** The Kafka topic of a topic. */
-    Target of(String topic) {
-        return Objects.requireNonNull(targets.get(names.of(topic)));
+    /** Returns the Kafka topic that carries the given topic. */
+    KafkaTopic of(String topic) {
+        return Objects.requireNonNull(kafkaTopics.get(names.of(topic)));
     }
 
-    /** The Kafka topics that can be used. */
+    /** Returns the names of the usable Kafka topics. */
     List<String> usable() {
-        return targets.values().stream()
+        return kafkaTopics.values().stream()
                 .filter(target -> target.partitions > 0)
-                .map(Target::name)
+                .map(KafkaTopic::name)
                 .toList();
     }
 
-    /** Since when no broker has answered, or {@code null} while one does. */
+    /** Returns the start of the current outage, or {@code null} if a broker responds. */
     @Nullable
     Instant unreachableSince() {
         return unreachableSince;
@@ -171,60 +164,60 @@ final class Targets {
         return unreachableSince == null;
     }
 
-    /** Why some topic cannot be used, or {@code null}. */
+    /** Returns the reason why a Kafka topic is unusable, or {@code null}. */
     @Nullable
     String problem() {
-        return targets.values().stream()
+        return kafkaTopics.values().stream()
                 .map(target -> target.problem)
                 .filter(Objects::nonNull)
                 .findFirst()
                 .orElse(null);
     }
 
-    /** Completes when every topic was found usable or not, or no broker answered, for the first time. */
-    CompletableFuture<Void> looked() {
-        return looked;
+    /** Completes when every Kafka topic has been inspected once, or when a heartbeat first fails. */
+    CompletableFuture<Void> firstInspection() {
+        return firstInspection;
     }
 
     // --- the brokers ------------------------------------------------------------------------------------------------
 
-    private void beat() {
+    private void heartbeat() {
         if (closed) {
             return;
         }
-        int patience = (int) Math.max(settings.heartbeat().toMillis() * 2, 100);
-        CompletionStage<?> answer = admin.describeCluster(new DescribeClusterOptions().timeoutMs(patience))
+        int timeout = (int) Math.max(settings.heartbeat().toMillis() * 2, 100);
+        CompletionStage<?> response = admin.describeCluster(new DescribeClusterOptions().timeoutMs(timeout))
                 .nodes()
                 .toCompletionStage();
-        answer.whenComplete((nodes, failure) -> {
-            reached(failure);
-            scheduler.schedule(this::beat, settings.heartbeat());
+        response.whenComplete((nodes, failure) -> {
+            onHeartbeat(failure);
+            scheduler.schedule(this::heartbeat, settings.heartbeat());
         });
     }
 
-    /** Nothing is asked any more; before the client that is asked is closed. */
+    /** Stops all requests. Call this before closing the admin client. */
     void close() {
         closed = true;
     }
 
-    private synchronized void reached(@Nullable Throwable failure) {
+    private synchronized void onHeartbeat(@Nullable Throwable failure) {
         if (closed) {
             return;
         }
         if (failure == null) {
             if (unreachableSince != null) {
                 unreachableSince = null;
-                LogEvent.BROADCAST_CONNECTED.on(log).log("Kafka answers");
+                LogEvent.BROADCAST_CONNECTED.on(log).log("Connected to Kafka");
             }
             return;
         }
-        looked.complete(null); // who waits for topics need not wait for a broker that is away
+        firstInspection.complete(null); // Startup does not wait for an unreachable broker.
         if (unreachableSince == null) {
             unreachableSince = time.instant();
             LogEvent.BROADCAST_UNREACHABLE
                     .on(log)
                     .log(
-                            "Kafka does not answer ({}); commits go on, and followers read their changes from Redis",
+                            "Kafka is unreachable ({}); commits continue, and subscriptions read changes from Redis",
                             failure.toString());
         }
     }
@@ -235,7 +228,7 @@ final class Targets {
         return names.isTaken(usualName) ? names.alternative(usualName) : usualName;
     }
 
-    private void look(Target target) {
+    private void inspect(KafkaTopic target) {
         if (closed) {
             return;
         }
@@ -244,7 +237,7 @@ final class Targets {
                 .thenCompose(described -> check(target, described))
                 .exceptionallyCompose(
                         failure -> ifMissing(failure, () -> create(target, nameToCreate(target.usualName))))
-                .whenComplete((found, failure) -> lookAgain(target, failure));
+                .whenComplete((found, failure) -> scheduleInspection(target, failure));
     }
 
     private static <T> CompletionStage<T> ifMissing(Throwable failure, Supplier<CompletionStage<T>> next) {
@@ -252,8 +245,8 @@ final class Targets {
         return cause instanceof UnknownTopicOrPartitionException ? next.get() : CompletableFuture.failedFuture(cause);
     }
 
-    /** A user with rights for the usual name only has no alternative. */
-    private CompletionStage<TopicDescription> describeAlternative(Target target) {
+    /** Treats a missing permission for the alternative name as a missing Kafka topic. */
+    private CompletionStage<TopicDescription> describeAlternative(KafkaTopic target) {
         String name = names.alternative(target.usualName);
         return topics.describe(List.of(name)).exceptionallyCompose(failure -> {
             Throwable cause = TopicAdmin.unwrap(failure);
@@ -262,10 +255,10 @@ final class Targets {
         });
     }
 
-    private CompletionStage<Void> create(Target target, String name) {
+    private CompletionStage<Void> create(KafkaTopic target, String name) {
         target.name = name;
         if (!settings.create()) {
-            return refused(target, "it does not exist, and topics are not to be created");
+            return markUnusable(target, "it does not exist, and topics are not to be created");
         }
         NewTopic topic = new NewTopic(
                 name,
@@ -275,10 +268,10 @@ final class Targets {
                 .handle((created, failure) -> {
                     Throwable cause = failure == null ? null : TopicAdmin.unwrap(failure);
                     if (cause == null) {
-                        LogEvent.BROADCAST_TOPIC_CREATED.on(log).log("created Kafka topic {}", name);
+                        LogEvent.BROADCAST_TOPIC_CREATED.on(log).log("Created Kafka topic {}", name);
                     }
                     if (cause == null || cause instanceof TopicExistsException) {
-                        target.made = true; // it is known in a moment
+                        target.justCreated = true; // The metadata needs a moment to propagate.
                         return CompletableFuture.<Void>completedFuture(null);
                     }
                     if (cause instanceof InvalidTopicException && name.equals(target.usualName)) {
@@ -286,13 +279,13 @@ final class Targets {
                         return create(target, names.alternative(name));
                     }
                     return cause instanceof AuthorizationException
-                            ? refused(target, "it does not exist and may not be created: " + cause.getMessage())
+                            ? markUnusable(target, "it does not exist and may not be created: " + cause.getMessage())
                             : CompletableFuture.<Void>failedFuture(cause);
                 })
                 .thenCompose(done -> done);
     }
 
-    private CompletionStage<Void> check(Target target, TopicDescription described) {
+    private CompletionStage<Void> check(KafkaTopic target, TopicDescription described) {
         if (!target.name.equals(described.name())) {
             target.partitions = 0; // usable() then announces the new name
             target.name = described.name();
@@ -306,7 +299,9 @@ final class Targets {
                 .handle((checked, failure) -> {
                     Throwable cause = failure == null ? null : TopicAdmin.unwrap(failure);
                     if (cause instanceof AuthorizationException) {
-                        log.debug("settings of Kafka topic {} may not be read, so it is used as it is", target.name);
+                        log.debug(
+                                "No permission to read the settings of Kafka topic {}; skipping the check",
+                                target.name);
                         return usable(target, described);
                     }
                     return cause == null ? checked : CompletableFuture.<Void>failedFuture(cause);
@@ -315,13 +310,13 @@ final class Targets {
     }
 
     private CompletionStage<Void> check(
-            Target target, TopicDescription described, Config present, long largestRequest) {
+            KafkaTopic target, TopicDescription described, Config present, long largestRequest) {
         if (largestRequest < settings.maxRecordBytes()) {
-            return refused(
+            return markUnusable(
                     target,
                     "its broker takes requests of at most " + largestRequest + " bytes (" + TopicAdmin.LARGEST_REQUEST
                             + "), but must take " + settings.maxRecordBytes()
-                            + " for the largest payloads that are allowed, or these have to be smaller");
+                            + " for the maximum payload size; raise the setting or lower that size");
         }
         Map<String, String> changes = settings.create() ? topicSettings.changes(present) : Map.of();
         Map<String, String> changed = new HashMap<>(TopicSettings.values(present));
@@ -329,29 +324,30 @@ final class Targets {
         int replicas = described.partitions().get(0).replicas().size();
         String problem = topicSettings.problem(changed, replicas);
         if (problem != null) {
-            return refused(target, problem);
+            return markUnusable(target, problem);
         }
         return changes.isEmpty() ? usable(target, described) : change(target, described, changes);
     }
 
-    private CompletionStage<Void> change(Target target, TopicDescription described, Map<String, String> changes) {
+    private CompletionStage<Void> change(KafkaTopic target, TopicDescription described, Map<String, String> changes) {
         return topics.change(target.name, changes)
                 .handle((done, failure) -> {
                     if (failure == null) {
                         LogEvent.BROADCAST_TOPIC_CHANGED
                                 .on(log)
-                                .log("changed settings of Kafka topic {}: {}", target.name, changes);
+                                .log("Changed settings of Kafka topic {}: {}", target.name, changes);
                         return usable(target, described);
                     }
                     Throwable cause = TopicAdmin.unwrap(failure);
                     return cause instanceof RetriableException
                             ? CompletableFuture.<Void>failedFuture(cause)
-                            : refused(target, "it needs " + changes + ", but cannot be changed: " + cause.getMessage());
+                            : markUnusable(
+                                    target, "it needs " + changes + ", but cannot be changed: " + cause.getMessage());
                 })
                 .thenCompose(done -> done);
     }
 
-    private CompletionStage<Void> usable(Target target, TopicDescription described) {
+    private CompletionStage<Void> usable(KafkaTopic target, TopicDescription described) {
         int now = described.partitions().size();
         boolean differs = target.partitions != now;
         target.partitions = now;
@@ -363,7 +359,7 @@ final class Targets {
         return CompletableFuture.completedFuture(null);
     }
 
-    private CompletionStage<Void> refused(Target target, String reason) {
+    private CompletionStage<Void> markUnusable(KafkaTopic target, String reason) {
         String problem = "Kafka topic " + target.name + " cannot be used: " + reason;
         if (!problem.equals(target.problem)) {
             LogEvent.BROADCAST_TOPIC_UNUSABLE.on(log).log("{}", problem);
@@ -375,27 +371,27 @@ final class Targets {
     }
 
     private void settle() {
-        if (targets.values().stream().allMatch(target -> target.partitions > 0 || target.problem != null)) {
-            looked.complete(null);
+        if (kafkaTopics.values().stream().allMatch(target -> target.partitions > 0 || target.problem != null)) {
+            firstInspection.complete(null);
         }
     }
 
-    /** Goes on with the chain of looks; there is one for each topic. */
-    private void lookAgain(Target target, @Nullable Throwable failure) {
+    /** Records the result of an inspection and schedules the next one. */
+    private void scheduleInspection(KafkaTopic target, @Nullable Throwable failure) {
         Throwable cause = failure == null ? null : TopicAdmin.unwrap(failure);
         if (cause == null) {
             target.failures = 0;
         } else if (cause instanceof AuthorizationException || cause instanceof InvalidTopicException) {
-            var unused = refused(target, String.valueOf(cause.getMessage()));
+            var unused = markUnusable(target, String.valueOf(cause.getMessage()));
         } else { // too few brokers at the moment, or none
-            log.debug("Kafka topic {} could not be looked at", target.name, cause);
+            log.debug("Failed to inspect Kafka topic {}", target.name, cause);
             target.failures++;
-            if (target.failures >= FAILURES_TO_TELL && isReachable() && target.partitions == 0) {
+            if (target.failures >= FAILURES_BEFORE_REPORT && isReachable() && target.partitions == 0) {
                 target.problem = "Kafka topic " + target.name + " cannot be used yet: " + cause;
             }
         }
-        Duration pause = target.made ? SOON : target.partitions > 0 ? refresh : RETRY;
-        target.made = false;
-        scheduler.schedule(() -> look(target), pause);
+        Duration pause = target.justCreated ? SOON : target.partitions > 0 ? refresh : RETRY;
+        target.justCreated = false;
+        scheduler.schedule(() -> inspect(target), pause);
     }
 }

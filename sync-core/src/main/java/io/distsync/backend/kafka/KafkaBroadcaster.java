@@ -2,7 +2,7 @@ package io.distsync.backend.kafka;
 
 import io.distsync.backend.BackendInfo.Broadcast;
 import io.distsync.backend.Change;
-import io.distsync.backend.kafka.Targets.Target;
+import io.distsync.backend.kafka.KafkaTopics.KafkaTopic;
 import io.distsync.backend.redis.Broadcaster;
 import io.distsync.backend.redis.Outbox;
 import io.distsync.log.LogEvent;
@@ -24,47 +24,46 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Carries changes by Kafka: the clients and what is done with them, from the moment they can be made. */
-final class Carrier implements Broadcaster, AutoCloseable {
+/**
+ * Creates and closes the Kafka clients, and connects the outbox to the {@link Publisher} and the {@link RecordFeed}.
+ */
+final class KafkaBroadcaster implements Broadcaster, AutoCloseable {
 
     /*
-     * Threads. Clients are made on whoever starts, or on the scheduler if no broker's name could be resolved then. Who is
-     * followed, that there are clients, and the end are guarded by the monitor. "links" is read by everybody.
+     * Threads. The starting thread creates the clients. If no broker name resolves yet, the scheduler retries. The
+     * monitor guards the subscription counts, the closed flag and writes of "components", which any thread may read.
      */
 
-    private static final Logger log = LoggerFactory.getLogger(Carrier.class);
+    private static final Logger log = LoggerFactory.getLogger(KafkaBroadcaster.class);
 
     private static final Duration RETRY = Duration.ofSeconds(1);
-    private static final Duration LAST_RECORDS = Duration.ofSeconds(2);
+    private static final Duration FLUSH_TIMEOUT = Duration.ofSeconds(2);
 
     private final ClientConfig clients;
     private final TopicNames names;
-    private final Targets.Settings settings;
+    private final KafkaTopics.Settings settings;
     private final Scheduler scheduler;
     private final TimeSource time;
     private final Instant startedAt;
-    private final CompletableFuture<Void> looked = new CompletableFuture<>();
+    private final CompletableFuture<Void> firstInspection = new CompletableFuture<>();
     private final Map<String, Integer> followers = new HashMap<>();
-    private volatile @Nullable Links links;
+    private volatile @Nullable Components components;
     private boolean closed;
 
-    /** What there is once the clients are. */
-    private record Links(Admin admin, Targets targets, Publisher publisher, RecordFeed feed) {
+    /** The parts that need Kafka clients. */
+    private record Components(Admin admin, KafkaTopics kafkaTopics, Publisher publisher, RecordFeed feed) {
 
-        /** Closes each of them, whatever becomes of the others; an interrupt must not keep one from it, and comes later. */
+        /** Closes every part, even after a failure or an interrupt, and then restores the interrupt status. */
         void close() {
             boolean interrupted = Thread.interrupted();
-            Duration patience = targets.isReachable() ? LAST_RECORDS : Duration.ZERO;
-            targets.close();
+            Duration timeout = kafkaTopics.isReachable() ? FLUSH_TIMEOUT : Duration.ZERO;
+            kafkaTopics.close();
             for (Runnable step :
-                    List.<Runnable>of(feed::close, () -> publisher.close(patience), () -> admin.close(patience))) {
+                    List.<Runnable>of(feed::close, () -> publisher.close(timeout), () -> admin.close(timeout))) {
                 try {
                     step.run();
                 } catch (RuntimeException e) {
-                    LogEvent.BROADCAST_NOT_CLOSED
-                            .on(log)
-                            .setCause(e)
-                            .log("a client of Kafka could not be closed as it should");
+                    LogEvent.BROADCAST_NOT_CLOSED.on(log).setCause(e).log("Failed to close a Kafka client");
                 }
                 interrupted |= Thread.interrupted();
             }
@@ -74,7 +73,12 @@ final class Carrier implements Broadcaster, AutoCloseable {
         }
     }
 
-    Carrier(ClientConfig clients, TopicNames names, Targets.Settings settings, Scheduler scheduler, TimeSource time) {
+    KafkaBroadcaster(
+            ClientConfig clients,
+            TopicNames names,
+            KafkaTopics.Settings settings,
+            Scheduler scheduler,
+            TimeSource time) {
         this.clients = clients;
         this.names = names;
         this.settings = settings;
@@ -84,9 +88,9 @@ final class Carrier implements Broadcaster, AutoCloseable {
     }
 
     /**
-     * Begins.
+     * Creates the clients and starts connecting.
      *
-     * @throws KafkaException if the settings of the clients are not as they must be
+     * @throws KafkaException if the client settings are invalid
      */
     void start(Outbox outbox) {
         try {
@@ -95,38 +99,37 @@ final class Carrier implements Broadcaster, AutoCloseable {
             if (!ClientConfig.isUnresolved(e)) {
                 throw e;
             }
-            looked.complete(null);
+            firstInspection.complete(null);
             LogEvent.BROADCAST_UNRESOLVED
                     .on(log)
-                    .log("no name of a Kafka broker can be resolved, trying again: {}", clients.bootstrapServers());
-            scheduler.schedule(() -> tryAgain(outbox), RETRY);
+                    .log("No Kafka broker name resolves; retrying: {}", clients.bootstrapServers());
+            scheduler.schedule(() -> retry(outbox), RETRY);
         }
     }
 
-    private void tryAgain(Outbox outbox) {
+    private void retry(Outbox outbox) {
         try {
             open(outbox);
         } catch (RuntimeException e) {
             if (e instanceof KafkaException failure && ClientConfig.isUnresolved(failure)) {
-                log.debug("no name of a Kafka broker can be resolved", e);
+                log.debug("No Kafka broker name resolves", e);
             } else {
                 LogEvent.BROADCAST_CLIENTS_FAILED
                         .on(log)
                         .setCause(e)
-                        .log("the clients of Kafka cannot be made, trying again");
+                        .log("Failed to create the Kafka clients; retrying");
             }
-            scheduler.schedule(() -> tryAgain(outbox), RETRY);
+            scheduler.schedule(() -> retry(outbox), RETRY);
         }
     }
 
-    /** Makes the clients, for which names are resolved; without the monitor, because that may take its time. */
+    /** Creates the clients outside the monitor, because their DNS lookups may block. */
     private void open(Outbox outbox) {
         Admin admin = clients.admin();
         Producer<byte[], byte[]> producer = null;
         try {
             producer = clients.producer();
-            clients.consumer()
-                    .close(CloseOptions.timeout(Duration.ZERO)); // what is wrong with its settings shall show now
+            clients.consumer().close(CloseOptions.timeout(Duration.ZERO)); // Validates the consumer settings early.
         } catch (Throwable e) {
             admin.close(Duration.ZERO);
             if (producer != null) {
@@ -134,85 +137,87 @@ final class Carrier implements Broadcaster, AutoCloseable {
             }
             throw e;
         }
-        Targets targets = new Targets(admin, names, settings, scheduler, time, startedAt, this::ready);
-        Publisher publisher = new Publisher(producer, targets, outbox, scheduler);
+        KafkaTopics kafkaTopics = new KafkaTopics(admin, names, settings, scheduler, time, startedAt, this::ready);
+        Publisher publisher = new Publisher(producer, kafkaTopics, outbox, scheduler);
         RecordFeed feed =
-                new RecordFeed(clients::consumer, admin, targets, outbox, scheduler, clients.maxRecordBytes());
-        Links made = new Links(admin, targets, publisher, feed);
+                new RecordFeed(clients::consumer, admin, kafkaTopics, outbox, scheduler, clients.maxRecordBytes());
+        Components made = new Components(admin, kafkaTopics, publisher, feed);
         feed.start();
         if (publish(made)) {
-            var unused = targets.looked()
-                    .thenCompose(done -> CompletableFuture.allOf(
-                            targets.usable().stream().map(publisher::prepare).toArray(CompletableFuture[]::new)))
-                    .thenAccept(looked::complete);
-            targets.start();
+            var unused = kafkaTopics
+                    .firstInspection()
+                    .thenCompose(done -> CompletableFuture.allOf(kafkaTopics.usable().stream()
+                            .map(publisher::prepare)
+                            .toArray(CompletableFuture[]::new)))
+                    .thenAccept(firstInspection::complete);
+            kafkaTopics.start();
         } else {
             made.close();
         }
     }
 
-    private synchronized boolean publish(Links made) {
+    private synchronized boolean publish(Components made) {
         if (closed) {
             return false;
         }
-        links = made;
+        components = made;
         followers.keySet().forEach(made.feed()::follow);
         return true;
     }
 
-    private void ready(Target target) {
-        Links now = links;
+    private void ready(KafkaTopic target) {
+        Components now = components;
         if (now != null) {
             var unused = now.publisher().prepare(target.name());
             now.feed().ready(target);
         }
     }
 
-    /** Completes when every Kafka topic can be sent to or was found unusable, or no broker answered, for the first time. */
-    CompletableFuture<Void> looked() {
-        return looked;
+    /** Completes when every Kafka topic is ready or known to be unusable, or when a heartbeat first fails. */
+    CompletableFuture<Void> firstInspection() {
+        return firstInspection;
     }
 
-    /** Why some Kafka topic cannot be used, or {@code null}. */
+    /** Returns the reason why a Kafka topic is unusable, or {@code null}. */
     @Nullable
-    String refusal() {
-        Links now = links;
-        return now == null ? null : now.targets().problem();
+    String topicProblem() {
+        Components now = components;
+        return now == null ? null : now.kafkaTopics().problem();
     }
 
     synchronized void follow(String topic) {
-        Links now = links;
+        Components now = components;
         if (followers.merge(topic, 1, Integer::sum) == 1 && now != null) {
             now.feed().follow(topic);
         }
     }
 
     synchronized void unfollow(String topic) {
-        Links now = links;
+        Components now = components;
         if (followers.computeIfPresent(topic, (same, count) -> count == 1 ? null : count - 1) == null && now != null) {
             now.feed().unfollow(topic);
         }
     }
 
-    /** Sends a commit; completes with whether the brokers have it, and never fails. */
+    /** Sends a commit. The result states whether the brokers acknowledged it, and never fails. */
     CompletableFuture<Boolean> send(String topic, List<Change> commit) {
-        Links now = links;
+        Components now = components;
         return now == null
                 ? CompletableFuture.completedFuture(false)
                 : now.publisher().send(topic, commit);
     }
 
     Broadcast info(long waiting) {
-        Links now = links;
+        Components now = components;
         if (now == null) {
             return new Broadcast("kafka", startedAt, waiting, null);
         }
-        String refusal = now.targets().problem();
+        String topicProblem = now.kafkaTopics().problem();
         return new Broadcast(
                 "kafka",
-                now.targets().unreachableSince(),
-                Math.max(waiting, now.publisher().underWay()),
-                Stream.of(refusal, now.publisher().problem(), now.feed().problem())
+                now.kafkaTopics().unreachableSince(),
+                Math.max(waiting, now.publisher().inFlight()),
+                Stream.of(topicProblem, now.publisher().problem(), now.feed().problem())
                         .filter(Objects::nonNull)
                         .findFirst()
                         .orElse(null));
@@ -224,20 +229,20 @@ final class Carrier implements Broadcaster, AutoCloseable {
 
     @Nullable
     RecordFeed feed() {
-        Links now = links;
+        Components now = components;
         return now == null ? null : now.feed();
     }
 
     @Override
     public boolean isAble() {
-        Links now = links;
-        return now != null && now.targets().isReachable() && now.publisher().isAble();
+        Components now = components;
+        return now != null && now.kafkaTopics().isReachable() && now.publisher().isAble();
     }
 
     @Override
     public boolean brings(String topic) {
-        Links now = links;
-        return now != null && now.targets().isReachable() && now.feed().brings(topic);
+        Components now = components;
+        return now != null && now.kafkaTopics().isReachable() && now.feed().brings(topic);
     }
 
     @Override
@@ -247,10 +252,10 @@ final class Carrier implements Broadcaster, AutoCloseable {
 
     @Override
     public void close() {
-        Links last;
+        Components last;
         synchronized (this) {
             closed = true;
-            last = links;
+            last = components;
         }
         if (last != null) {
             last.close();
