@@ -2,6 +2,7 @@ package io.distsync.backend.kafka;
 
 import io.distsync.backend.Change;
 import io.distsync.backend.redis.Outbox;
+import io.distsync.concurrent.Backoff;
 import io.distsync.log.LogEvent;
 import io.distsync.time.Scheduler;
 import io.distsync.version.Version;
@@ -36,9 +37,8 @@ final class Publisher {
 
     private static final Logger log = LoggerFactory.getLogger(Publisher.class);
 
-    private static final Duration LOOK_UP = Duration.ofMillis(10);
+    private static final Backoff METADATA_BACKOFF = new Backoff(Duration.ofMillis(10), Duration.ofSeconds(1));
     private static final Duration PROBLEM_RETENTION = Duration.ofSeconds(30);
-    private static final Duration LONGEST_LOOK_UP = Duration.ofSeconds(1);
 
     /** While sending fails, every nth availability check still succeeds, to detect a recovery. */
     private static final int PROBE_EVERY = 8;
@@ -113,11 +113,11 @@ final class Publisher {
         if (present != null) {
             return present;
         }
-        lookUp(kafkaTopic, begun, LOOK_UP);
+        lookUp(kafkaTopic, begun, 0);
         return begun;
     }
 
-    private void lookUp(String kafkaTopic, CompletableFuture<Void> found, Duration pause) {
+    private void lookUp(String kafkaTopic, CompletableFuture<Void> found, int retry) {
         if (closed) {
             return;
         }
@@ -126,8 +126,7 @@ final class Publisher {
             found.complete(null);
         } catch (KafkaException e) {
             log.trace("Waiting for the metadata of Kafka topic {}", kafkaTopic, e);
-            Duration next = pause.compareTo(LONGEST_LOOK_UP) < 0 ? pause.multipliedBy(2) : pause;
-            scheduler.schedule(() -> lookUp(kafkaTopic, found, next), pause);
+            scheduler.schedule(() -> lookUp(kafkaTopic, found, retry + 1), METADATA_BACKOFF.delay(retry));
         }
     }
 
