@@ -21,7 +21,7 @@ class PublicApiTest {
             "io.distsync.lease.KeptLease",
             "io.distsync.lease.Callbacks",
             "io.distsync.lease.CloseAwaiter",
-            "io.distsync.version.TopicName");
+            "io.distsync.version.TopicName", "io.distsync.InternalMapCalls");
 
     /** The types of an internal package that authors of backends use. */
     private static final Set<Class<?>> FOR_BACKENDS = Set.of(Follower.class, TopicStore.class);

@@ -176,6 +176,7 @@ public final class KafkaSyncBackend implements SyncBackend {
     }
 
     @Override
+    @Deprecated
     public @Nullable Version foresee(Version head, Commit commit, int mutation) {
         return store.foresee(head, commit, mutation);
     }
