@@ -19,9 +19,12 @@ class PublicApiTest {
     private static final Set<String> INTERNAL_TYPES = Set.of(
             "io.distsync.lease.LeaseKeeper",
             "io.distsync.lease.KeptLease",
+            "io.distsync.lease.LeasedEntry",
+            "io.distsync.lease.EntryCommitter",
             "io.distsync.lease.Callbacks",
             "io.distsync.lease.CloseAwaiter",
-            "io.distsync.version.TopicName", "io.distsync.InternalMapCalls");
+            "io.distsync.version.TopicName",
+            "io.distsync.InternalMapCalls");
 
     /** The types of an internal package that authors of backends use. */
     private static final Set<Class<?>> FOR_BACKENDS = Set.of(Follower.class, TopicStore.class);
