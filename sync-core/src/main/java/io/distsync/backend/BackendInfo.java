@@ -6,14 +6,15 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a backend says of itself.
+ * The properties and the current health of a backend.
  *
  * @param name the mode as users configure it, such as {@code local}
- * @param serializes whether payloads become bytes; if not, only payloads that already are bytes have a size
- * @param maxPayloadBytes bound of the payload bytes in one commit
- * @param unreachableSince since when the store has not answered, or {@code null} while it does
- * @param details facts for operators, such as the durability in force; no secrets
- * @param broadcast how another system fares that carries changes to followers, or {@code null} if the store does
+ * @param serializes whether the backend encodes payloads; if not, only payloads that are already encoded have a size
+ * @param maxPayloadBytes the maximum total size of the payloads in one commit
+ * @param unreachableSince the time when the store stopped responding, or {@code null} while it responds
+ * @param details information for operators, such as the effective durability; must not contain secrets
+ * @param broadcast the health of a separate system that delivers changes to subscribers, or {@code null} if the store
+ *     delivers them itself
  */
 public record BackendInfo(
         String name,
@@ -30,7 +31,7 @@ public record BackendInfo(
         details = Map.copyOf(details);
     }
 
-    /** What a store says that carries its changes itself. */
+    /** Creates the information for a store that delivers its changes itself. */
     public BackendInfo(
             String name,
             boolean serializes,
@@ -41,13 +42,13 @@ public record BackendInfo(
     }
 
     /**
-     * Another system that carries the changes of a store. Whatever becomes of it, nothing committed is lost: followers read
-     * what it does not bring from the store.
+     * The health of a separate system that delivers the changes of a store. A failure of this system loses no commits,
+     * because subscriptions read missing changes from the store.
      *
-     * @param system what it is, such as {@code kafka}
-     * @param unreachableSince since when it has not answered, or {@code null} while it does
-     * @param pending commits that are not known to be broadcast, whoever made them
-     * @param problem why something is not broadcast though the system answers, or {@code null}
+     * @param system the name of the system, such as {@code kafka}
+     * @param unreachableSince the time when the system stopped responding, or {@code null} while it responds
+     * @param pending the number of commits, from all nodes, whose broadcast is not confirmed yet
+     * @param problem the reason why a broadcast fails although the system responds, or {@code null}
      */
     public record Broadcast(
             String system,
@@ -55,13 +56,13 @@ public record BackendInfo(
             long pending,
             @Nullable String problem) {
 
-        /** Whether changes are carried as they should be. */
+        /** Returns whether the system is reachable and has no known problem. */
         public boolean isWell() {
             return unreachableSince == null && problem == null;
         }
     }
 
-    /** A reachable, serializing store with the default limits. */
+    /** Returns the information for a reachable store that encodes payloads and has the default limits. */
     public static BackendInfo of(String name) {
         return new BackendInfo(name, true, Limits.DEFAULT_MAX_PAYLOAD_BYTES, null, Map.of());
     }

@@ -5,17 +5,16 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One record of a topic's log.
+ * One record in the log of a topic.
  *
- * @param version its own identity
- * @param previousLink the link of the change before it in the topic; the first change of a history has 0
- * @param previous the version its key had before, {@link Version#ABSENT} if there was none
- * @param payload what was written; {@code null} for a delete or an expiry, and for a write of a topic that logs keys
- *     without payloads
- * @param request who asked for it; {@link RequestId#NONE} for an expiry
- * @param index place among the changes of its commit, from 0
- * @param count how many changes its commit made
- * @param headers what its sender said of it besides, see {@link Commit#headers()}
+ * @param version the version that identifies this change
+ * @param previousLink the link of the preceding change in the topic, or 0 for the first change of a history
+ * @param previous the version of the entry before this change, or {@link Version#ABSENT} if the entry did not exist
+ * @param payload the written value; {@code null} for a delete, an expiry, or a write to a topic with a keys-only log
+ * @param request the request id of the commit, or {@link RequestId#NONE} for an expiry
+ * @param index the zero-based position among the changes of the commit
+ * @param count the number of changes in the commit
+ * @param headers the metadata that the sender attached, see {@link Commit#headers()}
  */
 public record Change(
         Version version,
@@ -33,7 +32,7 @@ public record Change(
         headers = Map.copyOf(headers);
     }
 
-    /** A change without headers. */
+    /** Creates a change without headers. */
     public Change(
             Version version,
             long previousLink,
@@ -47,29 +46,29 @@ public record Change(
         this(version, previousLink, key, previous, payload, cause, request, index, count, Map.of());
     }
 
-    /** Why an entry changed. */
+    /** The reason why an entry changed. */
     public enum Cause {
         WRITE,
         DELETE,
         EXPIRED
     }
 
-    /** The change as a topic has it that logs keys without payloads. */
+    /** Returns a copy without the payload, which is the form that a keys-only log holds. */
     public Change withoutPayload() {
         return new Change(version, previousLink, key, previous, null, cause, request, index, count, headers);
     }
 
-    /** The same change with these headers. */
-    public Change withHeaders(Map<String, String> others) {
-        return new Change(version, previousLink, key, previous, payload, cause, request, index, count, others);
+    /** Returns a copy with the given headers. */
+    public Change withHeaders(Map<String, String> newHeaders) {
+        return new Change(version, previousLink, key, previous, payload, cause, request, index, count, newHeaders);
     }
 
-    /** Whether the commit ends with this change. */
+    /** Returns whether this is the last change of its commit. */
     public boolean endsCommit() {
         return index == count - 1;
     }
 
-    /** Whether the key is absent after this change. */
+    /** Returns whether this change removed the entry. */
     public boolean isTombstone() {
         return cause != Cause.WRITE;
     }

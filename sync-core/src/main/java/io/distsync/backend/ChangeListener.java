@@ -4,28 +4,33 @@ import io.distsync.version.Version;
 import java.util.List;
 
 /**
- * Receives what a follower is told. Calls for one subscription never overlap and are in the topic's order. They come on
- * a thread that commits or reads for others, so they must be short, must not block and must not commit to the same
- * topic; an exception is logged and the feed goes on.
+ * Receives the events of one subscription.
+ *
+ * <p>Calls never overlap and follow the order of the topic. They run on a thread that also commits or reads for other
+ * callers. A callback must therefore return quickly, must not block and must not commit to the same topic. If a
+ * callback throws, the backend logs the exception and continues with the next event.
  */
 public interface ChangeListener {
 
     /**
-     * A page of the state. The pages of one snapshot come in a row, {@code more} tells whether another follows, and
-     * nothing held before and not contained in them exists any more. Read at several moments, a page may already hold
-     * what a later {@link #onChanges} brings: apply each only if it is newer than what is held for the key.
+     * Receives one page of a snapshot. The pages of a snapshot arrive consecutively, and {@link Page#more()} is false
+     * on the last page. A snapshot replaces the previous state: an entry that is in none of its pages no longer exists.
+     *
+     * <p>The backend reads each page at a different time, so a page may already include a change that {@link
+     * #onChanges} delivers later. Apply a change only if it is newer than the local entry for its key.
      */
     void onSnapshot(Page page);
 
-    /** The changes of one commit that are in scope, to be made visible together. */
+    /** Receives the changes of one commit that are in scope. The listener should make them visible atomically. */
     void onChanges(List<Change> changes);
 
     /**
-     * What happened between the two positions cannot be told any more: trimmed, or the history itself was lost or
-     * rewound. A snapshot follows in the scopes that have one. {@code to} may be older than {@code from}.
+     * Signals that the changes between two positions are no longer available, because the log was trimmed or the
+     * history was lost or rewound. A snapshot follows unless the scope is {@link Scope.Log}. After a rewind, {@code to}
+     * may be older than {@code from}.
      */
     void onReset(Version from, Version to);
 
-    /** The feed's state changed. */
+    /** Receives the new state of the feed. */
     void onState(FeedState state);
 }

@@ -3,11 +3,12 @@ package io.distsync.backend;
 import io.distsync.version.Limits;
 import io.distsync.version.Version;
 
-/** A condition of a commit. */
+/** A precondition of a commit. */
 public sealed interface Check {
 
     /**
-     * The entry has exactly this version, all three parts of it; {@link Version#ABSENT} means there is no such entry.
+     * Passes if the entry has exactly this version: the same epoch, revision and link. With {@link Version#ABSENT}, the
+     * check passes if the entry does not exist.
      */
     record VersionIs(String key, Version version) implements Check {
         public VersionIs {
@@ -15,7 +16,7 @@ public sealed interface Check {
         }
     }
 
-    /** There is such an entry, whatever its version. */
+    /** Passes if the entry exists, regardless of its version. */
     record Exists(String key) implements Check {
         public Exists {
             Limits.checkKey(key);
@@ -23,8 +24,8 @@ public sealed interface Check {
     }
 
     /**
-     * The token is not older than the highest this topic has seen under that name. A commit that passes raises the
-     * highest to this token, even if it has no mutations.
+     * Passes if the fencing token is at least as new as the highest token that the topic has recorded under this name.
+     * A successful commit records the token, even if the commit has no mutations.
      */
     record Fence(String name, Version token) implements Check {
         public Fence {

@@ -6,27 +6,28 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Checks and mutations that take effect together or not at all, broadcast included.
+ * Checks and mutations that a store applies atomically, together with their broadcast.
  *
- * <p>A commit is idempotent by its request id: as long as the topic's log holds its changes, the store answers a repeat
- * with the first outcome (and a selection read anew), and rejects the same id with other content. Conflicts, and commits
- * without effect, are not remembered. A store whose memory does not reach back to {@code known} cannot tell whether it has
- * seen the request, and answers {@link CommitResult.TooOld}.
+ * <p><b>Evaluation.</b> The store evaluates all checks against the state before the first mutation. It then applies the
+ * mutations in order, so each mutation sees the result of the earlier ones. Each mutation that has an effect uses one
+ * revision. A commit without mutations only confirms its checks and raises its fences. The {@linkplain
+ * io.distsync.backend package documentation} lists all steps.
  *
- * <p>Mutations are applied in order, each to the result of those before it, and each that has an effect uses one
- * revision. Checks are evaluated on the state before the first mutation. Without mutations the commit confirms its
- * checks, raises its fences and changes nothing else.
+ * <p><b>Retries.</b> The request id makes a commit idempotent. While the log holds the changes of the commit, a retry
+ * returns the original outcome with a freshly read selection, and the store rejects a different commit with the same
+ * id. The store does not remember conflicts or commits without effect. If its request memory does not reach back to
+ * {@code known}, the store cannot rule out an earlier attempt and replies with {@link CommitResult.TooOld}.
  *
- * @param topic a valid topic name ({@link Limits#checkTopic}, checked by the backend when it meets the name first)
- * @param request unique to this commit; a repeat carries the same
- * @param known the newest version of this topic the sender knew before its first attempt
- * @param checks what has to hold
- * @param mutations at most {@link Limits#MAX_MUTATIONS}
- * @param selection entries to read in the same step, after the mutations or on conflict
- * @param options how the topic is kept; travels with each commit, so that a store needs no declaration
- * @param headers for each mutation what travels with its change besides, a trace for example; empty if there is nothing for
- *     any of them. They are told to followers and otherwise not looked at; a snapshot has none, and a repeat of the commit
- *     carries the same. Each is within {@link Limits#checkHeaders}
+ * @param topic the topic name; the backend validates it with {@link Limits#checkTopic} on first use
+ * @param request the unique id of this commit; every retry uses the same id
+ * @param known the newest version of the topic that the sender knew before the first attempt
+ * @param checks the preconditions, at most {@link Limits#MAX_MUTATIONS}
+ * @param mutations the writes, at most {@link Limits#MAX_MUTATIONS}
+ * @param selection the entries to read in the same atomic step, after the mutations or on a conflict
+ * @param options the storage options of the topic; every commit carries them, so topics need no declaration
+ * @param headers one map of metadata per mutation, such as a trace context, or an empty list if no mutation has any.
+ *     The store delivers each map with the resulting change and does not interpret it. Snapshots have no headers. A
+ *     retry carries the same headers. Each map must satisfy {@link Limits#checkHeaders}
  */
 public record Commit(
         String topic,
@@ -44,21 +45,21 @@ public record Commit(
         headers = List.copyOf(headers);
         if (mutations.size() > Limits.MAX_MUTATIONS) {
             throw new IllegalArgumentException("a commit may have at most " + Limits.MAX_MUTATIONS
-                    + " mutations, but this one for topic '" + topic + "' has " + mutations.size());
+                    + " mutations, but the commit to topic '" + topic + "' has " + mutations.size());
         }
         if (checks.size() > Limits.MAX_MUTATIONS) {
             throw new IllegalArgumentException("a commit may have at most " + Limits.MAX_MUTATIONS
-                    + " checks, but this one for topic '" + topic + "' has " + checks.size());
+                    + " checks, but the commit to topic '" + topic + "' has " + checks.size());
         }
         if (!headers.isEmpty() && headers.size() != mutations.size()) {
-            throw new IllegalArgumentException(
-                    "a commit of " + mutations.size() + " mutations has headers for each or for"
-                            + " none, but this one for topic '" + topic + "' for " + headers.size());
+            throw new IllegalArgumentException("a commit of " + mutations.size()
+                    + " mutations needs one header map per mutation or none, but the commit to topic '" + topic
+                    + "' has " + headers.size());
         }
         headers.forEach(Limits::checkHeaders);
     }
 
-    /** A commit without headers. */
+    /** Creates a commit without headers. */
     public Commit(
             String topic,
             RequestId request,
@@ -70,18 +71,18 @@ public record Commit(
         this(topic, request, known, checks, mutations, selection, options, List.of());
     }
 
-    /** A commit with no selection and default options. */
+    /** Returns a commit with no selection, no headers and the default options. */
     public static Commit of(
             String topic, RequestId request, Version known, List<Check> checks, List<Mutation> mutations) {
         return new Commit(topic, request, known, checks, mutations, Selection.none(), TopicOptions.defaults());
     }
 
-    /** What travels with the change of a mutation. */
+    /** Returns the headers of the mutation at the given index. */
     public Map<String, String> headers(int mutation) {
         return headers.isEmpty() ? Map.of() : headers.get(mutation);
     }
 
-    /** The bytes of all payloads; encodes those that are not yet encoded. */
+    /** Returns the total size of all payloads in bytes. Encodes every payload that is not encoded yet. */
     public long payloadBytes() {
         long sum = 0;
         for (Mutation mutation : mutations) {

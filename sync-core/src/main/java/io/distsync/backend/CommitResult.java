@@ -4,32 +4,32 @@ import io.distsync.version.Version;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** What became of a commit that reached the store. */
+/** The reply of the store to a commit. */
 public sealed interface CommitResult {
 
-    /** The last change of the topic: this commit's own, or the one it met. */
+    /** Returns the version of the last change of this commit, or the head of the topic if the commit made no change. */
     Version head();
 
     /**
-     * The commit took effect, now or at an earlier attempt.
+     * The store applied the commit, in this attempt or in an earlier attempt.
      *
-     * @param outcomes one for each mutation, in order: its change, or {@code null} if it had no effect; not to be changed
-     *     (and not copied: a list with nulls cannot be made immutable cheaply)
-     * @param selected the commit's selection, read after the mutations
+     * @param outcomes the change of each mutation, in order, or {@code null} for a mutation without effect. Callers
+     *     must not modify the list. It is not copied, because a list with nulls has no cheap immutable form
+     * @param selected the entries of the commit's selection, read after the mutations
      */
     record Committed(Version head, List<@Nullable Change> outcomes, Page selected) implements CommitResult {
 
-        /** The change a mutation made, or {@code null} if it had no effect. */
+        /** Returns the change of the mutation at the given index, or {@code null} if the mutation had no effect. */
         public @Nullable Change outcome(int mutation) {
             return outcomes.get(mutation);
         }
     }
 
     /**
-     * A check failed and nothing was changed.
+     * At least one check failed, so the store did not apply the commit.
      *
-     * @param failed each check that failed, with what it met
-     * @param selected the commit's selection
+     * @param failed every failed check, with the state that made it fail
+     * @param selected the entries of the commit's selection
      */
     record Conflict(Version head, List<FailedCheck> failed, Page selected) implements CommitResult {
 
@@ -39,17 +39,17 @@ public sealed interface CommitResult {
     }
 
     /**
-     * The store cannot tell whether it has seen this request, because its memory does not reach back to what the
-     * sender knew; it did nothing now. After a first attempt the commit was certainly not applied; after a repeat its
-     * outcome is unknown.
+     * The request memory does not reach back to {@link Commit#known()}, so the store cannot determine whether it has
+     * already applied this request. This attempt had no effect. If it was the first attempt, the commit was not
+     * applied. If it was a retry, the outcome is unknown.
      */
     record TooOld(Version head) implements CommitResult {}
 
     /**
-     * A check that failed.
+     * A failed check and the state that made it fail.
      *
-     * @param entry what the store holds under the key of the check, or {@code null} if nothing, or for a fence
-     * @param fence for a fence, the highest token seen
+     * @param entry the current entry for the checked key; {@code null} if there is none or the check is a fence
+     * @param fence the highest recorded token if the check is a fence, otherwise {@code null}
      */
     record FailedCheck(
             Check check, @Nullable Entry entry, @Nullable Version fence) {}

@@ -4,10 +4,10 @@ import io.distsync.version.Version;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a topic holds under a key.
+ * The value that a topic stores under a key.
  *
- * @param version the change that wrote it
- * @param leaseId the lease it stands on, or {@code null}
+ * @param version the version of the change that wrote the entry
+ * @param leaseId the id of the entry's lease, or {@code null} if the entry has no lease
  */
 public record Entry(
         String key,

@@ -1,14 +1,14 @@
 package io.distsync.backend;
 
-/** How far a follower's view can be trusted. */
+/** Indicates whether the view of a subscriber is up to date. */
 public enum FeedState {
 
-    /** The view lags behind the store by no more than the delay of the feed. */
+    /** The view lags behind the store by at most the latency of the feed. */
     CURRENT,
 
-    /** The store cannot be reached; the view is the last one known. */
+    /** The store is unreachable. The view holds the last known state. */
     STALE,
 
-    /** The store can be reached and the view is being brought up to date. */
+    /** The store is reachable, and the view is catching up. */
     RESYNCING
 }

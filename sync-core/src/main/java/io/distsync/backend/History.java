@@ -3,13 +3,13 @@ package io.distsync.backend;
 import io.distsync.version.Version;
 import java.util.List;
 
-/** A page of a topic's log. */
+/** The result of reading the log of a topic. */
 public sealed interface History {
 
     /**
-     * Whole commits, oldest first.
+     * A page of complete commits, oldest first.
      *
-     * @param head the last change of the topic when the page was read
+     * @param head the head of the topic at the time of the read
      */
     record Changes(List<Change> changes, Version head) implements History {
         public Changes {
@@ -18,10 +18,10 @@ public sealed interface History {
     }
 
     /**
-     * The position asked for is not on the present chain, or the log does not reach back to it.
+     * The requested position was trimmed from the log or is not part of the current history.
      *
-     * @param oldest the position from which the log can be read
-     * @param head the last change of the topic
+     * @param oldest the oldest position from which the log can be read
+     * @param head the head of the topic
      */
     record Gone(Version oldest, Version head) implements History {}
 }

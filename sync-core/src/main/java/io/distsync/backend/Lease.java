@@ -1,8 +1,9 @@
 package io.distsync.backend;
 
 /**
- * The claim that keeps an entry alive. It survives rewrites of the entry that keep it, and is renewed without a change.
+ * Identifies the lease that keeps an entry from expiring. A lease survives writes that use {@link LeaseRule#keep()}.
+ * Renewing a lease does not produce a change.
  *
- * @param id chosen by the owner; tells one grant from the next
+ * @param id an id that the holder chooses; it distinguishes successive leases on the same key
  */
 public record Lease(String topic, String key, String id) {}

@@ -3,20 +3,20 @@ package io.distsync.backend;
 import io.distsync.version.Limits;
 import java.time.Duration;
 
-/** What a write does to the lease of its entry. */
+/** The effect of a write on the lease of its entry. */
 public sealed interface LeaseRule {
 
-    /** The entry keeps the lease it has, if any, with the time it has left. */
+    /** Keeps the current lease, if there is one, with its remaining time to live. */
     record Keep() implements LeaseRule {
         private static final Keep INSTANCE = new Keep();
     }
 
-    /** The entry has no lease afterwards. */
+    /** Removes the lease, so that the entry does not expire. */
     record None() implements LeaseRule {
         private static final None INSTANCE = new None();
     }
 
-    /** The entry has this lease afterwards, with its full time to live. */
+    /** Replaces any current lease with this lease, which starts with its full time to live. */
     record Set(String id, long ttlMillis) implements LeaseRule {
         public Set {
             if (id.isEmpty() || id.length() > Limits.MAX_KEY_LENGTH) {

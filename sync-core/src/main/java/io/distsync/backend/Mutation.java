@@ -3,18 +3,18 @@ package io.distsync.backend;
 import io.distsync.version.Limits;
 import org.jspecify.annotations.Nullable;
 
-/** One step of a commit. */
+/** One write operation in a commit. */
 public sealed interface Mutation {
 
-    /** What this mutation stores, or {@code null} if it brings no payload of its own. */
+    /** Returns the value to store, or {@code null} if this mutation has no payload. */
     default @Nullable Payload payload() {
         return null;
     }
 
-    /** What this mutation does to the lease of its entry. */
+    /** Returns the effect of this mutation on the lease of its entry. */
     LeaseRule lease();
 
-    /** Writes the entry; always uses a revision. */
+    /** Creates or replaces an entry. Always uses a revision, even if the value is unchanged. */
     record Put(String key, Payload payload, LeaseRule lease) implements Mutation {
         public Put {
             Limits.checkKey(key);
@@ -22,8 +22,8 @@ public sealed interface Mutation {
     }
 
     /**
-     * Writes a new entry whose key is the prefix and the revision of this very change, zero-padded to {@link
-     * Limits#SEQUENCE_DIGITS} digits, so that keys sort in commit order.
+     * Creates an entry with a generated key. The key is the prefix followed by the revision of this change, zero-padded
+     * to {@link Limits#SEQUENCE_DIGITS} digits, so the keys sort in commit order.
      */
     record PutSequential(String prefix, Payload payload, LeaseRule lease) implements Mutation {
         public PutSequential {
@@ -33,14 +33,14 @@ public sealed interface Mutation {
             }
         }
 
-        /** The key this mutation gets at a revision. */
+        /** Returns the key that this mutation generates at the given revision. */
         public String key(long revision) {
             String digits = Long.toString(revision);
             return prefix + "0".repeat(Limits.SEQUENCE_DIGITS - digits.length()) + digits;
         }
     }
 
-    /** Removes the entry and its lease; on an absent entry it has no effect and uses no revision. */
+    /** Removes an entry and its lease. If the entry does not exist, the mutation has no effect and uses no revision. */
     record Delete(String key) implements Mutation {
         public Delete {
             Limits.checkKey(key);
@@ -53,8 +53,9 @@ public sealed interface Mutation {
     }
 
     /**
-     * Adds to a decimal integer, which starts at 0 where absent. Never conflicts; its change carries the result. The
-     * commit is rejected if the entry holds something else, or if the result leaves ±{@link Limits#MAX_INTEGER}.
+     * Adds to a decimal integer. An absent entry counts as 0. An addition never conflicts, and its change carries the
+     * sum. The store rejects the whole commit if the entry is not an integer or the sum is outside ±{@link
+     * Limits#MAX_INTEGER}.
      */
     record Add(String key, long delta, LeaseRule lease) implements Mutation {
         public Add {

@@ -4,14 +4,14 @@ import io.distsync.version.Version;
 import java.util.List;
 
 /**
- * Entries as of one moment.
+ * Entries that were read in one atomic step.
  *
- * @param head the last change of the topic at that moment
- * @param more whether the range goes on behind the last entry
+ * @param head the head of the topic at the time of the read
+ * @param more whether the range has more entries after this page
  */
 public record Page(Version head, List<Entry> entries, boolean more) {
 
-    /** What a commit selects that selects nothing: no entries, of no moment. */
+    /** The page that a commit without a selection returns. It has no entries, and its head is absent. */
     public static final Page NOTHING = new Page(Version.ABSENT, List.of(), false);
 
     public Page {

@@ -7,15 +7,15 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A value on its way to or from a store: an object, its bytes, or both. Each form is made from the other at most once
- * in the ordinary case, and then kept; a race of two threads may make it twice, with equal results. Safe to share.
+ * A stored value in the form of an object, its encoded bytes, or both. The payload computes a missing form on first use
+ * and caches it.
  *
- * <p>Objects are taken as they are and never copied: states must be immutable.
+ * <p>A payload is thread-safe. Two racing threads may both compute the missing form, with equal results. Objects are
+ * never copied, so they must be immutable.
  */
 public final class Payload {
 
-    // Both forms are published by release and read by acquire, so that an object decoded on one thread is whole on
-    // another even if its fields are not final.
+    // Both forms use release/acquire access. This safely publishes a decoded object even if its fields are not final.
     private static final VarHandle OBJECT;
     private static final VarHandle BYTES;
 
@@ -31,10 +31,10 @@ public final class Payload {
 
     private final @Nullable PayloadFormat<Object> format;
 
-    @SuppressWarnings("UnusedVariable") // by VarHandle
+    @SuppressWarnings("UnusedVariable") // accessed through a VarHandle
     private @Nullable Object object;
 
-    @SuppressWarnings("UnusedVariable") // by VarHandle
+    @SuppressWarnings("UnusedVariable") // accessed through a VarHandle
     private byte @Nullable [] bytes;
 
     private Payload(@Nullable Object object, byte @Nullable [] bytes, @Nullable PayloadFormat<Object> format) {
@@ -43,32 +43,35 @@ public final class Payload {
         this.format = format;
     }
 
-    /** A payload that is encoded only when a store asks for its bytes. */
-    @SuppressWarnings("unchecked") // the format is only ever given the value it came with
+    /** Returns a payload that encodes the value only when its bytes are needed. */
+    @SuppressWarnings("unchecked") // the format only encodes this value
     public static <T> Payload of(T value, PayloadFormat<T> format) {
         return new Payload(value, null, (PayloadFormat<Object>) format);
     }
 
-    /** A value together with its bytes, which belong to the payload from now on. */
+    /** Returns a payload with both forms. The caller must not modify the array afterwards. */
     public static <T> Payload of(T value, byte[] bytes) {
         return new Payload(value, bytes, null);
     }
 
-    /** A payload that is decoded only when somebody asks for its value. The array belongs to the payload from now on. */
+    /**
+     * Returns a payload that decodes the bytes only when its value is needed. The caller must not modify the array
+     * afterwards.
+     */
     public static Payload ofBytes(byte[] bytes) {
         return new Payload(null, bytes, null);
     }
 
-    /** A decimal integer, as {@link Mutation.Add} writes it. */
+    /** Returns a payload that holds a decimal integer in the format of {@link Mutation.Add}. */
     public static Payload ofInteger(long value) {
         return new Payload(value, null, null);
     }
 
-    /** The encoded form; not to be changed. */
+    /** Returns the encoded form. The caller must not modify the array. */
     public byte[] bytes() {
-        byte[] known = (byte[]) BYTES.getAcquire(this);
-        if (known != null) {
-            return known;
+        byte[] cached = (byte[]) BYTES.getAcquire(this);
+        if (cached != null) {
+            return cached;
         }
         Object value = OBJECT.getAcquire(this);
         byte[] encoded =
@@ -77,44 +80,44 @@ public final class Payload {
         return encoded;
     }
 
-    /** The size in bytes if the encoded form exists, else -1. */
+    /** Returns the size in bytes, or -1 if the payload is not encoded yet. */
     public int knownSize() {
-        byte[] known = (byte[]) BYTES.getAcquire(this);
-        return known == null ? -1 : known.length;
+        byte[] cached = (byte[]) BYTES.getAcquire(this);
+        return cached == null ? -1 : cached.length;
     }
 
     /**
-     * The value in the form of a topic.
+     * Returns the value as an object of the given format, and decodes it if necessary.
      *
-     * @throws io.distsync.error.UndecodableStateException if it has none
+     * @throws io.distsync.error.UndecodableStateException if the format cannot decode the payload
      */
-    @SuppressWarnings("unchecked") // accepts() is the check
-    public <T> T value(PayloadFormat<T> wanted) {
-        Object known = OBJECT.getAcquire(this);
-        if (known != null && wanted.accepts(known)) {
-            return (T) known;
+    @SuppressWarnings("unchecked") // accepts() checks the type
+    public <T> T value(PayloadFormat<T> targetFormat) {
+        Object cached = OBJECT.getAcquire(this);
+        if (cached != null && targetFormat.accepts(cached)) {
+            return (T) cached;
         }
-        T decoded = wanted.decode(bytes());
-        if (known == null) {
+        T decoded = targetFormat.decode(bytes());
+        if (cached == null) {
             OBJECT.setRelease(this, decoded);
         }
         return decoded;
     }
 
     /**
-     * The decimal integer this payload holds.
+     * Returns the value as a decimal integer.
      *
-     * @throws NumberFormatException if it holds something else
+     * @throws NumberFormatException if the value is not an integer
      */
     public long integer() {
-        Object known = OBJECT.getAcquire(this);
-        if (known instanceof Long || known instanceof Integer) {
-            return ((Number) known).longValue();
+        Object cached = OBJECT.getAcquire(this);
+        if (cached instanceof Long || cached instanceof Integer) {
+            return ((Number) cached).longValue();
         }
         return Long.parseLong(new String(bytes(), StandardCharsets.US_ASCII));
     }
 
-    /** Whether both stand for the same content: the same object, equal objects, or equal bytes. */
+    /** Compares the objects if both payloads have one, and the encoded bytes otherwise. */
     @Override
     public boolean equals(@Nullable Object other) {
         if (this == other) {
@@ -123,18 +126,20 @@ public final class Payload {
         if (!(other instanceof Payload that)) {
             return false;
         }
-        Object mine = OBJECT.getAcquire(this);
-        Object theirs = OBJECT.getAcquire(that);
-        return (mine != null && theirs != null) ? mine.equals(theirs) : Arrays.equals(bytes(), that.bytes());
+        Object thisObject = OBJECT.getAcquire(this);
+        Object thatObject = OBJECT.getAcquire(that);
+        return (thisObject != null && thatObject != null)
+                ? thisObject.equals(thatObject)
+                : Arrays.equals(bytes(), that.bytes());
     }
 
-    /** Constant, because equal payloads may be known in different forms; payloads are not made to be map keys. */
+    /** Returns a constant, because equal payloads may hold different forms. Do not use payloads as map keys. */
     @Override
     public int hashCode() {
         return 1;
     }
 
-    /** Never shows the content. */
+    /** Returns a description that never includes the content. */
     @Override
     public String toString() {
         int size = knownSize();

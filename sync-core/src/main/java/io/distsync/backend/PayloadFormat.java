@@ -5,50 +5,56 @@ import io.distsync.error.UndecodableStateException;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Turns the values of one topic into bytes and back. Safe to share between threads. */
+/** Encodes and decodes the values of one topic. Implementations must be thread-safe. */
 public interface PayloadFormat<T> {
 
     /**
-     * Makes bytes of a value.
+     * Encodes a value.
      *
      * @throws IllegalArgumentException if the value cannot be encoded
      */
     byte[] encode(T value);
 
     /**
-     * Makes a value of bytes.
+     * Decodes a value.
      *
-     * @throws UndecodableStateException if these bytes are not a value of this topic
+     * @throws UndecodableStateException if the bytes are not a valid value of this topic
      */
     T decode(byte[] bytes);
 
-    /** Whether {@link #encodeUpdate} makes a difference at present. If not, stored values need not be read for it. */
+    /**
+     * Returns whether {@link #encodeUpdate} currently uses the stored bytes. If not, the caller does not need to read
+     * them.
+     */
     default boolean dependsOnStored() {
         return false;
     }
 
     /**
-     * Makes bytes of a value that an update puts in the place of a stored one. They keep what the stored bytes have and this
-     * format does not know, such as properties that a newer version of the type has added.
+     * Encodes a value that replaces a stored value. The result preserves stored data that this format does not know,
+     * such as properties that a newer version of the type has added.
      *
      * @throws IllegalArgumentException if the value cannot be encoded
-     * @throws NotAppliedException if the update would remove something that this format does not know
+     * @throws NotAppliedException if the update would remove data that this format does not know
      */
     default byte[] encodeUpdate(T value, byte[] stored) {
         return encode(value);
     }
 
     /**
-     * Makes a value of bytes. Properties that are missing in them, because the type has got them since, are
-     * taken from the initial value.
+     * Decodes a value and takes missing properties from the initial value. A property is missing if it was added to the
+     * type after the bytes were written.
      *
      * @param initial supplies the initial value, or {@code null} if there is none
-     * @throws UndecodableStateException if these bytes are not a value of this topic
+     * @throws UndecodableStateException if the bytes are not a valid value of this topic
      */
     default T decode(byte[] bytes, Supplier<? extends @Nullable T> initial) {
         return decode(bytes);
     }
 
-    /** Whether an object is a value of this topic as it stands, so that it need not pass through bytes. */
+    /**
+     * Returns whether the object is already a value of this topic, so that it can be used without encoding and
+     * decoding.
+     */
     boolean accepts(Object value);
 }

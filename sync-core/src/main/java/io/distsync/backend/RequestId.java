@@ -1,17 +1,17 @@
 package io.distsync.backend;
 
 /**
- * Identity of a commit, the same for each repeat of it.
+ * The idempotency key of a commit. Every retry of a commit uses the same request id.
  *
- * @param sender chosen at random by each sender when it starts
- * @param sequence counted by the sender
+ * @param sender a random number that each sender chooses at startup
+ * @param sequence a counter that the sender increments for each commit
  */
 public record RequestId(long sender, long sequence) {
 
-    /** The request of changes nobody asked for, such as an expiry. */
+    /** The request id of changes that no commit caused, such as an expiry. */
     public static final RequestId NONE = new RequestId(0, 0);
 
-    /** Sender and sequence in hexadecimal; the form for stores that keep text. */
+    /** Returns the sender and the sequence in hexadecimal. Text-based stores use this form. */
     @Override
     public String toString() {
         return Long.toHexString(sender) + "-" + Long.toHexString(sequence);

@@ -3,27 +3,27 @@ package io.distsync.backend;
 import io.distsync.version.Limits;
 import java.util.Set;
 
-/** What a follower wants to be told. */
+/** Specifies which events a subscription delivers. */
 public sealed interface Scope {
 
-    /** All entries: a snapshot, then every change. */
+    /** Delivers a snapshot of all entries, then every change. */
     record Entries() implements Scope {
         private static final Entries INSTANCE = new Entries();
     }
 
-    /** The changes only. */
+    /** Delivers every change, without a snapshot. */
     record Log() implements Scope {
         private static final Log INSTANCE = new Log();
     }
 
-    /** These keys only: a snapshot of them, then their changes; a change of another key does not wake the follower. */
+    /** Delivers a snapshot of the given keys, then their changes. Changes of other keys do not reach the listener. */
     record Keys(Set<String> keys) implements Scope {
         public Keys {
             keys = Set.copyOf(keys);
             keys.forEach(Limits::checkKey);
             if (keys.isEmpty() || keys.size() > Limits.MAX_PAGE) {
                 throw new IllegalArgumentException(
-                        "a follower of keys needs 1 to " + Limits.MAX_PAGE + " of them, but got " + keys.size());
+                        "a key scope must have 1 to " + Limits.MAX_PAGE + " keys, but has " + keys.size());
             }
         }
     }

@@ -4,10 +4,10 @@ import io.distsync.version.Limits;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Which entries a read returns. */
+/** Specifies which entries a read returns. */
 public sealed interface Selection {
 
-    /** These keys, as far as they exist, in the order asked. */
+    /** Selects the given keys in the given order. The result omits keys that do not exist. */
     record Keys(List<String> keys) implements Selection {
         private static final Keys NONE = new Keys(List.of());
 
@@ -21,10 +21,11 @@ public sealed interface Selection {
     }
 
     /**
-     * Keys with a prefix, in the order of their UTF-16 code units or against it.
+     * Selects keys by prefix, sorted by their UTF-16 code units.
      *
-     * @param after only keys beyond this one, in the direction of the order; {@code null} to begin at the end
-     * @param limit from 1 to {@link Limits#MAX_PAGE}
+     * @param after the exclusive start key in the direction of {@code order}, or {@code null} to start with the first
+     *     key in that direction
+     * @param limit the maximum number of entries, from 1 to {@link Limits#MAX_PAGE}
      */
     record Range(String prefix, @Nullable String after, int limit, Order order) implements Selection {
         public Range {
@@ -35,13 +36,13 @@ public sealed interface Selection {
         }
     }
 
-    /** Direction of a range. */
+    /** The sort order of a range. */
     enum Order {
         ASCENDING,
         DESCENDING
     }
 
-    /** Nothing but the head of the topic. */
+    /** Selects no entries. A read with this selection returns only the head of the topic. */
     static Selection none() {
         return Keys.NONE;
     }
@@ -54,12 +55,12 @@ public sealed interface Selection {
         return new Keys(keys);
     }
 
-    /** The first entries under the prefix. */
+    /** Selects the first entries with the prefix, in ascending order. */
     static Selection first(String prefix, int limit) {
         return new Range(prefix, null, limit, Order.ASCENDING);
     }
 
-    /** The last entries under the prefix, last one first. */
+    /** Selects the last entries with the prefix, in descending order. */
     static Selection last(String prefix, int limit) {
         return new Range(prefix, null, limit, Order.DESCENDING);
     }

@@ -1,12 +1,12 @@
 package io.distsync.backend;
 
-/** Something that goes on until it is closed. */
+/** The registration of a listener, which receives callbacks until the subscription is closed. */
 @FunctionalInterface
 public interface Subscription extends AutoCloseable {
 
     /**
-     * Ends it; closing twice is harmless. No callback begins after this returned, and one that was running has ended,
-     * unless the callback itself is the caller.
+     * Ends the subscription. No callback starts after this method returns. The method waits for a running callback,
+     * unless that callback is the caller. Closing a closed subscription has no effect.
      */
     @Override
     void close();

@@ -4,13 +4,14 @@ import io.distsync.version.Limits;
 import java.time.Duration;
 
 /**
- * How a store keeps a topic.
+ * The storage options of a topic.
  *
- * @param retention what the log keeps
- * @param logPayloads whether changes carry payloads; without them the log names the keys only. All senders must agree:
- *     what the last commit says holds for the whole log.
- * @param idleMillis after how long without a commit the whole topic may be dropped, or {@link Long#MAX_VALUE} for never. A
- *     topic that is followed, has seen a fence or holds a lease is not idle. Versions go on growing when it returns.
+ * @param retention the changes that the log retains
+ * @param logPayloads whether changes carry payloads; if not, the log is a keys-only log. All senders must use the same
+ *     setting, because the setting of the latest commit applies to the whole log
+ * @param idleMillis the time without a commit after which the store may drop the whole topic, or {@link Long#MAX_VALUE}
+ *     for never. A topic with a subscriber, a fence or a lease is not idle. If a dropped topic is written again, its
+ *     versions are newer than all earlier versions
  */
 public record TopicOptions(Retention retention, boolean logPayloads, long idleMillis) {
 
@@ -22,43 +23,46 @@ public record TopicOptions(Retention retention, boolean logPayloads, long idleMi
         }
     }
 
-    /** The last 1,000 changes with their payloads, kept for ever. */
+    /**
+     * Returns the default options: the log retains 1,000 changes with their payloads, and the topic is never dropped.
+     */
     public static TopicOptions defaults() {
         return DEFAULTS;
     }
 
-    /** The same with another retention. */
-    public TopicOptions withRetention(Retention other) {
-        return new TopicOptions(other, logPayloads, idleMillis);
+    /** Returns a copy with the given retention. */
+    public TopicOptions withRetention(Retention newRetention) {
+        return new TopicOptions(newRetention, logPayloads, idleMillis);
     }
 
-    /** The same with or without payloads in the log. */
+    /** Returns a copy that does or does not log payloads. */
     public TopicOptions withLogPayloads(boolean log) {
         return new TopicOptions(retention, log, idleMillis);
     }
 
-    /** The same with another idle time. */
+    /** Returns a copy with the given idle time. */
     public TopicOptions withIdleMillis(long millis) {
         return new TopicOptions(retention, logPayloads, millis);
     }
 
-    /** Whether any of this depends on the time. */
+    /** Returns whether these options need a clock, because they set a retention age or an idle time. */
     public boolean isTimed() {
         return retention.ageMillis() > 0 || idleMillis != Long.MAX_VALUE;
     }
 
     /**
-     * What a log keeps: changes that are among the last n or younger than an age. Whole commits only.
+     * The retention policy of a log. The log retains a change if it is among the last {@code changes} or younger than
+     * {@code ageMillis}. The store trims only complete commits.
      *
-     * @param changes at least {@link Limits#MAX_MUTATIONS}
-     * @param ageMillis 0 to keep nothing for its age
+     * @param changes the number of changes to retain, at least {@link Limits#MAX_MUTATIONS}
+     * @param ageMillis the minimum time to retain a change, or 0 to retain by count only
      */
     public record Retention(long changes, long ageMillis) {
 
         public Retention {
             if (changes < Limits.MAX_MUTATIONS) {
                 throw new IllegalArgumentException("retention must be at least " + Limits.MAX_MUTATIONS
-                        + " changes (one maximal commit), but is " + changes);
+                        + " changes (the size of the largest commit), but is " + changes);
             }
             if (ageMillis < 0) {
                 throw new IllegalArgumentException("retention age must not be negative, but is " + ageMillis + " ms");
