@@ -1,6 +1,6 @@
 package io.distsync;
 
-/** The state most tests use; it starts at 0. */
+/** The state type that most tests use. Its initial value is 0. */
 public record Counter(long value, String note) {
 
     static final Counter ZERO = new Counter(0, "");

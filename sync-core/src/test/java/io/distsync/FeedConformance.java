@@ -31,17 +31,17 @@ import java.util.stream.LongStream;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
-/** Cases of <i>Change feed</i> that a holder of a handle can see: listeners, deliveries, resets, status, publishers. */
+/** Tests that the change feed has no silent gaps and that a handle reports the status of the feed. */
 abstract class FeedConformance {
 
     private static final int SMALL_BUFFER = 256;
-    private static final byte[] GARBAGE = "{\"value\": not JSON".getBytes(StandardCharsets.UTF_8);
+    private static final byte[] MALFORMED_JSON = "{\"value\": not JSON".getBytes(StandardCharsets.UTF_8);
 
     abstract Nodes nodes();
 
     @Test
-    @DisplayName("F1: listeners that begin during full-speed writes see every change after their first")
-    void noHoleAtTheSeam() {
+    @DisplayName("F1: a listener added during continuous writes receives every change after its first callback")
+    void listenerAddedDuringWritesSeesNoGap() {
         SyncService writer = nodes().open();
         SyncService reader = nodes().open();
         Topic<Counter> topic = nodes().counters();
@@ -60,7 +60,7 @@ abstract class FeedConformance {
                     handles.add(handle);
                     listeners.add(listener);
                     if (i % 3 == 0) {
-                        handles.remove(0).close(); // opens and ends views in between
+                        handles.remove(0).close(); // also closes and reopens views during the writes
                         listeners.remove(0);
                     }
                 }
@@ -71,13 +71,13 @@ abstract class FeedConformance {
                     .last()
                     .satisfies(last -> assertThat(last.value()).isEqualTo(Counter.of(600))));
             assertThat(listener.resets()).isEmpty();
-            assertDense(listener.changes());
+            assertConsecutive(listener.changes());
         });
         handles.forEach(DistributedSync::close);
     }
 
     @Test
-    @DisplayName("F2: disconnect, many commits, reconnect: the missed changes arrive in order")
+    @DisplayName("F2: after a reconnect, the missed changes arrive in order")
     void missedChangesArriveAfterReconnect() {
         nodes().require(Capability.CONNECTION);
         SyncService node = nodes().open();
@@ -101,8 +101,8 @@ abstract class FeedConformance {
     }
 
     @Test
-    @DisplayName("F3: disconnect past the trim: every listener gets exactly one reset, and then goes on")
-    void disconnectPastTheTrim() {
+    @DisplayName("F3: a listener receives one reset if the log was trimmed during a disconnect, then later changes")
+    void trimDuringDisconnectCausesOneReset() {
         nodes().require(Capability.CONNECTION);
         SyncService node = nodes().open();
         Topic<Counter> topic = nodes().counters().withRetention(TopicOptions.Retention.changes(256));
@@ -111,7 +111,7 @@ abstract class FeedConformance {
             awaitCurrent(handle);
             Recorder<Counter> every = new Recorder<>();
             Recorder<Counter> latest = new Recorder<>();
-            Collector<Counter> subscriber = new Collector<>(Long.MAX_VALUE);
+            FlowRecorder<Counter> subscriber = new FlowRecorder<>(Long.MAX_VALUE);
             handle.onChange(Delivery.EVERY, every);
             handle.onChange(Delivery.LATEST, latest);
             handle.publisher().subscribe(subscriber);
@@ -143,8 +143,8 @@ abstract class FeedConformance {
     }
 
     @Test
-    @DisplayName("F7: a listener that throws, once, always, or an Error, is told of every later change")
-    void throwingListener() {
+    @DisplayName("F7: a listener that throws an exception or an Error still receives every later change")
+    void throwingListenerReceivesLaterChanges() {
         SyncService node = nodes().open();
         Topic<Counter> topic = nodes().counters();
         try (DistributedSync<Counter> handle = node.sync(topic)) {
@@ -166,7 +166,7 @@ abstract class FeedConformance {
             Recorder<Counter> healthy = new Recorder<>();
             List<Recorder<Counter>> all = List.of(once, always, withError, healthy);
             all.forEach(listener -> handle.onChange(Delivery.EVERY, listener));
-            handle.onChange(Delivery.EVERY, new ThrowingEverywhere());
+            handle.onChange(Delivery.EVERY, new AlwaysThrowingListener());
             for (int i = 1; i <= 10; i++) {
                 node.send(topic, Counter.of(i));
             }
@@ -184,8 +184,8 @@ abstract class FeedConformance {
     }
 
     @Test
-    @DisplayName("F8: blocked listeners delay no other listener, no other topic and no update")
-    void blockedListenersDelayNobody() {
+    @DisplayName("F8: blocked listeners do not delay other listeners, other topics or updates")
+    void blockedListenersAreIsolated() {
         SyncService node = nodes().open();
         Topic<Counter> topic = nodes().counters();
         Topic<Counter> other = nodes().counters();
@@ -205,15 +205,15 @@ abstract class FeedConformance {
                     .allSatisfy(listener -> assertThat(listener.calls()).isEqualTo(1)));
 
             Recorder<Counter> sibling = new Recorder<>();
-            Recorder<Counter> stranger = new Recorder<>();
+            Recorder<Counter> otherTopicListener = new Recorder<>();
             handle.onChange(Delivery.EVERY, sibling);
-            otherHandle.onChange(Delivery.EVERY, stranger);
+            otherHandle.onChange(Delivery.EVERY, otherTopicListener);
             for (int i = 2; i <= 20; i++) {
                 node.send(topic, Counter.of(i));
                 node.send(other, Counter.of(i));
             }
             eventually(() -> assertThat(sibling.values()).hasSize(20));
-            eventually(() -> assertThat(stranger.values()).hasSize(19));
+            eventually(() -> assertThat(otherTopicListener.values()).hasSize(19));
             assertThat(handle.get()).isEqualTo(Counter.of(20));
 
             gate.open();
@@ -227,8 +227,8 @@ abstract class FeedConformance {
     }
 
     @Test
-    @DisplayName("F9: a slow listener overflows its buffer: one reset that says what was skipped, then it goes on")
-    void slowListenerOverflows() {
+    @DisplayName("F9: a listener that overflows its buffer receives one reset for the skipped range, then resumes")
+    void overflowCausesOneReset() {
         SyncService node = nodes().open(builder -> builder.listenerBuffer(SMALL_BUFFER));
         Topic<Counter> topic = nodes().counters();
         Gate gate = nodes().gate();
@@ -247,18 +247,18 @@ abstract class FeedConformance {
             Versioned<Counter> last = node.send(topic, Counter.of(1_000));
             eventually(() -> assertThat(slow.resets()).hasSize(1));
             Recorder.Reset<Counter> reset = slow.resets().get(0);
-            Version toldLast = slow.changes().stream()
+            Version lastBeforeReset = slow.changes().stream()
                     .map(Versioned::version)
                     .filter(version -> !version.isNewerThan(reset.from()))
                     .reduce(first.version(), (a, b) -> b);
-            assertThat(reset.from()).as("the last version it was told").isEqualTo(toldLast);
+            assertThat(reset.from()).as("the last delivered version").isEqualTo(lastBeforeReset);
             assertThat(reset.to().isNewerThan(reset.from())).isTrue();
             assertThat(reset.current().version()).isEqualTo(reset.to());
-            eventually(() -> assertThat(lastTold(slow)).isEqualTo(last.version()));
+            eventually(() -> assertThat(lastDelivered(slow)).isEqualTo(last.version()));
             List<Versioned<Counter>> afterwards = slow.changes().stream()
                     .filter(change -> change.version().isNewerThan(reset.to()))
                     .toList();
-            assertDense(afterwards);
+            assertConsecutive(afterwards);
             assertThat(slow.resets()).hasSize(1);
             eventually(() -> assertThat(latest.values()).endsWith(Counter.of(1_000)));
             assertThat(latest.resets()).isEmpty();
@@ -266,8 +266,8 @@ abstract class FeedConformance {
     }
 
     @Test
-    @DisplayName("F9: a listener without onReset is simply told the present state after an overflow")
-    void overflowWithoutResetMethod() {
+    @DisplayName("F9: a listener without onReset receives the current state after an overflow")
+    void overflowWithoutOnResetDeliversTheCurrentState() {
         SyncService node = nodes().open(builder -> builder.listenerBuffer(SMALL_BUFFER));
         Topic<Counter> topic = nodes().counters();
         Gate gate = nodes().gate();
@@ -288,7 +288,7 @@ abstract class FeedConformance {
     }
 
     @Test
-    @DisplayName("F10: a listener may remove itself, and any other, inside its own callback")
+    @DisplayName("F10: a listener may remove itself or another listener inside its callback")
     void listenerRemovesItself() {
         SyncService node = nodes().open();
         Topic<Counter> topic = nodes().counters();
@@ -297,23 +297,23 @@ abstract class FeedConformance {
             for (Delivery delivery : Delivery.values()) {
                 List<Subscription> subscriptions = new CopyOnWriteArrayList<>();
                 Gate subscribed = nodes().gate();
-                Recorder<Counter> victim = new Recorder<>();
-                Recorder<Counter> leaver = new Recorder<>(change -> {
+                Recorder<Counter> removed = new Recorder<>();
+                Recorder<Counter> remover = new Recorder<>(change -> {
                     subscribed.pass();
                     subscriptions.forEach(Subscription::close);
                 });
-                Recorder<Counter> witness = new Recorder<>();
-                subscriptions.add(handle.onChange(delivery, victim));
-                subscriptions.add(handle.onChange(delivery, leaver));
-                Subscription watching = handle.onChange(Delivery.EVERY, witness);
+                Recorder<Counter> remaining = new Recorder<>();
+                subscriptions.add(handle.onChange(delivery, removed));
+                subscriptions.add(handle.onChange(delivery, remover));
+                Subscription watching = handle.onChange(Delivery.EVERY, remaining);
                 subscribed.open();
                 for (int i = 0; i < 10; i++) {
                     node.optimisticUpdate(topic, state -> state.plus(1));
                 }
                 Counter now = handle.get();
-                eventually(() -> assertThat(witness.values()).endsWith(now));
+                eventually(() -> assertThat(remaining.values()).endsWith(now));
                 eventually(() -> assertThat(listeners(node)).hasSize(1));
-                assertThat(leaver.calls()).isEqualTo(1);
+                assertThat(remover.calls()).isEqualTo(1);
                 watching.close();
             }
         }
@@ -335,7 +335,7 @@ abstract class FeedConformance {
     }
 
     @Test
-    @DisplayName("F11: close waits for a running callback, and none begins after it returned")
+    @DisplayName("F11: close waits for a running callback, and no callback starts afterwards")
     void noCallbackAfterClose() {
         SyncService node = nodes().open();
         Topic<Counter> topic = nodes().counters();
@@ -372,8 +372,8 @@ abstract class FeedConformance {
     }
 
     @Test
-    @DisplayName("F11: no callback after close returned, at full speed")
-    void noCallbackAfterCloseAtFullSpeed() {
+    @DisplayName("F11: no callback starts after close returns, even during continuous writes")
+    void noCallbackAfterCloseDuringWrites() {
         SyncService node = nodes().open();
         Topic<Counter> topic = nodes().counters();
         AtomicBoolean stop = new AtomicBoolean();
@@ -405,8 +405,8 @@ abstract class FeedConformance {
     }
 
     @Test
-    @DisplayName("F12: an undecodable change is reported, the view keeps the last good value, the feed is alive")
-    void undecodableChange() {
+    @DisplayName("F12: an undecodable change is reported, the view keeps its last good value and the feed continues")
+    void undecodableChangeIsReportedAndSkipped() {
         SyncService node = nodes().open();
         Topic<Counter> topic = nodes().counters();
         Version first = nodes().rival(topic, Counter.of(1));
@@ -414,13 +414,13 @@ abstract class FeedConformance {
             awaitCurrent(handle);
             Recorder<Counter> every = new Recorder<>();
             Recorder<Counter> latest = new Recorder<>();
-            Collector<Counter> subscriber = new Collector<>(Long.MAX_VALUE);
+            FlowRecorder<Counter> subscriber = new FlowRecorder<>(Long.MAX_VALUE);
             handle.onChange(Delivery.EVERY, every);
             handle.onChange(Delivery.LATEST, latest);
             handle.publisher().subscribe(subscriber);
             eventually(() -> assertThat(every.changes()).hasSize(1));
             eventually(() -> assertThat(latest.changes()).hasSize(1));
-            nodes().storeBytes(topic, "", GARBAGE);
+            nodes().storeBytes(topic, "", MALFORMED_JSON);
             eventually(() -> assertThat(every.errors())
                     .singleElement()
                     .satisfies(error -> assertThat(error)
@@ -436,16 +436,18 @@ abstract class FeedConformance {
             eventually(() -> assertThat(handle.get()).isEqualTo(Counter.of(3)));
             assertThat(every.changes()).hasSize(2);
             assertThat(every.resets()).isEmpty();
-            assertThat(subscriber.items).as("no gap without a word").hasSize(1);
+            assertThat(subscriber.items)
+                    .as("the publisher fails instead of skipping a change")
+                    .hasSize(1);
         }
     }
 
     @Test
-    @DisplayName("F12: a state that is undecodable when the handle is opened is reported, and a later one arrives")
-    void undecodableSnapshot() {
+    @DisplayName("F12: a handle opened on an undecodable state is stale and receives the next valid state")
+    void handleRecoversFromAnUndecodableSnapshot() {
         SyncService node = nodes().open();
         Topic<Counter> topic = nodes().counters();
-        nodes().storeBytes(topic, "", GARBAGE);
+        nodes().storeBytes(topic, "", MALFORMED_JSON);
         try (DistributedSync<Counter> handle = node.sync(topic)) {
             Recorder<Counter> listener = new Recorder<>();
             handle.onChange(Delivery.EVERY, listener);
@@ -458,8 +460,8 @@ abstract class FeedConformance {
     }
 
     @Test
-    @DisplayName("F12: a reset to an undecodable state keeps the last good value too")
-    void undecodableReset() {
+    @DisplayName("F12: a reset to an undecodable state also keeps the last good value")
+    void undecodableResetKeepsTheLastGoodValue() {
         nodes().require(Capability.CONNECTION);
         SyncService node = nodes().open();
         Topic<Counter> topic = nodes().counters().withRetention(TopicOptions.Retention.changes(256));
@@ -474,7 +476,7 @@ abstract class FeedConformance {
             eventually(() -> assertThat(latest.changes()).hasSize(1));
             nodes().cut(node);
             nodes().rivalBurst(topic, 700, 701);
-            nodes().storeBytes(topic, "", GARBAGE);
+            nodes().storeBytes(topic, "", MALFORMED_JSON);
             nodes().heal(node);
             eventually(() -> assertThat(every.resets())
                     .singleElement()
@@ -491,8 +493,8 @@ abstract class FeedConformance {
     }
 
     @Test
-    @DisplayName("F14: idle for long, then one commit arrives")
-    void commitAfterALongSilence() {
+    @DisplayName("F14: a commit after a long idle period is delivered")
+    void commitAfterALongIdlePeriodArrives() {
         nodes().require(Capability.STORE_TIME);
         SyncService node = nodes().open();
         Topic<Counter> topic = nodes().counters();
@@ -510,8 +512,8 @@ abstract class FeedConformance {
     }
 
     @Test
-    @DisplayName("F16: two services of one name in one process do not disturb each other")
-    void twoServicesOfOneName() {
+    @DisplayName("F16: two services with the same name in one process do not affect each other")
+    void servicesWithTheSameNameAreIndependent() {
         SyncService one = nodes().open(builder -> builder.name("same"));
         SyncService two = nodes().open(builder -> builder.name("same"));
         Topic<Counter> topic = nodes().counters();
@@ -529,8 +531,8 @@ abstract class FeedConformance {
     }
 
     @Test
-    @DisplayName("F17: the status goes from current to stale, resyncing and current, and says since when")
-    void statusFollowsTheConnection() {
+    @DisplayName("F17: the status is stale during an outage, reports its start time and becomes current afterwards")
+    void statusReflectsTheConnection() {
         nodes().require(Capability.CONNECTION);
         SyncService node = nodes().open();
         Topic<Counter> topic = nodes().counters();
@@ -547,12 +549,14 @@ abstract class FeedConformance {
                     .extracting(SyncStatus.TopicStatus::name)
                     .containsExactly(topic.name());
             assertThat(node.status().topics().get(0).currentAsOf()).isNotNull();
-            assertThat(handle.status()).as("since does not move").isEqualTo(stale);
+            assertThat(handle.status()).as("the start time is unchanged").isEqualTo(stale);
             assertThat(handle.get()).isEqualTo(Counter.of(1));
             nodes().rival(topic, Counter.of(2));
             nodes().heal(node);
             awaitCurrent(handle);
-            assertThat(handle.get()).as("a current view has what was missed").isEqualTo(Counter.of(2));
+            assertThat(handle.get())
+                    .as("a current view includes the missed change")
+                    .isEqualTo(Counter.of(2));
             assertThat(node.status().notCurrent()).isEmpty();
         }
     }
@@ -566,7 +570,7 @@ abstract class FeedConformance {
         nodes().rival(topic, Counter.of(1));
         try (DistributedSync<Counter> before = running.sync(topic)) {
             awaitCurrent(before);
-            nodes().storeBytes(topic, "", GARBAGE);
+            nodes().storeBytes(topic, "", MALFORMED_JSON);
             awaitStale(before);
             try (DistributedSync<Counter> after = started.sync(topic)) {
                 awaitStale(after);
@@ -578,17 +582,17 @@ abstract class FeedConformance {
                             .containsExactly(topic.name());
                 }
                 FeedStatus since = after.status();
-                nodes().storeBytes(topic, "", GARBAGE);
+                nodes().storeBytes(topic, "", MALFORMED_JSON);
                 eventually(() ->
                         assertThat(started.status().topics().get(0).position()).isEqualTo(nodes().head(topic)));
-                assertThat(after.status()).as("since does not move").isEqualTo(since);
+                assertThat(after.status()).as("the start time is unchanged").isEqualTo(since);
 
                 running.send(topic, Counter.of(2));
                 awaitCurrent(before);
                 awaitCurrent(after);
                 assertThat(after.get()).isEqualTo(Counter.of(2));
 
-                nodes().storeBytes(topic, "", GARBAGE);
+                nodes().storeBytes(topic, "", MALFORMED_JSON);
                 awaitStale(after);
                 running.delete(topic);
                 awaitCurrent(after);
@@ -598,8 +602,8 @@ abstract class FeedConformance {
     }
 
     @Test
-    @DisplayName("F17: a handle opened while the store is away is resyncing or stale and holds the initial value")
-    void openedWhileTheStoreIsAway() {
+    @DisplayName("F17: a handle opened during an outage is not current and holds the initial value")
+    void handleOpenedDuringOutageIsNotCurrent() {
         nodes().require(Capability.CONNECTION);
         SyncService node = nodes().open();
         Topic<Counter> topic = nodes().counters();
@@ -619,21 +623,21 @@ abstract class FeedConformance {
     }
 
     @Test
-    @DisplayName("F19: writers faster than the reader: what is kept for it stays bounded")
-    void boundedMemory() {
+    @DisplayName("F19: the buffer of a reader that is slower than the writers stays bounded")
+    void bufferOfASlowReaderIsBounded() {
         SyncService node = nodes().open(builder -> builder.listenerBuffer(SMALL_BUFFER));
         Topic<Counter> topic = nodes().counters();
         Gate gate = nodes().gate();
         try (DistributedSync<Counter> handle = node.sync(topic)) {
             awaitCurrent(handle);
             Recorder<Counter> stuck = new Recorder<>(change -> gate.pass());
-            Collector<Counter> unasked = new Collector<>(1);
+            FlowRecorder<Counter> lowDemand = new FlowRecorder<>(1);
             Recorder<Counter> quick = new Recorder<>();
             handle.onChange(Delivery.EVERY, stuck);
             handle.onChange(Delivery.EVERY, quick);
-            handle.publisher().subscribe(unasked);
+            handle.publisher().subscribe(lowDemand);
             node.send(topic, Counter.ZERO);
-            eventually(() -> assertThat(unasked.items).hasSize(1)); // before it is overrun
+            eventually(() -> assertThat(lowDemand.items).hasSize(1)); // before its buffer overflows
             List<CompletableFuture<?>> sent = new ArrayList<>();
             for (int i = 1; i <= 5_000; i++) {
                 sent.add(node.sendAsync(topic, Counter.of(i)));
@@ -642,35 +646,35 @@ abstract class FeedConformance {
                 }
             }
             sent.forEach(Nodes::join);
-            eventually(() -> assertThat(lastTold(quick)).isEqualTo(nodes().head(topic))); // a feed may lag behind
+            eventually(() -> assertThat(lastDelivered(quick)).isEqualTo(nodes().head(topic))); // the feed may lag
             gate.open();
-            eventually(() -> assertThat(lastTold(stuck)).isEqualTo(nodes().head(topic)));
+            eventually(() -> assertThat(lastDelivered(stuck)).isEqualTo(nodes().head(topic)));
             assertThat(stuck.changes()).hasSizeLessThan(1_000);
-            assertThat(unasked.items).hasSize(1);
-            unasked.request(10_000);
-            eventually(() -> assertThat(unasked.failure.get()).isInstanceOf(SkippedChangesException.class));
-            assertThat(unasked.items).hasSizeLessThanOrEqualTo(SMALL_BUFFER + 2);
-            assertDense(unasked.items);
+            assertThat(lowDemand.items).hasSize(1);
+            lowDemand.request(10_000);
+            eventually(() -> assertThat(lowDemand.failure.get()).isInstanceOf(SkippedChangesException.class));
+            assertThat(lowDemand.items).hasSizeLessThanOrEqualTo(SMALL_BUFFER + 2);
+            assertConsecutive(lowDemand.items);
         }
     }
 
     @Test
-    @DisplayName("F19: states that every listener has read are released")
-    void readStatesAreReleased() {
+    @DisplayName("F19: states that every listener has received can be garbage collected")
+    void deliveredStatesAreReleased() {
         SyncService node = nodes().open();
         Topic<Counter> topic = nodes().counters().withRetention(TopicOptions.Retention.changes(256));
-        List<WeakReference<Counter>> told = new CopyOnWriteArrayList<>();
-        AtomicInteger toldToAnother = new AtomicInteger();
+        List<WeakReference<Counter>> delivered = new CopyOnWriteArrayList<>();
+        AtomicInteger deliveredToSecond = new AtomicInteger();
         try (DistributedSync<Counter> handle = node.sync(topic)) {
             awaitCurrent(handle);
-            handle.onChange(change -> told.add(new WeakReference<>(change.value())));
-            handle.onChange(change -> toldToAnother.incrementAndGet());
+            handle.onChange(change -> delivered.add(new WeakReference<>(change.value())));
+            handle.onChange(change -> deliveredToSecond.incrementAndGet());
             nodes().rivalBurst(topic, 900, 900);
-            eventually(() -> assertThat(told).hasSize(900));
-            eventually(() -> assertThat(toldToAnother).hasValue(900));
+            eventually(() -> assertThat(delivered).hasSize(900));
+            eventually(() -> assertThat(deliveredToSecond).hasValue(900));
             eventually(() -> {
                 System.gc();
-                assertThat(told.subList(0, 300)) // a log in this process may hold the others
+                assertThat(delivered.subList(0, 300)) // an in-process log may still hold the later states
                         .extracting(WeakReference::get)
                         .containsOnlyNulls();
             });
@@ -684,7 +688,7 @@ abstract class FeedConformance {
         SyncService other = nodes().open();
         Topic<Counter> topic = nodes().counters();
         SyncMap<Counter> writer = other.map(topic);
-        ConcurrentLinkedQueue<List<MapChange<Counter>>> batches = new ConcurrentLinkedQueue<>();
+        ConcurrentLinkedQueue<List<MapChange<Counter>>> commits = new ConcurrentLinkedQueue<>();
         AtomicBoolean stop = new AtomicBoolean();
         try (SyncMap<Counter> map = node.map(topic);
                 MapReplica<Counter> replica = map.replica()) {
@@ -692,19 +696,19 @@ abstract class FeedConformance {
             replica.onChange(new MapListener<>() {
                 @Override
                 public void onChanges(List<MapChange<Counter>> changes) {
-                    batches.add(changes);
+                    commits.add(changes);
                 }
             });
-            Together.Running<Integer> looking = Together.start("looking", () -> {
-                int looks = 0;
+            Together.Running<Integer> reading = Together.start("reading", () -> {
+                int reads = 0;
                 while (!stop.get()) {
                     var entries = replica.entries();
                     assertThat(entries.size()).isIn(0, 2);
                     assertThat(entries.values().stream().map(Versioned::value).distinct())
                             .hasSizeLessThanOrEqualTo(1);
-                    looks++;
+                    reads++;
                 }
-                return looks;
+                return reads;
             });
             for (int i = 1; i <= 200; i++) {
                 Counter value = Counter.of(i);
@@ -712,25 +716,25 @@ abstract class FeedConformance {
             }
             eventually(() -> assertThat(replica.version()).isEqualTo(nodes().head(topic)));
             stop.set(true);
-            assertThat(looking.result()).isPositive();
-            eventually(() -> assertThat(batches).hasSize(200));
-            assertThat(batches).allSatisfy(batch -> {
-                assertThat(batch).extracting(MapChange::key).containsExactly("a", "b");
-                assertThat(batch.get(0).versioned().value())
-                        .isEqualTo(batch.get(1).versioned().value());
+            assertThat(reading.result()).isPositive();
+            eventually(() -> assertThat(commits).hasSize(200));
+            assertThat(commits).allSatisfy(commitChanges -> {
+                assertThat(commitChanges).extracting(MapChange::key).containsExactly("a", "b");
+                assertThat(commitChanges.get(0).versioned().value())
+                        .isEqualTo(commitChanges.get(1).versioned().value());
             });
         }
     }
 
     @Test
-    @DisplayName("F24: a follower of keys is told of its keys only, with the version each had before")
-    void followerOfKeys() {
+    @DisplayName("F24: a key subscription delivers only its keys, each change with the previous version")
+    void keySubscriptionDeliversOnlyItsKeys() {
         SyncService node = nodes().open();
         Topic<Counter> topic = nodes().counters();
         ConcurrentLinkedQueue<MapChange<Counter>> seen = new ConcurrentLinkedQueue<>();
         AtomicReference<FeedState> feed = new AtomicReference<>(FeedState.RESYNCING);
         try (SyncMap<Counter> map = node.map(topic)) {
-            Subscription following = map.follow(Scope.keys(Set.of("mine")), Version.ABSENT, new MapListener<>() {
+            Subscription keySubscription = map.follow(Scope.keys(Set.of("mine")), Version.ABSENT, new MapListener<>() {
                 @Override
                 public void onChanges(List<MapChange<Counter>> changes) {
                     seen.addAll(changes);
@@ -741,7 +745,7 @@ abstract class FeedConformance {
                     feed.set(state);
                 }
             });
-            eventually(() -> assertThat(feed).hasValue(FeedState.CURRENT)); // else the first is in the snapshot
+            eventually(() -> assertThat(feed).hasValue(FeedState.CURRENT)); // keeps the first put out of the snapshot
             Versioned<Counter> one = map.put("mine", Counter.of(1));
             map.put("other", Counter.of(2));
             Versioned<Counter> two = map.put("mine", Counter.of(3));
@@ -749,13 +753,13 @@ abstract class FeedConformance {
             assertThat(seen).extracting(MapChange::key).containsOnly("mine");
             assertThat(seen).extracting(MapChange::versioned).containsExactly(one, two);
             assertThat(seen).extracting(MapChange::previous).containsExactly(Version.ABSENT, one.version());
-            following.close();
+            keySubscription.close();
         }
     }
 
     @Test
-    @DisplayName("API: a listener is first told the present state, and nothing while there is none")
-    void firstIsThePresentState() {
+    @DisplayName("API: a new listener first receives the current state, if there is one")
+    void newListenerReceivesTheCurrentState() {
         SyncService node = nodes().open();
         Topic<Counter> topic = nodes().counters();
         try (DistributedSync<Counter> handle = node.sync(topic)) {
@@ -774,18 +778,18 @@ abstract class FeedConformance {
     }
 
     @Test
-    @DisplayName("API: a listener that begins on a deleted state is told nothing of it")
-    void nothingIsToldOfADeletedState() {
+    @DisplayName("API: a listener added after a delete does not receive the delete")
+    void newListenerDoesNotReceiveAnEarlierDelete() {
         SyncService node = nodes().open();
         Topic<Counter> topic = nodes().counters();
         try (DistributedSync<Counter> handle = node.sync(topic)) {
             awaitCurrent(handle);
-            Recorder<Counter> told = new Recorder<>();
-            handle.onChange(Delivery.EVERY, told);
+            Recorder<Counter> delivered = new Recorder<>();
+            handle.onChange(Delivery.EVERY, delivered);
             node.send(topic, Counter.of(1));
             node.delete(topic);
             for (Delivery delivery : Delivery.values()) {
-                eventually(() -> assertThat(told.changes()).last().matches(state -> !state.present()));
+                eventually(() -> assertThat(delivered.changes()).last().matches(state -> !state.present()));
                 Recorder<Counter> listener = new Recorder<>();
                 Subscription subscription = handle.onChange(delivery, listener);
                 Versioned<Counter> written = node.send(topic, Counter.of(2));
@@ -798,8 +802,8 @@ abstract class FeedConformance {
     }
 
     @Test
-    @DisplayName("API: a delete is told as the initial value, not present, with the version of the deletion")
-    void deleteIsTold() {
+    @DisplayName("API: a delete arrives as the initial value, marked absent, with the version of the delete")
+    void deleteArrivesAsTheInitialValue() {
         SyncService node = nodes().open();
         Topic<Counter> topic = nodes().counters();
         try (DistributedSync<Counter> handle = node.sync(topic)) {
@@ -817,8 +821,8 @@ abstract class FeedConformance {
     }
 
     @Test
-    @DisplayName("API: EVERY tells every change, LATEST leaves out what was overtaken")
-    void everyAndLatest() {
+    @DisplayName("API: EVERY delivers every change, and LATEST skips superseded changes")
+    void onlyLatestSkipsSupersededChanges() {
         SyncService node = nodes().open();
         Topic<Counter> topic = nodes().counters();
         Gate gate = nodes().gate();
@@ -861,14 +865,14 @@ abstract class FeedConformance {
             handle.onChange(Delivery.EVERY, listener);
             node.send(topic, Counter.of(1));
             eventually(() -> assertThat(listener.values()).endsWith(Counter.of(50)));
-            assertDense(listener.changes());
+            assertConsecutive(listener.changes());
             assertThat(node.fetchLatest(other).orElseThrow().value()).isEqualTo(Counter.of(49));
         }
     }
 
     @Test
     @DisplayName("API: many listeners on one topic all see the same changes")
-    void manyListeners() {
+    void manyListenersSeeTheSameChanges() {
         SyncService node = nodes().open();
         Topic<Counter> topic = nodes().counters();
         try (DistributedSync<Counter> handle = node.sync(topic)) {
@@ -890,14 +894,14 @@ abstract class FeedConformance {
     }
 
     @Test
-    @DisplayName("API: a node's listeners are told of its own writes, with what was written")
-    void ownWritesAreTold() {
+    @DisplayName("API: listeners receive the writes of their own node with the written values")
+    void ownWritesAreDelivered() {
         SyncService node = nodes().open();
         Topic<Counter> topic = nodes().counters();
-        ConcurrentHashMap<Version, Versioned<Counter>> told = new ConcurrentHashMap<>();
+        ConcurrentHashMap<Version, Versioned<Counter>> delivered = new ConcurrentHashMap<>();
         try (DistributedSync<Counter> handle = node.sync(topic)) {
             awaitCurrent(handle);
-            handle.onChange(change -> told.put(change.version(), change));
+            handle.onChange(change -> delivered.put(change.version(), change));
             awaitCurrent(handle);
             List<Versioned<Counter>> results = new CopyOnWriteArrayList<>();
             Together.run(4, thread -> {
@@ -905,47 +909,48 @@ abstract class FeedConformance {
                     results.add(node.optimisticUpdate(topic, state -> state.plus(1)));
                 }
             });
-            eventually(() -> assertThat(told).hasSize(200));
+            eventually(() -> assertThat(delivered).hasSize(200));
             assertThat(results)
-                    .allSatisfy(result -> assertThat(told.get(result.version())).isEqualTo(result));
+                    .allSatisfy(result ->
+                            assertThat(delivered.get(result.version())).isEqualTo(result));
         }
     }
 
     @Test
-    @DisplayName("API: when a listener is told of a change, the handle is at least that new")
+    @DisplayName("API: during a callback, the handle is at least as new as the delivered change")
     void handleIsAsNewAsItsListeners() {
         SyncService node = nodes().open();
         SyncService other = nodes().open();
         Topic<Counter> topic = nodes().counters();
         AtomicInteger behind = new AtomicInteger();
-        AtomicInteger told = new AtomicInteger();
+        AtomicInteger delivered = new AtomicInteger();
         try (DistributedSync<Counter> handle = node.sync(topic)) {
             awaitCurrent(handle);
             handle.onChange(change -> {
                 if (change.version().isNewerThan(handle.versioned().version())) {
                     behind.incrementAndGet();
                 }
-                told.incrementAndGet();
+                delivered.incrementAndGet();
             });
             Together.run(2, thread -> {
                 for (int i = 0; i < 100; i++) {
                     (thread == 0 ? node : other).optimisticUpdate(topic, state -> state.plus(1));
                 }
             });
-            eventually(() -> assertThat(told).hasValue(200));
+            eventually(() -> assertThat(delivered).hasValue(200));
             assertThat(behind).hasValue(0);
         }
     }
 
     @Test
-    @DisplayName("API: a publisher gives the present state and then every change, as fast as asked")
-    void publisherFollowsDemand() {
+    @DisplayName("API: a publisher emits the current state and then every change, according to demand")
+    void publisherRespectsDemand() {
         SyncService node = nodes().open();
         Topic<Counter> topic = nodes().counters();
         Versioned<Counter> first = node.send(topic, Counter.of(1));
         try (DistributedSync<Counter> handle = node.sync(topic)) {
             awaitCurrent(handle);
-            Collector<Counter> subscriber = new Collector<>(2);
+            FlowRecorder<Counter> subscriber = new FlowRecorder<>(2);
             handle.publisher().subscribe(subscriber);
             Versioned<Counter> second = node.send(topic, Counter.of(2));
             Versioned<Counter> third = node.send(topic, Counter.of(3));
@@ -958,13 +963,13 @@ abstract class FeedConformance {
     }
 
     @Test
-    @DisplayName("API: a publisher completes when its handle is closed, and a cancelled subscriber hears nothing more")
+    @DisplayName("API: a publisher completes when its handle closes, and a cancelled subscriber receives no more")
     void publisherCompletesWithTheHandle() {
         SyncService node = nodes().open();
         Topic<Counter> topic = nodes().counters();
         DistributedSync<Counter> handle = node.sync(topic);
-        Collector<Counter> subscriber = new Collector<>(Long.MAX_VALUE);
-        Collector<Counter> cancelled = new Collector<>(Long.MAX_VALUE);
+        FlowRecorder<Counter> subscriber = new FlowRecorder<>(Long.MAX_VALUE);
+        FlowRecorder<Counter> cancelled = new FlowRecorder<>(Long.MAX_VALUE);
         handle.publisher().subscribe(subscriber);
         handle.publisher().subscribe(cancelled);
         node.send(topic, Counter.of(1));
@@ -990,8 +995,8 @@ abstract class FeedConformance {
                 .toList();
     }
 
-    /** Revisions follow each other without a hole. */
-    private static void assertDense(List<? extends Versioned<?>> changes) {
+    /** Asserts that the revisions are consecutive. */
+    private static void assertConsecutive(List<? extends Versioned<?>> changes) {
         for (int i = 1; i < changes.size(); i++) {
             assertThat(changes.get(i).version().revision())
                     .as("after %s", changes.get(i - 1))
@@ -999,19 +1004,19 @@ abstract class FeedConformance {
         }
     }
 
-    private static Version lastTold(Recorder<?> listener) {
+    private static Version lastDelivered(Recorder<?> listener) {
         Version last = Version.ABSENT;
         for (Versioned<?> change : listener.changes()) {
             last = change.version().isNewerThan(last) ? change.version() : last;
         }
         for (Recorder.Reset<?> reset : listener.resets()) {
-            Version told = reset.current().version();
-            last = told.isNewerThan(last) ? told : last;
+            Version delivered = reset.current().version();
+            last = delivered.isNewerThan(last) ? delivered : last;
         }
         return last;
     }
 
-    /** The ways a subscription can end. */
+    /** The ways to end a subscription. */
     private enum Ending {
         SUBSCRIPTION {
             @Override
@@ -1029,7 +1034,7 @@ abstract class FeedConformance {
         abstract void end(DistributedSync<?> handle, Subscription subscription);
     }
 
-    private static final class ThrowingEverywhere implements SyncListenerCallbacks<Counter> {
+    private static final class AlwaysThrowingListener implements SyncListenerCallbacks<Counter> {
 
         @Override
         public void onChange(Versioned<Counter> state) throws Exception {
@@ -1038,12 +1043,12 @@ abstract class FeedConformance {
 
         @Override
         public void onError(Throwable error) {
-            throw new IllegalStateException("even here", error);
+            throw new IllegalStateException("thrown by onError", error);
         }
     }
 
-    /** A subscriber that keeps what it gets. */
-    private static final class Collector<T> implements Flow.Subscriber<Versioned<T>> {
+    /** A subscriber that records every signal. */
+    private static final class FlowRecorder<T> implements Flow.Subscriber<Versioned<T>> {
 
         private final List<Versioned<T>> items = new CopyOnWriteArrayList<>();
         private final AtomicReference<Throwable> failure = new AtomicReference<>();
@@ -1051,7 +1056,7 @@ abstract class FeedConformance {
         private final CompletableFuture<Flow.Subscription> subscription = new CompletableFuture<>();
         private final long initial;
 
-        Collector(long initial) {
+        FlowRecorder(long initial) {
             this.initial = initial;
         }
 
@@ -1064,9 +1069,9 @@ abstract class FeedConformance {
         }
 
         @Override
-        public void onSubscribe(Flow.Subscription mine) {
-            subscription.complete(mine);
-            mine.request(initial);
+        public void onSubscribe(Flow.Subscription granted) {
+            subscription.complete(granted);
+            granted.request(initial);
         }
 
         @Override

@@ -3,23 +3,23 @@ package io.distsync;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 
-/** A place in a function or a listener where its thread waits until the test lets it go on. */
+/** Blocks a thread inside an update function or a listener until the test opens the gate. */
 final class Gate {
 
-    private static final long PATIENCE_SECONDS = 30;
+    private static final long TIMEOUT_SECONDS = 30;
 
     private final CountDownLatch arrived = new CountDownLatch(1);
     private final CountDownLatch open = new CountDownLatch(1);
 
-    /** Waits until the gate is open; passes at once from then on. */
+    /** Blocks until the gate is open. */
     void pass() {
         arrived.countDown();
         await(open, "the gate was never opened");
     }
 
-    /** Waits until somebody stands at the gate. */
+    /** Waits until a thread has reached the gate. */
     void awaitArrival() {
-        await(arrived, "nobody came to the gate");
+        await(arrived, "no thread reached the gate");
     }
 
     boolean isReached() {
@@ -30,14 +30,14 @@ final class Gate {
         open.countDown();
     }
 
-    private static void await(CountDownLatch latch, String complaint) {
+    private static void await(CountDownLatch latch, String failureMessage) {
         try {
-            if (!latch.await(PATIENCE_SECONDS, TimeUnit.SECONDS)) {
-                throw new AssertionError(complaint);
+            if (!latch.await(TIMEOUT_SECONDS, TimeUnit.SECONDS)) {
+                throw new AssertionError(failureMessage);
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new AssertionError(complaint, e);
+            throw new AssertionError(failureMessage, e);
         }
     }
 }

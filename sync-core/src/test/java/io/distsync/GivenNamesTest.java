@@ -13,10 +13,10 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import org.junit.jupiter.api.Test;
 
-/** Names that are no topic names, as meters, status and messages have them. */
+/** Tests how meters, the status and messages show a recipe name that is not a valid topic name. */
 class GivenNamesTest {
 
-    private static final class Recording implements SyncMetrics {
+    private static final class RecordingMetrics implements SyncMetrics {
 
         private final Set<String> topics = ConcurrentHashMap.newKeySet();
 
@@ -37,8 +37,8 @@ class GivenNamesTest {
     }
 
     @Test
-    void peopleSeeTheNameThatWasGiven() {
-        Recording metrics = new Recording();
+    void metersStatusAndMessagesShowTheGivenName() {
+        RecordingMetrics metrics = new RecordingMetrics();
         try (LocalSyncBackend store = LocalSyncBackend.create()) {
             SyncService service = SyncService.builder(store).metrics(metrics).build();
             SyncCounter counter = SyncCounters.using(service).counter("nightly report\n");

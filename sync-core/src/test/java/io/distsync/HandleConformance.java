@@ -16,7 +16,7 @@ import java.util.stream.LongStream;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
-/** What a live handle shows: its state, its version, and that the node reads its own writes. */
+/** Tests the state and the version that a handle exposes, including read-your-writes consistency. */
 abstract class HandleConformance {
 
     private static final Duration LONG = Duration.ofSeconds(30);
@@ -24,8 +24,8 @@ abstract class HandleConformance {
     abstract Nodes nodes();
 
     @Test
-    @DisplayName("API: a handle on an absent state holds the initial value, not present, version absent")
-    void absentState() {
+    @DisplayName("API: a handle on an absent state holds the initial value, marked absent, with Version.ABSENT")
+    void absentStateYieldsTheInitialValue() {
         SyncService node = nodes().open();
         Topic<Counter> topic = nodes().counters();
         try (DistributedSync<Counter> handle = node.sync(topic)) {
@@ -38,7 +38,7 @@ abstract class HandleConformance {
 
     @Test
     @DisplayName("API: without an initial value, a handle on an absent state holds null")
-    void absentStateWithoutInitialValue() {
+    void absentStateWithoutInitialValueYieldsNull() {
         SyncService node = nodes().open();
         Topic<Counter> topic = nodes().uninitialised();
         try (DistributedSync<Counter> handle = node.sync(topic)) {
@@ -53,8 +53,8 @@ abstract class HandleConformance {
     }
 
     @Test
-    @DisplayName("API: a handle follows the writes of other nodes")
-    void followsOtherNodes() {
+    @DisplayName("API: a handle reflects the writes of other nodes")
+    void reflectsWritesOfOtherNodes() {
         SyncService writer = nodes().open();
         SyncService reader = nodes().open();
         Topic<Counter> topic = nodes().counters();
@@ -71,7 +71,7 @@ abstract class HandleConformance {
     }
 
     @Test
-    @DisplayName("API: a node reads its own writes from every handle as soon as the call returned")
+    @DisplayName("API: every handle of a node reflects the node's write as soon as the call returns")
     void readsItsOwnWrites() {
         SyncService node = nodes().open();
         SyncService other = nodes().open();
@@ -99,7 +99,7 @@ abstract class HandleConformance {
     }
 
     @Test
-    @DisplayName("API: a handle opened after a write shows it at once")
+    @DisplayName("API: a handle opened after a write reflects the write immediately")
     void handleOpenedAfterAWriteShowsIt() {
         SyncService node = nodes().open();
         for (int i = 0; i < 20; i++) {
@@ -141,7 +141,7 @@ abstract class HandleConformance {
             assertThat(handle.versioned()).isEqualTo(afterRival);
             assertThat(listener.resets()).isEmpty();
             assertThat(listener.changes())
-                    .as("every change, the rival's between them included")
+                    .as("every change, including the write of the other node")
                     .extracting(change -> change.version().revision())
                     .containsExactlyElementsOf(
                             LongStream.rangeClosed(1, 22).boxed().toList());
@@ -149,17 +149,17 @@ abstract class HandleConformance {
     }
 
     @Test
-    @DisplayName("API: threads that update see their own write in a shared handle, however many they are")
+    @DisplayName("API: concurrent threads each see their own write in a shared handle")
     void readYourWritesUnderContention() {
         SyncService node = nodes().open();
         SyncService other = nodes().open();
         Topic<Counter> topic = nodes().counters();
         try (DistributedSync<Counter> handle = node.sync(topic)) {
             Together.run(4, thread -> {
-                SyncService mine = thread == 3 ? other : node;
+                SyncService threadNode = thread == 3 ? other : node;
                 for (int i = 0; i < 50; i++) {
-                    Versioned<Counter> written = mine.optimisticUpdate(topic, state -> state.plus(1));
-                    if (mine == node) {
+                    Versioned<Counter> written = threadNode.optimisticUpdate(topic, state -> state.plus(1));
+                    if (threadNode == node) {
                         assertThat(handle.versioned().version().compareTo(written.version()))
                                 .isNotNegative();
                     }
@@ -170,7 +170,7 @@ abstract class HandleConformance {
     }
 
     @Test
-    @DisplayName("API: changed reports what is newer than it last reported, once")
+    @DisplayName("API: changed() returns true once for all changes since its previous call")
     void changedReportsOnce() throws InterruptedException {
         SyncService node = nodes().open();
         Topic<Counter> topic = nodes().counters();
@@ -190,7 +190,7 @@ abstract class HandleConformance {
     }
 
     @Test
-    @DisplayName("API: changed counts for each handle on its own, from the state it was opened with")
+    @DisplayName("API: changed() tracks each handle separately, starting when the handle is opened")
     void changedCountsPerHandle() throws InterruptedException {
         SyncService node = nodes().open();
         Topic<Counter> topic = nodes().counters();
@@ -207,7 +207,7 @@ abstract class HandleConformance {
     }
 
     @Test
-    @DisplayName("API: changed waits until another node writes")
+    @DisplayName("API: changed() waits until another node writes")
     void changedWaits() {
         SyncService node = nodes().open();
         SyncService other = nodes().open();
@@ -222,7 +222,7 @@ abstract class HandleConformance {
     }
 
     @Test
-    @DisplayName("API: changed returns false when the handle or the service is closed")
+    @DisplayName("API: changed() returns false when the handle or the service is closed")
     void changedEndsWithTheHandle() {
         SyncService node = nodes().open();
         Topic<Counter> topic = nodes().counters();
@@ -239,7 +239,7 @@ abstract class HandleConformance {
     }
 
     @Test
-    @DisplayName("S19: changed answers an interrupt with InterruptedException")
+    @DisplayName("S19: changed() throws InterruptedException when it is interrupted")
     void changedIsInterruptible() {
         SyncService node = nodes().open();
         Topic<Counter> topic = nodes().counters();
@@ -253,7 +253,7 @@ abstract class HandleConformance {
 
     @Test
     @DisplayName("API: syncAsync completes with a current handle")
-    void syncAsync() {
+    void syncAsyncCompletesWithACurrentHandle() {
         SyncService node = nodes().open();
         Topic<Counter> topic = nodes().counters();
         Version written = nodes().rival(topic, Counter.of(7));
@@ -265,7 +265,7 @@ abstract class HandleConformance {
 
     @Test
     @DisplayName("API: cancelling syncAsync closes the handle")
-    void syncAsyncCancelled() {
+    void cancellingSyncAsyncClosesTheHandle() {
         nodes().require(Capability.CONNECTION);
         SyncService node = nodes().open();
         Topic<Counter> topic = nodes().counters();
@@ -278,7 +278,7 @@ abstract class HandleConformance {
     }
 
     @Test
-    @DisplayName("API: handles of a topic share one view, which goes with the last of them")
+    @DisplayName("API: the handles of a topic share one view, which closes with the last handle")
     void handlesShareAView() {
         SyncService node = nodes().open();
         Topic<Counter> topic = nodes().counters();
@@ -298,7 +298,7 @@ abstract class HandleConformance {
     }
 
     @Test
-    @DisplayName("API: a closed handle keeps the last state it knew and says that it is not current")
+    @DisplayName("API: a closed handle keeps its last state and reports that it is stale")
     void closedHandleKeepsItsState() {
         SyncService node = nodes().open();
         Topic<Counter> topic = nodes().counters();
@@ -314,8 +314,8 @@ abstract class HandleConformance {
     }
 
     @Test
-    @DisplayName("API: a view that was closed and opened again starts from the present state")
-    void viewOpenedAgain() {
+    @DisplayName("API: a reopened view starts from the current state")
+    void reopenedViewStartsFromTheCurrentState() {
         SyncService node = nodes().open();
         Topic<Counter> topic = nodes().counters();
         node.send(topic, Counter.of(1));
@@ -331,8 +331,8 @@ abstract class HandleConformance {
     }
 
     @Test
-    @DisplayName("API: status tells topics, versions, values, feeds and listeners")
-    void statusTellsWhatGoesOn() {
+    @DisplayName("API: the status reports topics, versions, values, feeds and listeners")
+    void statusReportsTopicsAndListeners() {
         SyncService node = nodes().open();
         Topic<Counter> followed = nodes().counters();
         Topic<Counter> used = nodes().counters();

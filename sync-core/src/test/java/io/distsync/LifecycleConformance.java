@@ -25,14 +25,14 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
-/** Use after close, orderly close, and operations while the store is away. */
+/** Tests graceful shutdown, use after close, and operations during an outage. */
 abstract class LifecycleConformance {
 
     abstract Nodes nodes();
 
     @Test
-    @DisplayName("S20: every operation of a closed service fails as not applied, saying that it is closed")
-    void operationsAfterClose() {
+    @DisplayName("S20: every operation on a closed service fails with ServiceClosedException")
+    void operationsFailAfterClose() {
         SyncService node = nodes().open();
         Topic<Counter> used = nodes().counters();
         Topic<Counter> fresh = nodes().counters();
@@ -74,7 +74,7 @@ abstract class LifecycleConformance {
 
     @Test
     @DisplayName("S20: handles of a closed service keep their last state, are stale, and can be closed")
-    void handlesAfterClose() throws InterruptedException {
+    void handlesKeepTheirStateAfterClose() throws InterruptedException {
         SyncService node = nodes().open();
         Topic<Counter> topic = nodes().counters();
         Versioned<Counter> known = node.send(topic, Counter.of(1));
@@ -88,8 +88,8 @@ abstract class LifecycleConformance {
     }
 
     @Test
-    @DisplayName("S20: closing a service does not close the store of the others")
-    void closeLeavesTheOthers() {
+    @DisplayName("S20: closing a service does not close the store for other services")
+    void closeDoesNotAffectOtherServices() {
         SyncService node = nodes().open();
         SyncService other = nodes().open();
         Topic<Counter> topic = nodes().counters();
@@ -100,7 +100,7 @@ abstract class LifecycleConformance {
     }
 
     @Test
-    @DisplayName("API: close lets operations under way finish")
+    @DisplayName("API: close waits for pending operations")
     void closeWaitsForOperations() {
         SyncService node = nodes().open();
         Topic<Counter> topic = nodes().counters();
@@ -126,25 +126,25 @@ abstract class LifecycleConformance {
         assertThat(nodes().head(topic).revision()).isEqualTo(2);
     }
 
-    /** Begins an update, and returns while its function waits at the gate. */
-    private static Together.Running<?> incrementBehind(Gate gate, SyncService node, Topic<Counter> topic) {
-        Together.Running<?> underWay = Together.start(
-                "under-way",
+    /** Starts an increment and returns once its function is blocked at the gate. */
+    private static Together.Running<?> startBlockedIncrement(Gate gate, SyncService node, Topic<Counter> topic) {
+        Together.Running<?> blockedUpdate = Together.start(
+                "blocked-update",
                 () -> node.optimisticUpdate(topic, state -> {
                     gate.pass();
                     return state.plus(1);
                 }));
         gate.awaitArrival();
-        return underWay;
+        return blockedUpdate;
     }
 
     @Test
-    @DisplayName("API: what was not sent when the grace period ends fails as not applied, and never is")
-    void closeWithoutGrace() {
+    @DisplayName("API: operations that are unsent at the end of the grace period fail and are never applied")
+    void unsentOperationsFailAfterTheGracePeriod() {
         SyncService node = nodes().open(builder -> builder.shutdownGrace(Duration.ZERO));
         Topic<Counter> topic = nodes().counters();
         Gate gate = nodes().gate();
-        Together.Running<?> underWay = incrementBehind(gate, node, topic);
+        Together.Running<?> blockedUpdate = startBlockedIncrement(gate, node, topic);
         List<CompletableFuture<Versioned<Counter>>> queued = new ArrayList<>();
         for (int i = 0; i < 10; i++) {
             queued.add(node.optimisticUpdateAsync(topic, state -> state.plus(1)));
@@ -154,29 +154,29 @@ abstract class LifecycleConformance {
             assertThat(failureOf(() -> future)).isInstanceOf(NotAppliedException.class);
         }
         gate.open();
-        assertThat(underWay.failure()).isInstanceOf(NotAppliedException.class);
+        assertThat(blockedUpdate.failure()).isInstanceOf(NotAppliedException.class);
         assertThat(nodes().head(topic)).isEqualTo(Version.ABSENT);
     }
 
     @Test
     @DisplayName("API: a function that outlasts the grace period changes nothing")
-    void functionThatOutlastsTheGrace() {
+    void functionThatOutlastsTheGracePeriodChangesNothing() {
         SyncService node = nodes().open(builder -> builder.shutdownGrace(Duration.ZERO));
         Topic<Counter> topic = nodes().counters();
         node.send(topic, Counter.of(1));
         Gate gate = nodes().gate();
-        Together.Running<?> underWay = incrementBehind(gate, node, topic);
+        Together.Running<?> blockedUpdate = startBlockedIncrement(gate, node, topic);
 
         node.close();
         gate.open();
 
-        assertThat(underWay.failure()).isInstanceOf(NotAppliedException.class);
+        assertThat(blockedUpdate.failure()).isInstanceOf(NotAppliedException.class);
         assertThat(nodes().head(topic).revision()).isEqualTo(1);
     }
 
     @Test
-    @DisplayName("API: operations racing with close end one way or the other, and tell the truth")
-    void closeRacingWithOperations() {
+    @DisplayName("API: operations that race with close report their actual outcome")
+    void operationsRacingWithCloseReportTheirOutcome() {
         Topic<Counter> topic = nodes().counters();
         AtomicInteger applied = new AtomicInteger();
         for (int round = 0; round < 20; round++) {
@@ -201,16 +201,16 @@ abstract class LifecycleConformance {
     }
 
     @Test
-    @DisplayName("F11: no callback after the service's close returned, and close waits for those that run")
+    @DisplayName("F11: closing the service waits for running callbacks, and no callback starts afterwards")
     void noCallbackAfterServiceClose() {
         SyncService node = nodes().open();
         Topic<Counter> topic = nodes().counters();
         DistributedSync<Counter> handle = node.sync(topic);
         Gate inside = nodes().gate();
         Recorder<Counter> listener = new Recorder<>(change -> inside.pass());
-        MapRecorder<Counter> following = new MapRecorder<>();
+        MapRecorder<Counter> logListener = new MapRecorder<>();
         handle.onChange(Delivery.EVERY, listener);
-        node.map(topic).follow(Scope.log(), Version.ABSENT, following);
+        node.map(topic).follow(Scope.log(), Version.ABSENT, logListener);
         node.send(topic, Counter.of(1));
         node.send(topic, Counter.of(2));
         inside.awaitArrival();
@@ -221,10 +221,10 @@ abstract class LifecycleConformance {
         eventually(() -> assertThat(node.isClosed()).isTrue());
         inside.open();
         int atClose = closing.result();
-        int followed = following.changes().size();
+        int deliveredAtClose = logListener.changes().size();
         nodes().rival(topic, Counter.of(3));
         assertThat(listener.calls()).isEqualTo(atClose);
-        assertThat(following.changes()).hasSize(followed);
+        assertThat(logListener.changes()).hasSize(deliveredAtClose);
     }
 
     @Test
@@ -244,8 +244,8 @@ abstract class LifecycleConformance {
     }
 
     @Test
-    @DisplayName("API: a blocked listener does not keep close from returning once the grace period is over")
-    void blockedListenerAndClose() {
+    @DisplayName("API: close returns after the grace period even if a listener is blocked")
+    void closeReturnsDespiteABlockedListener() {
         SyncService node = nodes().open(builder -> builder.shutdownGrace(Duration.ofMillis(100)));
         Topic<Counter> topic = nodes().counters();
         Gate gate = nodes().gate();
@@ -259,8 +259,8 @@ abstract class LifecycleConformance {
     }
 
     @Test
-    @DisplayName("API: while the store is away operations fail typed, within the deadline, and work again afterwards")
-    void storeAway() {
+    @DisplayName("API: operations fail with a SyncException by their deadline in an outage, and succeed afterwards")
+    void operationsFailDuringOutageAndRecover() {
         nodes().require(Capability.CONNECTION);
         SyncService node = nodes().open(builder -> builder.timeout(Duration.ofMillis(500)));
         Topic<Counter> topic = nodes().counters();

@@ -6,7 +6,7 @@ import io.distsync.time.VirtualTime;
 import java.time.Duration;
 import java.util.Map;
 
-/** One local backend, which is the store and the connection of every node. */
+/** A fixture in which all nodes share one local backend. */
 public final class LocalFixture implements ServiceFixture {
 
     private final VirtualTime time = new VirtualTime();
@@ -21,9 +21,9 @@ public final class LocalFixture implements ServiceFixture {
     @Override
     public Map<Capability, String> missing() {
         return Map.of(
-                Capability.CONNECTION, "the store is in the same memory",
-                Capability.FEED_DELAY, "followers are told within the commit",
-                Capability.SERIALIZES, "payloads stay objects");
+                Capability.CONNECTION, "the store runs in the same process",
+                Capability.FEED_DELAY, "the commit itself notifies subscribers",
+                Capability.SERIALIZES, "payloads are not encoded");
     }
 
     @Override

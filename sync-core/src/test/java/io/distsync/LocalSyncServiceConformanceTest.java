@@ -1,6 +1,6 @@
 package io.distsync;
 
-/** The service on the local backend. */
+/** Runs the service conformance suite on the local backend. */
 class LocalSyncServiceConformanceTest extends SyncServiceConformance {
 
     @Override

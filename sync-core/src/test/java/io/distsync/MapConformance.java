@@ -34,13 +34,13 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
-/** What a topic offers as a collection of entries. */
+/** Tests the reads and writes of {@link SyncMap}. */
 abstract class MapConformance {
 
     abstract Nodes nodes();
 
     @Test
-    @DisplayName("S1: two nodes updating many entries of one topic add up exactly")
+    @DisplayName("S1: two nodes that update several entries of one topic lose no update")
     void entriesAddUp() {
         SyncService[] node = {nodes().open(), nodes().open()};
         Topic<Counter> topic = nodes().counters();
@@ -57,8 +57,8 @@ abstract class MapConformance {
     }
 
     @Test
-    @DisplayName("S31: a fence refuses an older token, and is raised by a commit without mutations")
-    void fence() {
+    @DisplayName("S31: a fence rejects an older token, and a commit without mutations raises the fence")
+    void fenceRejectsAnOlderToken() {
         SyncService node = nodes().open();
         Topic<Counter> topic = nodes().counters();
         SyncMap<Counter> map = node.map(topic);
@@ -70,11 +70,13 @@ abstract class MapConformance {
         Version before = nodes().head(topic);
         assertThat(map.commit(commit -> commit.fence("lock", newer)).isCommitted())
                 .isTrue();
-        assertThat(nodes().head(topic)).as("no mutation, no revision").isEqualTo(before);
-        CommitOutcome<Counter> refused =
+        assertThat(nodes().head(topic))
+                .as("a commit without mutations uses no revision")
+                .isEqualTo(before);
+        CommitOutcome<Counter> conflict =
                 map.commit(commit -> commit.fence("lock", older).put("key", Counter.of(2)));
-        assertThat(refused).isInstanceOf(CommitOutcome.Conflict.class);
-        assertThat(((CommitOutcome.Conflict<Counter>) refused).failed())
+        assertThat(conflict).isInstanceOf(CommitOutcome.Conflict.class);
+        assertThat(((CommitOutcome.Conflict<Counter>) conflict).failed())
                 .singleElement()
                 .satisfies(failed -> {
                     assertThat(failed.check()).isEqualTo(Check.fence("lock", older));
@@ -93,8 +95,8 @@ abstract class MapConformance {
     }
 
     @Test
-    @DisplayName("S32: pages read during writes add up to a consistent state with the changes since the first")
-    void pagesDuringWrites() {
+    @DisplayName("S32: pages read during writes, combined with the later changes, form a consistent state")
+    void pagesReadDuringWritesAreConsistent() {
         SyncService node = nodes().open();
         SyncService other = nodes().open();
         Topic<Counter> topic = nodes().counters();
@@ -146,17 +148,17 @@ abstract class MapConformance {
                 }
             }
         }
-        MapPage<Counter> truth = map.read(Selection.first("key", 1_000));
-        assertThat(truth.head()).isEqualTo(last);
+        MapPage<Counter> expected = map.read(Selection.first("key", 1_000));
+        assertThat(expected.head()).isEqualTo(last);
         Map<String, Version> stored = new HashMap<>();
-        truth.entries()
+        expected.entries()
                 .forEach(entry -> stored.put(entry.key(), entry.versioned().version()));
         assertThat(copy).isEqualTo(stored);
     }
 
     @Test
-    @DisplayName("API: put, get, update, compareAndSet and remove work on one entry and leave the others")
-    void entries() {
+    @DisplayName("API: put, get, update, compareAndSet and remove affect only their own entry")
+    void operationsAffectOnlyTheirEntry() {
         SyncService node = nodes().open();
         Topic<Counter> topic = nodes().counters();
         try (SyncMap<Counter> map = node.map(topic)) {
@@ -182,8 +184,8 @@ abstract class MapConformance {
     }
 
     @Test
-    @DisplayName("API: the asynchronous twins do the same")
-    void asyncTwins() {
+    @DisplayName("API: the asynchronous methods behave like the blocking methods")
+    void asyncMethodsMatchBlockingMethods() {
         SyncService node = nodes().open();
         SyncMap<Counter> map = node.map(nodes().counters());
         Versioned<Counter> put = join(map.putAsync("a", Counter.of(1)));
@@ -232,8 +234,8 @@ abstract class MapConformance {
     }
 
     @Test
-    @DisplayName("API: update on an absent entry starts from the initial value, or says that there is none")
-    void updateOfAbsentEntry() {
+    @DisplayName("API: update of an absent entry starts from the initial value, or fails if there is none")
+    void updateOfAbsentEntryNeedsAnInitialValue() {
         SyncService node = nodes().open();
         assertThat(node.map(nodes().counters())
                         .update("key", state -> state.plus(1))
@@ -245,7 +247,7 @@ abstract class MapConformance {
     }
 
     @Test
-    @DisplayName("API: a commit of several entries is all or nothing, and says what each mutation did")
+    @DisplayName("API: a commit of several entries is atomic and reports the outcome of each mutation")
     void commitIsAllOrNothing() {
         SyncService node = nodes().open();
         Topic<Counter> topic = nodes().counters();
@@ -277,14 +279,14 @@ abstract class MapConformance {
         assertThat(committed.selected().entries()).extracting(MapEntry::key).containsExactly("b");
         assertThat(committed.selected().head()).isEqualTo(committed.head());
 
-        CommitOutcome<Counter> refused = map.commit(commit -> commit.expect("a", a.version())
+        CommitOutcome<Counter> conflict = map.commit(commit -> commit.expect("a", a.version())
                 .expectAbsent("b")
                 .put("c", Counter.of(9))
                 .select(Selection.keys("b")));
-        assertThat(refused.isCommitted()).isFalse();
-        assertThat(refused.head()).isEqualTo(committed.head());
-        assertThat(refused.selected().entries()).extracting(MapEntry::value).containsExactly(Counter.of(3));
-        List<CommitOutcome.Failed<Counter>> failed = ((CommitOutcome.Conflict<Counter>) refused).failed();
+        assertThat(conflict.isCommitted()).isFalse();
+        assertThat(conflict.head()).isEqualTo(committed.head());
+        assertThat(conflict.selected().entries()).extracting(MapEntry::value).containsExactly(Counter.of(3));
+        List<CommitOutcome.Failed<Counter>> failed = ((CommitOutcome.Conflict<Counter>) conflict).failed();
         assertThat(failed)
                 .extracting(CommitOutcome.Failed::check)
                 .containsExactly(Check.versionIs("a", a.version()), Check.absent("b"));
@@ -296,8 +298,8 @@ abstract class MapConformance {
     }
 
     @Test
-    @DisplayName("API: a commit's consumer is called once, at once, and what it throws reaches the caller")
-    void commitConsumer() {
+    @DisplayName("API: commit calls its consumer once, immediately, and propagates the consumer's exception")
+    void commitCallsItsConsumerOnce() {
         SyncService node = nodes().open();
         Topic<Counter> topic = nodes().counters();
         SyncMap<Counter> map = node.map(topic);
@@ -307,17 +309,17 @@ abstract class MapConformance {
             commit.put("a", Counter.of(1));
         });
         assertThat(calls).hasValue(1);
-        IllegalStateException mine = new IllegalStateException("mine");
+        IllegalStateException thrown = new IllegalStateException("mine");
         assertThatThrownBy(() -> map.commit(commit -> {
-                    throw mine;
+                    throw thrown;
                 }))
-                .isSameAs(mine);
+                .isSameAs(thrown);
         assertThat(nodes().head(topic).revision()).isEqualTo(1);
     }
 
     @Test
-    @DisplayName("API: sequential keys sort in commit order, over all nodes")
-    void sequentialKeys() {
+    @DisplayName("API: sequential keys from all nodes sort in commit order")
+    void sequentialKeysSortInCommitOrder() {
         SyncService[] node = {nodes().open(), nodes().open()};
         Topic<Counter> topic = nodes().counters();
         Together.run(4, thread -> {
@@ -341,8 +343,8 @@ abstract class MapConformance {
     }
 
     @Test
-    @DisplayName("API: add never conflicts, starts at 0, and its bound is refused")
-    void add() {
+    @DisplayName("API: add starts at 0, never conflicts and rejects a sum that is out of range")
+    void addNeverConflictsAndStaysInRange() {
         SyncService[] node = {nodes().open(), nodes().open()};
         Topic<Long> topic = Topic.of(nodes().newName(), Long.class);
         Together.run(4, thread -> {
@@ -366,7 +368,7 @@ abstract class MapConformance {
 
     @Test
     @DisplayName("API: ranges are ordered, bounded and paged, in both directions")
-    void ranges() {
+    void rangesAreOrderedAndPaged() {
         SyncService node = nodes().open();
         SyncMap<Counter> map = node.map(nodes().counters());
         map.commit(commit -> {
@@ -395,8 +397,8 @@ abstract class MapConformance {
     }
 
     @Test
-    @DisplayName("API: a lease expires, is renewed by keepAlive, and keepAlive names those that are gone")
-    void leases() {
+    @DisplayName("API: a lease expires unless keepAlive renews it, and keepAlive returns the lost leases")
+    void leaseExpiresUnlessRenewed() {
         nodes().require(Capability.STORE_TIME);
         SyncService node = nodes().open();
         Topic<Counter> topic = nodes().counters();
@@ -404,28 +406,28 @@ abstract class MapConformance {
         Duration ttl = Duration.ofSeconds(10);
         map.put("renewed", Counter.of(1), LeaseOptions.lease("one", ttl));
         map.put("left", Counter.of(2), LeaseOptions.lease("two", ttl));
-        map.put("for good", Counter.of(3));
+        map.put("permanent", Counter.of(3));
         Lease renewed = new Lease(topic.name(), "renewed", "one");
-        Lease left = new Lease(topic.name(), "left", "two");
+        Lease abandoned = new Lease(topic.name(), "left", "two");
         Version before = nodes().head(topic);
         nodes().advance(Duration.ofSeconds(6));
         assertThat(map.keepAlive(List.of(renewed))).isEmpty();
-        assertThat(nodes().head(topic)).as("a renewal is no change").isEqualTo(before);
+        assertThat(nodes().head(topic)).as("a renewal produces no change").isEqualTo(before);
         nodes().advance(Duration.ofSeconds(6));
         assertThat(map.get("renewed")).isPresent();
         assertThat(map.get("left")).isEmpty();
-        assertThat(map.get("for good")).isPresent();
-        assertThat(map.keepAlive(List.of(left, renewed))).containsExactly(left);
+        assertThat(map.get("permanent")).isPresent();
+        assertThat(map.keepAlive(List.of(abandoned, renewed))).containsExactly(abandoned);
         nodes().advance(Duration.ofSeconds(20));
         assertThat(map.keepAlive(List.of(renewed)))
-                .as("a due lease is not revived")
+                .as("an expired lease is not revived")
                 .containsExactly(renewed);
         assertThat(map.get("renewed")).isEmpty();
     }
 
     @Test
-    @DisplayName("F8: a blocked listener does not hold up the renewal of leases")
-    void blockedListenerAndLeases() {
+    @DisplayName("F8: a blocked listener does not delay the renewal of leases")
+    void blockedListenerDoesNotDelayRenewals() {
         nodes().require(Capability.STORE_TIME);
         SyncService node = nodes().open();
         Topic<Counter> topic = nodes().counters();
@@ -453,8 +455,8 @@ abstract class MapConformance {
     }
 
     @Test
-    @DisplayName("API: a listener that joins a replica of a quiet topic is told its entries at once")
-    void listenerOfAQuietReplica() {
+    @DisplayName("API: a new listener of a replica receives the entries without waiting for a change")
+    void newListenerReceivesTheEntriesImmediately() {
         SyncService node = nodes().open();
         Topic<Counter> topic = nodes().counters();
         try (SyncMap<Counter> map = node.map(topic);
@@ -470,7 +472,7 @@ abstract class MapConformance {
     }
 
     @Test
-    @DisplayName("API: a new listener of a replica receives its entries, and the others do not receive them again")
+    @DisplayName("API: adding a listener to a replica does not send the snapshot to the other listeners again")
     void onlyTheNewListenerReceivesTheEntries() {
         SyncService node = nodes().open();
         Topic<Counter> topic = nodes().counters();
@@ -498,8 +500,8 @@ abstract class MapConformance {
     }
 
     @Test
-    @DisplayName("API: a replica follows the writes of every node and reads without I/O")
-    void replica() {
+    @DisplayName("API: a replica reflects the writes of every node and serves reads without I/O")
+    void replicaReflectsAllWrites() {
         SyncService node = nodes().open();
         SyncService other = nodes().open();
         Topic<Counter> topic = nodes().counters();
@@ -516,12 +518,12 @@ abstract class MapConformance {
             assertThat(replica.entries()).containsOnlyKeys("after");
             Map<String, Versioned<Counter>> copy = replica.entries();
             map.put("later", Counter.of(3));
-            assertThat(copy).as("a copy is no live view").containsOnlyKeys("after");
+            assertThat(copy).as("the copy does not reflect later writes").containsOnlyKeys("after");
         }
     }
 
     @Test
-    @DisplayName("API: a replica has every write its node has acknowledged")
+    @DisplayName("API: a replica reflects every write that its node has acknowledged")
     void replicaReadsItsOwnWrites() {
         SyncService node = nodes().open();
         SyncService other = nodes().open();
@@ -547,7 +549,7 @@ abstract class MapConformance {
     }
 
     @Test
-    @DisplayName("API: a replica has its node's writes even while the feed lags behind")
+    @DisplayName("API: a replica reflects the writes of its node even while the feed lags behind")
     void replicaReadsItsOwnWritesWhileTheFeedLags() {
         nodes().require(Capability.FEED_DELAY);
         SyncService node = nodes().open();
@@ -569,9 +571,8 @@ abstract class MapConformance {
     }
 
     @Test
-    @DisplayName(
-            "API: a listener of a replica gets the entries as a snapshot and then every change, to converge on them")
-    void replicaListener() {
+    @DisplayName("API: a listener of a replica receives a snapshot and then every change")
+    void replicaListenerReceivesSnapshotThenChanges() {
         SyncService node = nodes().open();
         SyncService other = nodes().open();
         Topic<Counter> topic = nodes().counters();
@@ -604,15 +605,15 @@ abstract class MapConformance {
                 assertThat(last.versioned().present()).isFalse();
             });
             subscription.close();
-            int told = listener.changes().size();
+            int delivered = listener.changes().size();
             writer.put("d", Counter.of(1));
-            assertThat(listener.changes()).hasSize(told);
+            assertThat(listener.changes()).hasSize(delivered);
         }
     }
 
     @Test
-    @DisplayName("API: a follower of the log gets every change from the beginning, or from where it left off")
-    void followTheLog() {
+    @DisplayName("API: a log subscription delivers every change from the start or after a given position")
+    void logSubscriptionDeliversEveryChange() {
         SyncService node = nodes().open();
         Topic<Counter> topic = nodes().counters();
         try (SyncMap<Counter> map = node.map(topic)) {
@@ -633,8 +634,8 @@ abstract class MapConformance {
     }
 
     @Test
-    @DisplayName("F3: a follower of the log from a trimmed position gets one reset and goes on")
-    void followTheLogPastTheTrim() {
+    @DisplayName("F3: a log subscription from a trimmed position delivers one reset and then continues")
+    void logSubscriptionFromATrimmedPositionIsReset() {
         SyncService node = nodes().open();
         Topic<Counter> topic = nodes().counters().withRetention(TopicOptions.Retention.changes(256));
         Version first = nodes().rival(topic, Counter.of(0));
@@ -651,7 +652,7 @@ abstract class MapConformance {
     }
 
     @Test
-    @DisplayName("F9: a slow listener of a map overflows: one reset that says what was skipped, and it converges")
+    @DisplayName("F9: a map listener that overflows its buffer receives one reset and then converges")
     void slowMapListenersOverflow() {
         SyncService node = nodes().open(builder -> builder.listenerBuffer(256));
         Topic<Counter> topic = nodes().counters();
@@ -676,20 +677,20 @@ abstract class MapConformance {
                     listener -> eventually(() -> assertThat(listener.resets()).hasSize(1)));
             map.remove("key0");
             Version head = map.put("last", Counter.of(1_001)).version();
-            Map<String, Versioned<Counter>> truth = replica.entries();
-            assertThat(truth).containsOnlyKeys("key1", "key2", "last");
+            Map<String, Versioned<Counter>> expected = replica.entries();
+            assertThat(expected).containsOnlyKeys("key1", "key2", "last");
             for (SlowRecorder listener : all) {
                 eventually(() -> assertThat(listener.versions()).endsWith(head));
                 assertThat(listener.resets()).hasSize(1);
                 assertThat(listener.versions()).isSorted().doesNotHaveDuplicates();
             }
-            assertThat(onReplica.entries()).isEqualTo(truth);
-            assertThat(onEntries.entries()).isEqualTo(truth);
+            assertThat(onReplica.entries()).isEqualTo(expected);
+            assertThat(onEntries.entries()).isEqualTo(expected);
             assertThat(onLog.snapshots()).isEmpty();
         }
     }
 
-    /** Waits at a gate before it takes the first changes. */
+    /** A recorder that blocks in its first {@code onChanges} call until the gate opens. */
     private static final class SlowRecorder extends MapRecorder<Counter> {
 
         private final Gate gate;
@@ -706,18 +707,18 @@ abstract class MapConformance {
     }
 
     @Test
-    @DisplayName("F12: an undecodable entry is reported, the others arrive")
-    void undecodableEntry() {
+    @DisplayName("F12: an undecodable entry is reported, and the other entries are delivered")
+    void undecodableEntryIsReported() {
         SyncService node = nodes().open();
         Topic<Counter> topic = nodes().counters();
-        byte[] garbage = "secret stuff".getBytes(StandardCharsets.UTF_8);
+        byte[] malformed = "secret stuff".getBytes(StandardCharsets.UTF_8);
         try (SyncMap<Counter> map = node.map(topic);
                 MapReplica<Counter> replica = map.replica()) {
             MapRecorder<Counter> listener = new MapRecorder<>();
             replica.onChange(listener);
             map.put("bad", Counter.of(1));
             map.put("good", Counter.of(1));
-            nodes().storeBytes(topic, "bad", garbage);
+            nodes().storeBytes(topic, "bad", malformed);
             map.put("good", Counter.of(2));
             eventually(
                     () -> assertThat(replica.get("good").orElseThrow().value()).isEqualTo(Counter.of(2)));
@@ -732,7 +733,7 @@ abstract class MapConformance {
             assertThatThrownBy(() -> map.update("bad", state -> state.plus(1)))
                     .isInstanceOf(UndecodableStateException.class);
             assertThat(map.update("good", state -> state.plus(1)).value()).isEqualTo(Counter.of(3));
-            assertThat(nodes().storedBytes(topic, "bad")).isEqualTo(garbage);
+            assertThat(nodes().storedBytes(topic, "bad")).isEqualTo(malformed);
             assertThat(replica.get("bad").orElseThrow().value())
                     .as("the last good value")
                     .isEqualTo(Counter.of(1));
@@ -745,17 +746,17 @@ abstract class MapConformance {
     }
 
     @Test
-    @DisplayName("F12: undecodable entries of a snapshot are reported, however many they are, and the others arrive")
-    void undecodableSnapshot() {
+    @DisplayName("F12: a snapshot with many undecodable entries reports them and delivers the other entries")
+    void undecodableSnapshotEntriesAreReported() {
         int buffer = 256;
         SyncService node = nodes().open(builder -> builder.listenerBuffer(buffer));
         Topic<Counter> topic = nodes().counters();
         for (int i = 0; i < 2; i++) {
-            Mutation[] garbage = new Mutation[buffer];
+            Mutation[] malformed = new Mutation[buffer];
             for (int j = 0; j < buffer; j++) {
-                garbage[j] = Mutation.put("bad" + i + "-" + j, Payload.ofBytes(new byte[] {'?'}));
+                malformed[j] = Mutation.put("bad" + i + "-" + j, Payload.ofBytes(new byte[] {'?'}));
             }
-            nodes().commit(topic, List.of(), garbage);
+            nodes().commit(topic, List.of(), malformed);
         }
         nodes().rival(topic, "good", Counter.of(1));
         try (SyncMap<Counter> map = node.map(topic);
@@ -773,18 +774,18 @@ abstract class MapConformance {
     }
 
     @Test
-    @DisplayName("F7: a throwing listener of a map hears of it and is told the rest")
-    void throwingMapListener() {
+    @DisplayName("F7: a map listener that throws receives the exception in onError and all later changes")
+    void throwingMapListenerReceivesLaterChanges() {
         SyncService node = nodes().open();
         Topic<Counter> topic = nodes().counters();
-        IllegalStateException mine = new IllegalStateException("mine");
+        IllegalStateException thrown = new IllegalStateException("mine");
         try (SyncMap<Counter> map = node.map(topic);
                 MapReplica<Counter> replica = map.replica()) {
             MapRecorder<Counter> throwing = new MapRecorder<>() {
                 @Override
                 public synchronized void onChanges(List<MapChange<Counter>> changes) {
                     super.onChanges(changes);
-                    throw mine;
+                    throw thrown;
                 }
             };
             MapRecorder<Counter> healthy = new MapRecorder<>();
@@ -796,13 +797,13 @@ abstract class MapConformance {
             }
             eventually(() -> assertThat(throwing.changes()).hasSize(5));
             eventually(() -> assertThat(healthy.changes()).hasSize(5));
-            eventually(() -> assertThat(throwing.errors()).hasSize(5).allMatch(error -> error == mine));
+            eventually(() -> assertThat(throwing.errors()).hasSize(5).allMatch(error -> error == thrown));
         }
     }
 
     @Test
-    @DisplayName("API: a topic that logs keys only tells which keys changed, and reads give the values")
-    void keysOnlyLog() {
+    @DisplayName("API: a keys-only log delivers the changed keys, and reads return the values")
+    void keysOnlyLogDeliversKeysWithoutValues() {
         SyncService node = nodes().open();
         Topic<Counter> topic = nodes().counters().withKeysOnlyLog();
         try (SyncMap<Counter> map = node.map(topic)) {
@@ -822,22 +823,22 @@ abstract class MapConformance {
     }
 
     @Test
-    @DisplayName("API: closing a map ends its replicas, subscriptions and operations, and the topic stays")
-    void closingAMap() {
+    @DisplayName("API: closing a map ends its replicas, subscriptions and operations but keeps the topic")
+    void closingAMapKeepsTheTopic() {
         SyncService node = nodes().open();
         Topic<Counter> topic = nodes().counters();
         SyncMap<Counter> map = node.map(topic);
         SyncMap<Counter> other = node.map(topic);
         MapReplica<Counter> replica = map.replica();
         MapRecorder<Counter> onReplica = new MapRecorder<>();
-        MapRecorder<Counter> following = new MapRecorder<>();
+        MapRecorder<Counter> onSubscription = new MapRecorder<>();
         replica.onChange(onReplica);
-        map.follow(Scope.entries(), Version.ABSENT, following);
+        map.follow(Scope.entries(), Version.ABSENT, onSubscription);
         awaitCurrent(replica);
-        awaitCurrent(following);
+        awaitCurrent(onSubscription);
         map.put("key", Counter.of(1));
         eventually(() -> assertThat(onReplica.changes()).hasSize(1));
-        eventually(() -> assertThat(following.entries()).hasSize(1));
+        eventually(() -> assertThat(onSubscription.entries()).hasSize(1));
         map.close();
         map.close();
         assertThatThrownBy(() -> map.update("key", state -> state.plus(1))).isInstanceOf(ServiceClosedException.class);

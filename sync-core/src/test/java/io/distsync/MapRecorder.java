@@ -7,7 +7,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** A listener of a map that keeps what it is told, and the entries that follow from it. */
+/** A map listener that records every callback and builds the resulting entries. */
 class MapRecorder<V> implements MapListener<V> {
 
     private final List<List<MapEntry<V>>> snapshots = new ArrayList<>();
@@ -25,12 +25,12 @@ class MapRecorder<V> implements MapListener<V> {
     }
 
     @Override
-    public synchronized void onChanges(List<MapChange<V>> batch) {
-        if (batch.isEmpty()) {
+    public synchronized void onChanges(List<MapChange<V>> commitChanges) {
+        if (commitChanges.isEmpty()) {
             throw new AssertionError("a commit without changes");
         }
-        changes.addAll(batch);
-        for (MapChange<V> change : batch) {
+        changes.addAll(commitChanges);
+        for (MapChange<V> change : commitChanges) {
             if (change.versioned().present()) {
                 entries.put(change.key(), change.versioned());
             } else {
@@ -62,12 +62,12 @@ class MapRecorder<V> implements MapListener<V> {
         return List.copyOf(changes);
     }
 
-    /** The versions of the changes. */
+    /** Returns the versions of the recorded changes. */
     List<Version> versions() {
         return changes().stream().map(change -> change.versioned().version()).toList();
     }
 
-    /** From where each reset skipped. */
+    /** Returns the {@code from} position of each reset. */
     synchronized List<Version> resets() {
         return List.copyOf(resets);
     }
@@ -80,7 +80,7 @@ class MapRecorder<V> implements MapListener<V> {
         return List.copyOf(errors);
     }
 
-    /** The value under a key, as snapshots and changes add up. */
+    /** Returns the value of a key after all recorded snapshots and changes. */
     synchronized V value(String key) {
         Versioned<V> entry = entries.get(key);
         if (entry == null) {
@@ -89,7 +89,7 @@ class MapRecorder<V> implements MapListener<V> {
         return entry.value();
     }
 
-    /** The entries as snapshots and changes add up. */
+    /** Returns the entries after all recorded snapshots and changes. */
     synchronized Map<String, Versioned<V>> entries() {
         return Map.copyOf(entries);
     }

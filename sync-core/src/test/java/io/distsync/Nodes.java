@@ -42,12 +42,12 @@ import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.awaitility.core.ThrowingRunnable;
 
 /**
- * The nodes of one test: services on a shared store, a second writer that goes past every service, and a look into the
- * store itself. Checks at the end that the store kept the rules of every log and that no thread is left.
+ * The nodes of one test, which share a store. This class also reads and writes the store directly, bypassing the nodes.
+ * On close, it verifies the invariants of every log and checks for leaked threads.
  */
 public final class Nodes implements AutoCloseable {
 
-    /** How long a test waits for what has to happen; generous, because nothing depends on it. */
+    /** The maximum wait for an expected event. It is generous, because only a failing test waits this long. */
     static final Duration PATIENCE = Duration.ofSeconds(20);
 
     private static final Duration TIMEOUT = Duration.ofSeconds(20);
@@ -55,7 +55,7 @@ public final class Nodes implements AutoCloseable {
     private static final Codec CODEC = Codec.json();
 
     private final ServiceFixture fixture;
-    private final UnaryOperator<SyncBackend> watch;
+    private final UnaryOperator<SyncBackend> decorator;
     private final SyncBackend store;
     private final Map<SyncService, SyncBackend> services = new LinkedHashMap<>();
     private final List<String> topics = new ArrayList<>();
@@ -68,18 +68,18 @@ public final class Nodes implements AutoCloseable {
         this(fixture, backend -> backend);
     }
 
-    /** Nodes whose backends somebody looks at. */
-    Nodes(ServiceFixture fixture, UnaryOperator<SyncBackend> watch) {
+    /** Creates nodes whose backends are wrapped by the given decorator. */
+    Nodes(ServiceFixture fixture, UnaryOperator<SyncBackend> decorator) {
         this.fixture = fixture;
-        this.watch = watch;
+        this.decorator = decorator;
         this.store = fixture.connect();
     }
 
-    /** Skips the test, with the reason, if the backend or its fixture cannot play it. */
+    /** Skips the test, with the reason, if the fixture lacks one of the capabilities. */
     void require(Capability... needed) {
         for (Capability capability : needed) {
             String reason = fixture.missing().get(capability);
-            assumeTrue(reason == null, () -> "not played here: " + capability + ": " + reason);
+            assumeTrue(reason == null, () -> "unsupported capability " + capability + ": " + reason);
         }
     }
 
@@ -88,10 +88,10 @@ public final class Nodes implements AutoCloseable {
         return open(builder -> builder);
     }
 
-    /** Starts a node with settings of its own. */
+    /** Starts a node with custom settings. */
     SyncService open(UnaryOperator<SyncService.Builder> settings) {
         SyncBackend backend = fixture.connect();
-        SyncService.Builder builder = fixture.configure(SyncService.builder(watch.apply(backend)))
+        SyncService.Builder builder = fixture.configure(SyncService.builder(decorator.apply(backend)))
                 .name("node" + services.size())
                 .timeout(TIMEOUT);
         SyncService service = settings.apply(builder).build();
@@ -99,24 +99,24 @@ public final class Nodes implements AutoCloseable {
         return service;
     }
 
-    /** A new topic of counters that start at 0. */
+    /** Returns a new counter topic with the initial value 0. */
     Topic<Counter> counters() {
         return uninitialised().withInitial(() -> Counter.ZERO);
     }
 
-    /** A new topic of counters without an initial value. */
+    /** Returns a new counter topic without an initial value. */
     Topic<Counter> uninitialised() {
         return Topic.of(newName(), Counter.class);
     }
 
-    /** A topic name no other test uses. */
+    /** Returns a topic name that no other test uses. */
     String newName() {
         String name = "conformance:" + run + ":" + topics.size();
         topics.add(name);
         return name;
     }
 
-    /** Moves the store's time. */
+    /** Advances the clock of the store. */
     void advance(Duration time) {
         require(Capability.STORE_TIME);
         fixture.advance(time);
@@ -138,7 +138,7 @@ public final class Nodes implements AutoCloseable {
         fixture.releaseFeeds(backendOf(node));
     }
 
-    /** A gate that is opened at the end of the test at the latest. */
+    /** Returns a gate that opens automatically at the end of the test. */
     Gate gate() {
         Gate gate = new Gate();
         gates.add(gate);
@@ -146,8 +146,8 @@ public final class Nodes implements AutoCloseable {
     }
 
     /**
-     * Keeps the node's pipeline for this topic busy with an update whose function waits at the gate and then changes
-     * nothing; what is submitted meanwhile queues behind it.
+     * Blocks the node's pipeline for the topic with a no-op update that waits at the returned gate. Later operations
+     * queue up until the gate opens.
      */
     <T> Gate occupy(SyncService node, Topic<T> topic) {
         Gate gate = gate();
@@ -161,22 +161,22 @@ public final class Nodes implements AutoCloseable {
         return gate;
     }
 
-    /** Writes the state as another writer would, past every service; returns the new version. */
+    /** Writes the state directly to the store, as a competing writer, and returns the new version. */
     <T> Version rival(Topic<T> topic, T value) {
         return rival(topic, "", value);
     }
 
-    /** Writes an entry as another writer would, past every service; returns the new version. */
+    /** Writes an entry directly to the store, as a competing writer, and returns the new version. */
     <T> Version rival(Topic<T> topic, String key, T value) {
         return commit(topic, List.of(), Mutation.put(key, payload(topic, value)));
     }
 
-    /** Deletes the state as another writer would; returns the head of the topic. */
+    /** Deletes the state directly in the store and returns the head. */
     Version rivalDelete(Topic<?> topic) {
         return commit(topic, List.of(), Mutation.delete(""));
     }
 
-    /** Writes so many counters in a row as another writer would, ending with this value. */
+    /** Writes consecutive counter values directly to the store, ending with {@code lastValue}. */
     void rivalBurst(Topic<Counter> topic, int writes, long lastValue) {
         for (int written = 0; written < writes; ) {
             int size = Math.min(100, writes - written);
@@ -190,12 +190,12 @@ public final class Nodes implements AutoCloseable {
         }
     }
 
-    /** Stores bytes under a key, whatever they are; returns the new version. */
+    /** Stores arbitrary bytes under a key and returns the new version. */
     Version storeBytes(Topic<?> topic, String key, byte[] bytes) {
         return commit(topic, List.of(), Mutation.put(key, Payload.ofBytes(bytes)));
     }
 
-    /** Commits to the store past every service; returns the head. */
+    /** Commits directly to the store and returns the head. */
     Version commit(Topic<?> topic, List<Check> checks, Mutation... mutations) {
         RequestId request = new RequestId(sender, requests.incrementAndGet());
         Commit commit = new Commit(
@@ -209,7 +209,7 @@ public final class Nodes implements AutoCloseable {
         return Payload.of(value, CODEC.format(topic.type()));
     }
 
-    /** The last change of the topic. */
+    /** Reads the head of the topic from the store. */
     Version head(Topic<?> topic) {
         return join(store.read(topic.name(), Selection.none())).head();
     }
@@ -219,7 +219,7 @@ public final class Nodes implements AutoCloseable {
         return store.read(topic.name(), Selection.first("", PAGE));
     }
 
-    /** What is stored under a key, as bytes, or null. */
+    /** Returns the stored bytes of an entry. Fails if the entry does not exist. */
     byte[] storedBytes(Topic<?> topic, String key) {
         List<Entry> entries =
                 join(store.read(topic.name(), Selection.keys(key))).entries();
@@ -227,7 +227,7 @@ public final class Nodes implements AutoCloseable {
         return entries.get(0).payload().bytes();
     }
 
-    /** The changes the store's log holds for the topic. */
+    /** Returns all changes in the log of the topic. */
     List<Change> log(Topic<?> topic) {
         return log(topic.name());
     }
@@ -266,7 +266,7 @@ public final class Nodes implements AutoCloseable {
         eventually(() -> assertThat(replica.status().isCurrent()).isTrue());
     }
 
-    /** Waits until the listener was told that it is current. */
+    /** Waits until the last feed state that the listener received is {@code CURRENT}. */
     static void awaitCurrent(MapRecorder<?> listener) {
         eventually(() -> assertThat(listener.states()).endsWith(FeedState.CURRENT));
     }
@@ -275,7 +275,7 @@ public final class Nodes implements AutoCloseable {
         return stage.toCompletableFuture().orTimeout(50, TimeUnit.SECONDS).join();
     }
 
-    /** What a call fails with, be it thrown by the call or by the future it returns. */
+    /** Returns the exception that the call throws or that its future fails with. */
     static Throwable failureOf(Async call) {
         CompletableFuture<?> future;
         try {
@@ -295,7 +295,7 @@ public final class Nodes implements AutoCloseable {
         }
     }
 
-    /** A blocking call, seen as one that returns a future. */
+    /** Runs a blocking call and returns its result as a completed future. */
     static CompletableFuture<?> completed(Callable<?> call) throws Exception {
         return CompletableFuture.completedFuture(call.call());
     }
@@ -305,8 +305,8 @@ public final class Nodes implements AutoCloseable {
         CompletableFuture<?> start() throws Exception;
     }
 
-    /** Runs cleanup steps, all of them, and then throws what failed first. */
-    private static void allOf(List<ThrowingCallable> steps) {
+    /** Runs all cleanup steps and then throws the first failure. */
+    private static void runAll(List<ThrowingCallable> steps) {
         Throwable failure = null;
         for (ThrowingCallable step : steps) {
             try {
@@ -340,12 +340,12 @@ public final class Nodes implements AutoCloseable {
         topics.forEach(topic -> steps.add(() -> checkLog(topic)));
         steps.add(fixture::close);
         steps.add(Nodes::checkThreads);
-        allOf(steps);
+        runAll(steps);
     }
 
-    /** Every service was closed, so its threads have ended, or are about to. */
+    /** Waits until the threads of the closed services have ended. */
     static void checkThreads() {
-        eventually(() -> assertThat(serviceThreads()).as("threads left behind").isEmpty());
+        eventually(() -> assertThat(serviceThreads()).as("leaked threads").isEmpty());
     }
 
     static List<String> serviceThreads() {
@@ -355,7 +355,7 @@ public final class Nodes implements AutoCloseable {
                 .toList();
     }
 
-    /** Revisions grow by one, each change links to the one before it, and the log adds up to the state. */
+    /** Verifies that revisions increase by one, each change links to its predecessor, and log and entries agree. */
     private void checkLog(String topic) {
         List<Change> log = log(topic);
         Map<String, Version> fromLog = new HashMap<>();
@@ -378,7 +378,7 @@ public final class Nodes implements AutoCloseable {
         boolean complete = !log.isEmpty() && log.get(0).previousLink() == 0 && !page.more();
         if (complete && log.get(log.size() - 1).version().equals(page.head())) {
             Map<String, Version> stored = page.entries().stream().collect(Collectors.toMap(Entry::key, Entry::version));
-            assertThat(fromLog).as("state told by the log of " + topic).isEqualTo(stored);
+            assertThat(fromLog).as("state replayed from the log of " + topic).isEqualTo(stored);
         }
     }
 }

@@ -30,11 +30,12 @@ import org.junit.jupiter.api.extension.ExtensionContext;
 import org.junit.jupiter.api.extension.ExtensionContext.Namespace;
 
 /**
- * Fails a case that leaves a thread of distsync or an open subscription behind. Threads are told by their name; a
- * subscription counts if it was opened through a backend under {@link #watch}, until its own {@code close()} is called:
- * that the backend was closed in the meantime is no excuse.
+ * Fails a test that leaks a distsync thread or a subscription. The extension identifies threads by their name. It
+ * tracks each subscription of a {@linkplain #watch watched} backend until the subscription itself is closed. Closing
+ * the backend is not enough.
  *
- * <p>Register it before whatever opens backends or services, so that its check comes after they were closed:
+ * <p>Register this extension before any extension that opens backends or services, so that the check runs after they
+ * are closed:
  *
  * <pre>{@code
  * @RegisterExtension
@@ -44,12 +45,12 @@ import org.junit.jupiter.api.extension.ExtensionContext.Namespace;
 public final class NothingLeftBehind implements BeforeEachCallback, AfterEachCallback {
 
     private static final String THREAD_PREFIX = "distsync-";
-    private static final Duration BOUND = Duration.ofSeconds(20);
+    private static final Duration TIMEOUT = Duration.ofSeconds(20);
     private static final Namespace NAMESPACE = Namespace.create(NothingLeftBehind.class);
 
     private final Set<WatchedSubscription> open = ConcurrentHashMap.newKeySet();
 
-    /** The same backend, with its subscriptions counted. */
+    /** Returns a wrapper that tracks the subscriptions of the backend. */
     public SyncBackend watch(SyncBackend backend) {
         return new WatchedBackend(backend);
     }
@@ -57,27 +58,27 @@ public final class NothingLeftBehind implements BeforeEachCallback, AfterEachCal
     @Override
     public void beforeEach(ExtensionContext context) {
         open.clear();
-        context.getStore(NAMESPACE).put(Thread.class, new ThreadsBefore(ourThreads()));
+        context.getStore(NAMESPACE).put(Thread.class, new ThreadsBefore(libraryThreads()));
     }
 
     @Override
     public void afterEach(ExtensionContext context) {
         ThreadsBefore before = context.getStore(NAMESPACE)
                 .getOrDefault(Thread.class, ThreadsBefore.class, new ThreadsBefore(Set.of()));
-        await().atMost(BOUND).pollInterval(Duration.ofMillis(5)).untilAsserted(() -> {
+        await().atMost(TIMEOUT).pollInterval(Duration.ofMillis(5)).untilAsserted(() -> {
             assertThat(open).as("subscriptions left open").isEmpty();
-            assertThat(startedSince(before)).as("threads left behind").isEmpty();
+            assertThat(startedSince(before)).as("leaked threads").isEmpty();
         });
     }
 
     private static List<String> startedSince(ThreadsBefore before) {
-        return ourThreads().stream()
+        return libraryThreads().stream()
                 .filter(thread -> !before.threads.contains(thread))
                 .map(NothingLeftBehind::describe)
                 .toList();
     }
 
-    private static Set<Thread> ourThreads() {
+    private static Set<Thread> libraryThreads() {
         return Thread.getAllStackTraces().keySet().stream()
                 .filter(thread -> thread.isAlive() && thread.getName().startsWith(THREAD_PREFIX))
                 .collect(Collectors.toSet());

@@ -24,13 +24,13 @@ import java.util.stream.LongStream;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
-/** How updates of one topic and one node are queued, combined, confirmed and withdrawn. */
+/** Tests how a node combines the updates of one topic and confirms their outcomes. */
 abstract class PipelineConformance {
 
     abstract Nodes nodes();
 
     @Test
-    @DisplayName("S25: combined updates: each caller gets its own result, in the order of submission")
+    @DisplayName("S25: batched updates apply in submission order, and each caller receives its own result")
     void combinedUpdatesKeepTheirOrder() {
         SyncService node = nodes().open();
         Topic<Counter> topic = nodes().counters();
@@ -54,8 +54,8 @@ abstract class PipelineConformance {
     }
 
     @Test
-    @DisplayName("S25: a compare with absent, combined with the delete before it, finds the state absent")
-    void compareWithAbsentAfterCombinedDelete() {
+    @DisplayName("S25: a compare-and-set that expects an absent state sees an earlier delete in its batch")
+    void compareAndSetSeesADeleteInItsBatch() {
         SyncService node = nodes().open();
         Topic<Counter> topic = nodes().counters();
         node.send(topic, new Counter(1, ""));
@@ -75,31 +75,31 @@ abstract class PipelineConformance {
     }
 
     @Test
-    @DisplayName("S25: one failing function spoils no neighbour")
-    void failingFunctionSpoilsNoNeighbour() {
+    @DisplayName("S25: a failing function does not affect the other updates in its batch")
+    void failingFunctionDoesNotAffectItsBatch() {
         SyncService node = nodes().open();
         Topic<Counter> topic = nodes().counters();
         Gate gate = nodes().occupy(node, topic);
-        IllegalStateException mine = new IllegalStateException("mine");
+        IllegalStateException functionFailure = new IllegalStateException("mine");
         List<CompletableFuture<Versioned<Counter>>> good = new ArrayList<>();
         List<CompletableFuture<Versioned<Counter>>> bad = new ArrayList<>();
         for (int i = 0; i < 30; i++) {
             good.add(node.optimisticUpdateAsync(topic, state -> state.plus(1)));
             bad.add(node.optimisticUpdateAsync(topic, state -> {
-                throw mine;
+                throw functionFailure;
             }));
         }
         gate.open();
         for (int i = 0; i < 30; i++) {
             assertThat(join(good.get(i)).value()).isEqualTo(Counter.of(i + 1));
             CompletableFuture<?> failed = bad.get(i);
-            assertThat(failureOf(() -> failed)).isSameAs(mine);
+            assertThat(failureOf(() -> failed)).isSameAs(functionFailure);
         }
         assertThat(node.fetchLatest(topic).orElseThrow().value()).isEqualTo(Counter.of(30));
     }
 
     @Test
-    @DisplayName("S25: updates, sends, compares and deletes of one node apply in the order of the calls")
+    @DisplayName("S25: updates, sends, compare-and-sets and deletes of one node apply in call order")
     void differentOperationsKeepTheirOrder() {
         SyncService node = nodes().open();
         Topic<Counter> topic = nodes().counters();
@@ -128,8 +128,8 @@ abstract class PipelineConformance {
     }
 
     @Test
-    @DisplayName("S25: more updates than one commit may carry all succeed, in order")
-    void moreUpdatesThanOneCommitCarries() {
+    @DisplayName("S25: updates that do not fit into one commit all succeed, in order")
+    void updatesBeyondOneCommitSucceedInOrder() {
         SyncService node = nodes().open();
         Topic<Counter> topic = nodes().counters();
         Gate gate = nodes().occupy(node, topic);
@@ -143,8 +143,8 @@ abstract class PipelineConformance {
     }
 
     @Test
-    @DisplayName("S25: updates of one node that queue travel together")
-    void queuedUpdatesTravelTogether() {
+    @DisplayName("S25: the queued updates of a node share commits")
+    void queuedUpdatesShareCommits() {
         SyncService node = nodes().open();
         Topic<Counter> topic = nodes().counters();
         Gate gate = nodes().occupy(node, topic);
@@ -160,7 +160,7 @@ abstract class PipelineConformance {
     }
 
     @Test
-    @DisplayName("S25: conflation: combined updates share one revision, each function applied once and in order")
+    @DisplayName("S25: with conflation, batched updates share one revision and each applies once, in order")
     void conflatedUpdatesShareARevision() {
         SyncService node = nodes().open();
         Topic<Counter> topic = nodes().counters().withConflation();
@@ -187,8 +187,8 @@ abstract class PipelineConformance {
     }
 
     @Test
-    @DisplayName("S25: without contention conflation gives every update a revision of its own")
-    void conflationWithoutContention() {
+    @DisplayName("S25: without contention, conflation gives every update its own revision")
+    void uncontendedUpdatesAreNotConflated() {
         SyncService node = nodes().open();
         Topic<Counter> topic = nodes().counters().withConflation();
         for (int i = 1; i <= 10; i++) {
@@ -200,8 +200,8 @@ abstract class PipelineConformance {
     }
 
     @Test
-    @DisplayName("S26: a no-op computed on a state that is no longer current is not released")
-    void staleNoOpIsNotReleased() {
+    @DisplayName("S26: a no-op computed on a stale state does not reach the caller")
+    void staleNoOpIsRecomputed() {
         SyncService node = nodes().open();
         Topic<Counter> topic = nodes().counters();
         node.send(topic, Counter.of(1));
@@ -218,8 +218,8 @@ abstract class PipelineConformance {
     }
 
     @Test
-    @DisplayName("S26: an exception thrown on a state that is no longer current is not released")
-    void staleExceptionIsNotReleased() {
+    @DisplayName("S26: an exception thrown on a stale state does not reach the caller")
+    void staleExceptionIsDiscarded() {
         SyncService node = nodes().open();
         Topic<Counter> topic = nodes().counters();
         node.send(topic, Counter.of(1));
@@ -229,7 +229,7 @@ abstract class PipelineConformance {
                 nodes().rival(topic, Counter.of(100));
             }
             if (state.value() == 1) {
-                throw new IllegalStateException("this state was overtaken");
+                throw new IllegalStateException("this state is stale");
             }
             return state.plus(1);
         });
@@ -237,8 +237,8 @@ abstract class PipelineConformance {
     }
 
     @Test
-    @DisplayName("S26: a no-op on an absent state is not released once the state was created")
-    void staleNoOpOnAbsentIsNotReleased() {
+    @DisplayName("S26: a no-op on an absent state is recomputed if another writer created the state")
+    void staleNoOpOnAbsentStateIsRecomputed() {
         SyncService node = nodes().open();
         Topic<Counter> topic = nodes().counters();
         AtomicInteger runs = new AtomicInteger();
@@ -253,8 +253,8 @@ abstract class PipelineConformance {
     }
 
     @Test
-    @DisplayName("S26: outcomes computed on a neighbour's uncommitted state follow it when it has to run again")
-    void speculativeOutcomesAreNotReleased() {
+    @DisplayName("S26: outcomes that depend on an earlier update in the batch are recomputed after a conflict")
+    void dependentOutcomesAreRecomputed() {
         SyncService node = nodes().open();
         Topic<Counter> topic = nodes().counters();
         Gate gate = nodes().occupy(node, topic);
@@ -278,25 +278,25 @@ abstract class PipelineConformance {
     }
 
     @Test
-    @DisplayName("S26: a compare that failed against a neighbour's uncommitted state follows it when it runs again")
-    void speculativeConflictIsNotReleased() {
+    @DisplayName("S26: a compare-and-set that failed on an uncommitted state is recomputed with its batch")
+    void dependentCompareAndSetIsRecomputed() {
         SyncService node = nodes().open();
         Topic<Counter> topic = nodes().counters();
         Gate gate = nodes().occupy(node, topic);
         AtomicInteger runs = new AtomicInteger();
-        var fickle = node.optimisticUpdateAsync(topic, state -> {
+        var firstRunOnly = node.optimisticUpdateAsync(topic, state -> {
             if (runs.incrementAndGet() == 1) {
                 nodes().rival(topic, Counter.of(100));
                 nodes().rivalDelete(topic);
                 return state.plus(1);
             }
-            return state; // on a second run it writes nothing, so the topic stays absent
+            return state; // a second run writes nothing, so the state stays absent
         });
         var create = node.compareAndSetAsync(topic, Version.ABSENT, Counter.of(5));
         gate.open();
         CasResult<Counter> created = join(create);
-        if (join(fickle).present()) {
-            assertThat(created.current()).isEqualTo(join(fickle));
+        if (join(firstRunOnly).present()) {
+            assertThat(created.current()).isEqualTo(join(firstRunOnly));
         } else {
             assertThat(created.isCommitted()).isTrue();
         }
@@ -304,8 +304,8 @@ abstract class PipelineConformance {
     }
 
     @Test
-    @DisplayName("S19: interrupt while the operation waits in the queue: withdrawn, not applied, flag stays set")
-    void interruptInTheQueue() {
+    @DisplayName("S19: an interrupt withdraws a queued operation as not applied and leaves the interrupt flag set")
+    void interruptWithdrawsAQueuedOperation() {
         SyncService node = nodes().open();
         Topic<Counter> topic = nodes().counters();
         Gate gate = nodes().occupy(node, topic);
@@ -332,8 +332,8 @@ abstract class PipelineConformance {
     }
 
     @Test
-    @DisplayName("S19: a thread that comes interrupted: applied or not, as the call says, and the flag stays set")
-    void callWithTheInterruptFlagSet() {
+    @DisplayName("S19: a call from an interrupted thread reports its actual outcome and leaves the flag set")
+    void interruptedCallerReceivesTheActualOutcome() {
         SyncService node = nodes().open();
         Topic<Counter> topic = nodes().counters();
         Together.Running<Optional<Boolean>> applied = Together.start("interrupted", () -> {
@@ -345,7 +345,7 @@ abstract class PipelineConformance {
             } catch (NotAppliedException e) {
                 done = Optional.of(false);
             } catch (OutcomeUnknownException e) {
-                done = Optional.empty(); // it was on its way already
+                done = Optional.empty(); // the commit was already in flight
             }
             assertThat(Thread.currentThread().isInterrupted()).isTrue();
             return done;
@@ -356,8 +356,8 @@ abstract class PipelineConformance {
     }
 
     @Test
-    @DisplayName("API: a future cancelled while it waits in the queue was not applied and never will be")
-    void cancelInTheQueue() {
+    @DisplayName("API: an operation that is cancelled in the queue is never applied")
+    void cancelledOperationIsNeverApplied() {
         SyncService node = nodes().open();
         Topic<Counter> topic = nodes().counters();
         Gate gate = nodes().occupy(node, topic);
@@ -383,8 +383,8 @@ abstract class PipelineConformance {
     }
 
     @Test
-    @DisplayName("API: cancelling a future that is done changes nothing")
-    void cancelWhenDone() {
+    @DisplayName("API: cancelling a completed future has no effect")
+    void cancellingACompletedFutureHasNoEffect() {
         SyncService node = nodes().open();
         Topic<Counter> topic = nodes().counters();
         CompletableFuture<Versioned<Counter>> update = node.optimisticUpdateAsync(topic, state -> state.plus(1));
@@ -395,8 +395,8 @@ abstract class PipelineConformance {
     }
 
     @Test
-    @DisplayName("API: cancel racing with the commit: a cancelled future was not applied, an unknown one at most once")
-    void cancelRacingWithTheCommit() {
+    @DisplayName("API: if cancel races with the commit, a cancelled update is not applied and none applies twice")
+    void cancelRacingWithTheCommitReportsTheOutcome() {
         SyncService node = nodes().open();
         Topic<Counter> topic = nodes().counters();
         int applied = 0;
@@ -422,13 +422,13 @@ abstract class PipelineConformance {
                 assertThat(failure).isInstanceOf(CancellationException.class);
             }
         }
-        // A no-op behind all of them: whatever was under way has ended when it returns.
+        // This no-op queues behind all updates, so no commit is in flight when it returns.
         long stored = node.optimisticUpdate(topic, state -> state).value().value();
         assertThat(stored).isBetween((long) applied, (long) applied + unknown);
     }
 
     @Test
-    @DisplayName("API: what depends on a future may use the same topic, blocking calls included")
+    @DisplayName("API: a dependent action of a future may use the same topic, even with blocking calls")
     void dependentActionMayUpdateTheSameTopic() {
         SyncService node = nodes().open();
         Topic<Counter> topic = nodes().counters();
@@ -436,15 +436,15 @@ abstract class PipelineConformance {
         CompletableFuture<Versioned<Counter>> chained = node.optimisticUpdateAsync(topic, state -> state.plus(1))
                 .thenApply(first -> node.optimisticUpdate(topic, state -> state.plus(1)))
                 .thenApply(second -> node.send(topic, second.value().plus(1)));
-        CompletableFuture<Versioned<Counter>> neighbour = node.optimisticUpdateAsync(topic, state -> state.plus(100));
+        CompletableFuture<Versioned<Counter>> concurrent = node.optimisticUpdateAsync(topic, state -> state.plus(100));
         gate.open();
         join(chained);
-        join(neighbour);
+        join(concurrent);
         assertThat(node.fetchLatest(topic).orElseThrow().value().value()).isIn(3L, 103L);
     }
 
     @Test
-    @DisplayName("API: a slow function of one topic delays no other topic")
+    @DisplayName("API: a slow function on one topic does not delay other topics")
     void slowFunctionDelaysNoOtherTopic() {
         SyncService node = nodes().open();
         Topic<Counter> slow = nodes().counters();
@@ -473,8 +473,8 @@ abstract class PipelineConformance {
     }
 
     @Test
-    @DisplayName("API: what queues behind a function that outlasts the deadline fails in time, and is never applied")
-    void deadline() {
+    @DisplayName("API: an operation queued behind a slow function fails at its deadline and is never applied")
+    void queuedOperationFailsAtItsDeadline() {
         SyncService node = nodes().open(builder -> builder.timeout(Duration.ofMillis(300)));
         Topic<Counter> topic = nodes().counters();
         Gate gate = nodes().gate();
@@ -497,7 +497,7 @@ abstract class PipelineConformance {
         eventually(() -> assertThat(node.status().pendingUpdates()).isZero());
         long stored =
                 node.fetchLatest(topic).map(state -> state.value().value()).orElse(0L);
-        assertThat(stored).as("what a caller was told is what happened").isEqualTo(slowApplied ? 1 : 0);
+        assertThat(stored).as("the stored state matches the reported outcome").isEqualTo(slowApplied ? 1 : 0);
         assertThat(node.optimisticUpdate(topic, state -> state.plus(100))
                         .value()
                         .value())

@@ -12,13 +12,13 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** What the suites of the recipes have in common: the nodes of a test, on the store of a backend, and how to wait for them. */
+/** The base class of the recipe conformance suites. It provides the nodes of each test and methods for waiting. */
 @Timeout(60)
 public abstract class RecipeConformance {
 
     protected static final Duration BOUND = Duration.ofSeconds(20);
 
-    /** Names that people use, and two that look like what becomes of others. */
+    /** Realistic names, plus two names that resemble the encoded form of another name. */
     protected static final List<String> NAMES = List.of(
             "plain:42",
             "ada@example.org",
@@ -36,7 +36,7 @@ public abstract class RecipeConformance {
 
     protected RecipeNodes nodes;
 
-    /** Makes the store of one test, empty or with topics of other names only. */
+    /** Creates the fixture for one test. The store may contain topics of other tests. */
     protected abstract ServiceFixture createFixture() throws Exception;
 
     @BeforeEach
@@ -53,7 +53,7 @@ public abstract class RecipeConformance {
         return await().atMost(BOUND).pollInterval(Duration.ofMillis(5));
     }
 
-    /** Waits until a lease that is kept has been renewed once more. */
+    /** Waits for the next renewal of a lease, which shows as an increase of the remaining time. */
     protected static void awaitRenewal(Supplier<Duration> remaining) {
         AtomicReference<Duration> before = new AtomicReference<>(Duration.ofSeconds(Long.MAX_VALUE));
         eventually().until(() -> {

@@ -14,8 +14,8 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.UnaryOperator;
 
 /**
- * The nodes of one test of a recipe: each has a service of its own, and a clock that can be moved as a pause would. A suite
- * derives its kind of node from {@link Node}.
+ * The nodes of one recipe test. Each node has its own service and a clock that can jump ahead to simulate a process
+ * pause. Each suite extends {@link Node}.
  */
 public final class RecipeNodes implements AutoCloseable {
 
@@ -24,40 +24,40 @@ public final class RecipeNodes implements AutoCloseable {
     private final String run = UUID.randomUUID().toString();
     private final List<Node> nodes = new ArrayList<>();
 
-    /** Nodes on the store of a fixture, which is closed with them. */
+    /** Creates an empty group of nodes. Closing the group also closes the fixture. */
     public RecipeNodes(ServiceFixture fixture, NothingLeftBehind watch) {
         this.fixture = fixture;
         this.watch = watch;
     }
 
-    /** One process, as far as the recipe is concerned. Closed with the others, the recipe first. */
+    /** Simulates one process that uses the recipe. At the end of the test, all recipes close before the services. */
     public abstract static class Node {
 
         private final RecipeNodes nodes;
         private final String name;
         private final SyncBackend backend;
-        private final SlowAnswers answers;
-        private final AtomicLong skipped = new AtomicLong();
-        private final TimeSource time = new Skipping();
+        private final SlowAnswers delayedBackend;
+        private final AtomicLong offsetNanos = new AtomicLong();
+        private final TimeSource time = new OffsetTimeSource();
         private final SyncService service;
 
         protected Node(RecipeNodes nodes) {
             this(nodes, settings -> settings);
         }
 
-        /** @param settings of the service, besides those of the fixture */
+        /** Starts a node whose service has the given settings in addition to the settings of the fixture. */
         protected Node(RecipeNodes nodes, UnaryOperator<SyncService.Builder> settings) {
             this.nodes = nodes;
             name = "node" + nodes.nodes.size();
             backend = nodes.fixture.connect();
-            answers = new SlowAnswers(backend);
-            service = settings.apply(nodes.fixture.configure(SyncService.builder(nodes.watch.watch(answers))))
+            delayedBackend = new SlowAnswers(backend);
+            service = settings.apply(nodes.fixture.configure(SyncService.builder(nodes.watch.watch(delayedBackend))))
                     .name(name)
                     .build();
             nodes.nodes.add(this);
         }
 
-        /** Closes what was made of the recipe on this node. */
+        /** Closes the recipe objects of this node. */
         protected abstract void closeRecipe();
 
         public String name() {
@@ -68,19 +68,19 @@ public final class RecipeNodes implements AutoCloseable {
             return service;
         }
 
-        /** For the recipe; the service has the clock of the system. */
+        /** Returns the clock for the recipe. The service uses the system clock. */
         public TimeSource time() {
             return time;
         }
 
-        /** As if nothing had run for so long: the clock is ahead, and timers are late. */
+        /** Simulates a process pause: the clock jumps ahead, so pending timers fire late. */
         public void wakeAfter(Duration pause) {
-            skipped.addAndGet(pause.toNanos());
+            offsetNanos.addAndGet(pause.toNanos());
         }
 
-        /** Lets the store answer this node so much later. */
+        /** Delays the replies of the store to this node. */
         public void delayAnswers(Duration delay) {
-            answers.delay(delay);
+            delayedBackend.delay(delay);
         }
 
         public void cut() {
@@ -99,36 +99,36 @@ public final class RecipeNodes implements AutoCloseable {
             nodes.fixture.releaseFeeds(backend);
         }
 
-        private final class Skipping implements TimeSource {
+        private final class OffsetTimeSource implements TimeSource {
 
             private final TimeSource system = TimeSource.system();
 
             @Override
             public long nanos() {
-                return system.nanos() + skipped.get();
+                return system.nanos() + offsetNanos.get();
             }
 
             @Override
             public long epochMillis() {
-                return system.epochMillis() + skipped.get() / 1_000_000;
+                return system.epochMillis() + offsetNanos.get() / 1_000_000;
             }
         }
     }
 
-    /** Skips the test where this cannot be played. */
+    /** Skips the test, with the reason, if the fixture lacks one of the capabilities. */
     public void require(Capability... needed) {
         for (Capability capability : needed) {
             String reason = fixture.missing().get(capability);
-            assumeTrue(reason == null, () -> "not played here: " + capability + ": " + reason);
+            assumeTrue(reason == null, () -> "unsupported capability " + capability + ": " + reason);
         }
     }
 
-    /** A name no other test uses. */
+    /** Returns a name that no other test uses. */
     public String unique(String name) {
         return run + ":" + name;
     }
 
-    /** Lets so much of the store's time pass. */
+    /** Advances the clock of the store. */
     public void advance(Duration time) {
         require(Capability.STORE_TIME);
         fixture.advance(time);

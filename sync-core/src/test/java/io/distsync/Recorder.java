@@ -10,8 +10,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A listener that keeps what it is told, and checks what every listener is promised: calls do not overlap, and versions
- * strictly increase until a reset.
+ * A listener that records every callback and verifies the listener contract: callbacks do not overlap, and versions
+ * strictly increase between resets.
  */
 final class Recorder<T> implements SyncListenerCallbacks<T> {
 
@@ -22,7 +22,7 @@ final class Recorder<T> implements SyncListenerCallbacks<T> {
     private final List<Reset<T>> resets = new ArrayList<>();
     private final List<Throwable> errors = new ArrayList<>();
     private final List<String> violations = new ArrayList<>();
-    private final AtomicInteger inside = new AtomicInteger();
+    private final AtomicInteger runningCallbacks = new AtomicInteger();
     private final Consumer<Versioned<T>> reaction;
     private @Nullable Version last;
 
@@ -30,7 +30,7 @@ final class Recorder<T> implements SyncListenerCallbacks<T> {
         this(change -> {});
     }
 
-    /** A listener that also does something inside its callbacks, after it recorded what it was told. */
+    /** Creates a recorder that runs the reaction inside each callback, after recording it. */
     Recorder(Consumer<Versioned<T>> reaction) {
         this.reaction = reaction;
     }
@@ -48,7 +48,7 @@ final class Recorder<T> implements SyncListenerCallbacks<T> {
             }
             reaction.accept(state);
         } finally {
-            inside.decrementAndGet();
+            runningCallbacks.decrementAndGet();
         }
     }
 
@@ -62,7 +62,7 @@ final class Recorder<T> implements SyncListenerCallbacks<T> {
             }
             reaction.accept(current);
         } finally {
-            inside.decrementAndGet();
+            runningCallbacks.decrementAndGet();
         }
     }
 
@@ -72,39 +72,39 @@ final class Recorder<T> implements SyncListenerCallbacks<T> {
     }
 
     synchronized List<Versioned<T>> changes() {
-        checkPromises();
+        assertNoViolations();
         return List.copyOf(changes);
     }
 
     synchronized List<Reset<T>> resets() {
-        checkPromises();
+        assertNoViolations();
         return List.copyOf(resets);
     }
 
     synchronized List<Throwable> errors() {
-        checkPromises();
+        assertNoViolations();
         return List.copyOf(errors);
     }
 
-    /** The values of the changes. */
+    /** Returns the values of the recorded changes. */
     List<T> values() {
         return changes().stream().map(Versioned::value).toList();
     }
 
-    /** How often it was told something. */
+    /** Returns the number of recorded changes and resets. */
     synchronized int calls() {
         return changes.size() + resets.size();
     }
 
     private void enter() {
-        if (inside.incrementAndGet() != 1) {
+        if (runningCallbacks.incrementAndGet() != 1) {
             synchronized (this) {
-                violations.add("two calls at once");
+                violations.add("overlapping callbacks");
             }
         }
     }
 
-    private void checkPromises() {
-        assertThat(violations).as("broken promises to a listener").isEmpty();
+    private void assertNoViolations() {
+        assertThat(violations).as("violations of the listener contract").isEmpty();
     }
 }

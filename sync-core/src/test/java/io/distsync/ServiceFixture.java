@@ -5,55 +5,55 @@ import java.time.Duration;
 import java.util.Map;
 
 /**
- * What a backend supplies so that {@link SyncServiceConformance} can run on it: one store, which several nodes share,
- * and the faults it can play. Made for each test and closed after it.
+ * Gives {@link SyncServiceConformance} a store that several nodes share, and injects faults into it. The suite creates
+ * a fixture for each test and closes it afterwards.
  */
 public interface ServiceFixture extends AutoCloseable {
 
-    /** What not every backend can do, or not every fixture can play. */
+    /** An optional ability of a backend or its fixture that some tests need. */
     enum Capability {
-        /** The store's time can be moved: {@link ServiceFixture#advance}. */
+        /** The fixture can advance the clock of the store: {@link ServiceFixture#advance}. */
         STORE_TIME,
-        /** A node can be cut off from the store: {@link ServiceFixture#cut} and {@link ServiceFixture#heal}. */
+        /** The fixture can disconnect a node: {@link ServiceFixture#cut} and {@link ServiceFixture#heal}. */
         CONNECTION,
-        /** The store is told of a commit before its followers are: {@link ServiceFixture#holdFeeds}. */
+        /** The fixture can delay the delivery of committed changes: {@link ServiceFixture#holdFeeds}. */
         FEED_DELAY,
-        /** Payloads become bytes, so that they have a size. */
+        /** The backend encodes payloads, so they have a size. */
         SERIALIZES
     }
 
-    /** Opens the connection of one more node to the store; the fixture closes it. */
+    /** Returns a backend that connects another node to the store. The fixture closes the backend. */
     SyncBackend connect();
 
-    /** What cannot be played here, with the reason; tests that need it are skipped and say so. */
+    /** Returns the unsupported capabilities, each with a reason. The suite skips the tests that need them. */
     Map<Capability, String> missing();
 
-    /** Adds what services need on this backend. */
+    /** Applies the service settings that this backend requires. */
     default SyncService.Builder configure(SyncService.Builder builder) {
         return builder;
     }
 
-    /** Lets so much of the store's time pass, and lets the store notice it. */
+    /** Advances the clock of the store and lets the store process the resulting expiries. */
     default void advance(Duration time) {
         throw new UnsupportedOperationException("store time");
     }
 
-    /** Cuts a node off; its operations fail, its feeds are silent. */
+    /** Disconnects a node. Its operations fail, and its feeds deliver nothing. */
     default void cut(SyncBackend node) {
         throw new UnsupportedOperationException("connection");
     }
 
-    /** Connects a node again. */
+    /** Reconnects a node. */
     default void heal(SyncBackend node) {
         throw new UnsupportedOperationException("connection");
     }
 
-    /** Holds back what the node's feeds bring, while its operations go on. */
+    /** Suspends delivery on the feeds of a node. Its operations continue to work. */
     default void holdFeeds(SyncBackend node) {
         throw new UnsupportedOperationException("feed delay");
     }
 
-    /** Delivers what was held back. */
+    /** Resumes delivery, starting with the changes that were held back. */
     default void releaseFeeds(SyncBackend node) {
         throw new UnsupportedOperationException("feed delay");
     }

@@ -7,8 +7,8 @@ import org.junit.jupiter.api.extension.BeforeAllCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
 
 /**
- * A store that the test classes of one JVM share, because starting it costs more than most tests. The first class that needs it
- * opens it; it ends with the JVM.
+ * Shares a store between the test classes of one JVM, because starting a store takes longer than most tests. The first
+ * class that needs the store opens it. The store runs until the JVM exits.
  *
  * <pre>{@code
  * static final Shared<RedisStore> SHARED = new Shared<>(RedisStore::new); // in RedisStore
@@ -26,7 +26,7 @@ public final class Shared<S> implements BeforeAllCallback {
         this.open = open;
     }
 
-    /** What was opened. */
+    /** Returns the shared store. */
     public S get() {
         return Objects.requireNonNull(opened);
     }

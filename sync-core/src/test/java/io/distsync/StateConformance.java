@@ -30,15 +30,15 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
-/** Cases of <i>State and compare-and-set</i> that a caller of the service can see. */
+/** Tests updates, sends, deletes and reads of the single state of a topic. */
 abstract class StateConformance {
 
-    private static final byte[] GARBAGE = "{\"value\": not JSON".getBytes(StandardCharsets.UTF_8);
+    private static final byte[] MALFORMED_JSON = "{\"value\": not JSON".getBytes(StandardCharsets.UTF_8);
 
     abstract Nodes nodes();
 
     @Test
-    @DisplayName("S1: threads of one node add up exactly, with a revision for each update")
+    @DisplayName("S1: concurrent threads of one node lose no update, and each update has its own revision")
     void threadsOfOneNodeAddUp() {
         SyncService node = nodes().open();
         Topic<Counter> topic = nodes().counters();
@@ -56,14 +56,14 @@ abstract class StateConformance {
     }
 
     @Test
-    @DisplayName("S1: two nodes on one key add up exactly")
+    @DisplayName("S1: two nodes that update one key lose no update")
     void twoNodesAddUp() {
         SyncService[] node = {nodes().open(), nodes().open()};
         Topic<Counter> topic = nodes().counters();
         Together.run(4, thread -> {
             for (int i = 0; i < 50; i++) {
                 Versioned<Counter> result = node[thread % 2].optimisticUpdate(topic, state -> state.plus(1));
-                // Every update adds one to a state that began at 0: value and revision go together.
+                // Every update adds one to a state that starts at 0, so the value equals the revision.
                 assertThat(result.value().value()).isEqualTo(result.version().revision());
             }
         });
@@ -72,7 +72,7 @@ abstract class StateConformance {
     }
 
     @Test
-    @DisplayName("S1: compare-and-set loops of two nodes add up exactly")
+    @DisplayName("S1: compare-and-set loops on two nodes lose no update")
     void compareAndSetLoopsAddUp() {
         SyncService[] node = {nodes().open(), nodes().open()};
         Topic<Counter> topic = nodes().counters();
@@ -92,8 +92,8 @@ abstract class StateConformance {
     }
 
     @Test
-    @DisplayName("S2: function throws: its caller gets the very exception and nothing is written or broadcast")
-    void functionThrows() {
+    @DisplayName("S2: if a function throws, its caller receives the same exception and nothing is written")
+    void exceptionOfAFunctionReachesTheCaller() {
         SyncService node = nodes().open();
         Topic<Counter> topic = nodes().counters();
         Versioned<Counter> before = node.send(topic, Counter.of(1));
@@ -104,7 +104,7 @@ abstract class StateConformance {
             for (Throwable thrown :
                     List.of(new IllegalArgumentException("no"), new AssertionError("no"), new CheckedException())) {
                 UnaryOperator<Counter> failing = state -> {
-                    throw sneaky(thrown);
+                    throw sneakyThrow(thrown);
                 };
                 assertThat(catchThrowable(() -> node.optimisticUpdate(topic, failing)))
                         .isSameAs(thrown);
@@ -120,9 +120,9 @@ abstract class StateConformance {
     }
 
     @Test
-    @DisplayName("S3: function returns null: rejected with an error that says so")
-    @SuppressWarnings("NullAway") // breaking the contract is the point
-    void functionReturnsNull() {
+    @DisplayName("S3: a function that returns null fails with an exception that names the cause")
+    @SuppressWarnings("NullAway") // violates the contract on purpose
+    void nullResultIsRejected() {
         SyncService node = nodes().open();
         Topic<Counter> topic = nodes().counters();
         Versioned<Counter> before = node.send(topic, Counter.of(1));
@@ -137,8 +137,8 @@ abstract class StateConformance {
     }
 
     @Test
-    @DisplayName("S4: function returns an equal value: no commit, no broadcast, the present state is the result")
-    void equalValueIsNoCommit() {
+    @DisplayName("S4: a function that returns an equal value writes nothing, and the call returns the current state")
+    void equalValueIsNotWritten() {
         SyncService node = nodes().open();
         Topic<Counter> topic = nodes().counters();
         Versioned<Counter> before = node.send(topic, Counter.of(1));
@@ -155,7 +155,7 @@ abstract class StateConformance {
     }
 
     @Test
-    @DisplayName("S4: function leaves an absent state at its initial value: nothing is stored")
+    @DisplayName("S4: a function that returns the initial value for an absent state writes nothing")
     void initialValueIsNotStoredByANoOp() {
         SyncService node = nodes().open();
         Topic<Counter> topic = nodes().counters();
@@ -166,7 +166,7 @@ abstract class StateConformance {
     }
 
     @Test
-    @DisplayName("S5: function updates its own topic: fails at once, by whatever way it tries")
+    @DisplayName("S5: every write that a function attempts on its own topic fails immediately")
     void functionMayNotUpdateItsOwnTopic() {
         SyncService node = nodes().open();
         Topic<Counter> topic = nodes().counters();
@@ -192,8 +192,8 @@ abstract class StateConformance {
     }
 
     @Test
-    @DisplayName("S5: the refusal reaches the caller of a function that does not catch it")
-    void refusalOfNestedUpdateReachesTheCaller() {
+    @DisplayName("S5: the failure of a nested update reaches the caller if the function does not catch it")
+    void failureOfNestedUpdateReachesTheCaller() {
         SyncService node = nodes().open();
         Topic<Counter> topic = nodes().counters();
         assertThatThrownBy(() -> node.optimisticUpdate(
@@ -221,8 +221,8 @@ abstract class StateConformance {
     }
 
     @Test
-    @DisplayName("S6: function slower than the lease of its entry: the expired entry is not revived")
-    void functionSlowerThanTheLease() {
+    @DisplayName("S6: a function that outlasts the lease of its entry does not revive the expired entry")
+    void slowFunctionDoesNotReviveAnExpiredEntry() {
         nodes().require(Capability.STORE_TIME);
         SyncService node = nodes().open();
         Topic<Counter> topic = nodes().counters();
@@ -243,8 +243,8 @@ abstract class StateConformance {
     }
 
     @Test
-    @DisplayName("S7: delete between fetch and compare: conflict, and the current state is absent")
-    void deleteBetweenFetchAndCompare() {
+    @DisplayName("S7: a delete between fetch and compare-and-set causes a conflict with an absent current state")
+    void deleteBetweenFetchAndCompareConflicts() {
         SyncService node = nodes().open();
         SyncService other = nodes().open();
         Topic<Counter> topic = nodes().counters();
@@ -260,8 +260,8 @@ abstract class StateConformance {
     }
 
     @Test
-    @DisplayName("S7: delete while a function runs: it runs again on the absent state")
-    void deleteWhileAFunctionRuns() {
+    @DisplayName("S7: a function runs again on the absent state if the state was deleted during its first run")
+    void functionRunsAgainAfterAConcurrentDelete() {
         SyncService node = nodes().open();
         Topic<Counter> topic = nodes().counters();
         node.send(topic, Counter.of(5));
@@ -277,7 +277,7 @@ abstract class StateConformance {
     }
 
     @Test
-    @DisplayName("S8: delete then recreate: the version grows and a stale compare fails")
+    @DisplayName("S8: a recreated state has a newer version, and a compare-and-set with the old version fails")
     void noAbaAfterRecreation() {
         SyncService node = nodes().open();
         Topic<Counter> topic = nodes().counters();
@@ -292,8 +292,8 @@ abstract class StateConformance {
     }
 
     @Test
-    @DisplayName("S8: a compare with the right numbers and another link fails")
-    void compareLooksAtTheLink() {
+    @DisplayName("S8: a compare-and-set fails if only the link of the version differs")
+    void compareAndSetChecksTheLink() {
         SyncService node = nodes().open();
         Topic<Counter> topic = nodes().counters();
         Versioned<Counter> state = node.send(topic, Counter.of(1));
@@ -307,8 +307,8 @@ abstract class StateConformance {
     }
 
     @Test
-    @DisplayName("S9: expected absent succeeds on an absent and on a deleted state, and fails on a stored one")
-    void expectedAbsent() {
+    @DisplayName("S9: expecting Version.ABSENT succeeds on a new or deleted state and fails on a stored state")
+    void expectingAbsentMatchesOnlyAbsentStates() {
         SyncService node = nodes().open();
         Topic<Counter> topic = nodes().counters();
         CasResult<Counter> onAbsent = node.compareAndSet(topic, Version.ABSENT, Counter.of(1));
@@ -323,8 +323,8 @@ abstract class StateConformance {
     }
 
     @Test
-    @DisplayName("S9: expected absent succeeds on an expired state, even before the expiry was noticed")
-    void expectedAbsentOnExpired() {
+    @DisplayName("S9: expecting Version.ABSENT succeeds on an expired state, even before the sweep")
+    void expectingAbsentMatchesAnExpiredState() {
         nodes().require(Capability.STORE_TIME);
         SyncService node = nodes().open();
         Topic<Counter> topic = nodes().counters();
@@ -336,7 +336,7 @@ abstract class StateConformance {
     }
 
     @Test
-    @DisplayName("S9: a compare with the version of a deleted or expired state fails")
+    @DisplayName("S9: a compare-and-set with the version of a deleted state fails")
     void compareWithTheVersionOfADeletedStateFails() {
         SyncService node = nodes().open();
         Topic<Counter> topic = nodes().counters();
@@ -352,7 +352,7 @@ abstract class StateConformance {
     }
 
     @Test
-    @DisplayName("S10: an update keeps, replaces or clears the lease, as it says")
+    @DisplayName("S10: an update keeps, replaces or removes the lease according to its lease options")
     void leaseOfAnUpdateIsExplicit() {
         nodes().require(Capability.STORE_TIME);
         SyncService node = nodes().open();
@@ -381,7 +381,7 @@ abstract class StateConformance {
     }
 
     @Test
-    @DisplayName("S10: optimisticUpdate of a leased state keeps the lease with the time it has left")
+    @DisplayName("S10: optimisticUpdate keeps the lease of the state and its remaining time")
     void optimisticUpdateKeepsTheLease() {
         nodes().require(Capability.STORE_TIME);
         SyncService node = nodes().open();
@@ -395,7 +395,7 @@ abstract class StateConformance {
     }
 
     @Test
-    @DisplayName("S11: an expiry is one change with a revision of its own, even when nobody reads")
+    @DisplayName("S11: an expiry is one change with its own revision, even without reads")
     void expiryIsOneChange() {
         nodes().require(Capability.STORE_TIME);
         SyncService node = nodes().open();
@@ -422,8 +422,8 @@ abstract class StateConformance {
     }
 
     @Test
-    @DisplayName("S12: retry budget exhausted: typed error with the current version, nothing written")
-    void retryBudgetExhausted() {
+    @DisplayName("S12: too many conflicts cause a ConflictException with the current version, and nothing is written")
+    void updateFailsAfterTooManyConflicts() {
         SyncService node = nodes().open(builder -> builder.maxConflicts(3));
         Topic<Counter> topic = nodes().counters();
         AtomicInteger runs = new AtomicInteger();
@@ -439,8 +439,8 @@ abstract class StateConformance {
     }
 
     @Test
-    @DisplayName("S15: payload over the limit: rejected before any I/O with an error that names the limit")
-    void payloadOverTheLimit() {
+    @DisplayName("S15: an oversized payload is rejected before any I/O with an exception that names the limit")
+    void oversizedPayloadIsRejected() {
         nodes().require(Capability.SERIALIZES);
         SyncService node = nodes().open();
         Topic<Counter> topic = nodes().counters();
@@ -463,7 +463,7 @@ abstract class StateConformance {
     }
 
     @Test
-    @DisplayName("S15: updates that are small each and too large together all succeed")
+    @DisplayName("S15: updates that exceed the size limit only in total all succeed")
     void combinedUpdatesStayBelowTheLimit() {
         nodes().require(Capability.SERIALIZES);
         SyncService node = nodes().open();
@@ -481,12 +481,12 @@ abstract class StateConformance {
     }
 
     @Test
-    @DisplayName("S16: stored payload undecodable: that topic fails typed, others live, the value is not overwritten")
-    void undecodableStateIsLeftAlone() {
+    @DisplayName("S16: an undecodable state fails reads and updates of its own topic only, and is not overwritten")
+    void undecodableStateIsNotOverwritten() {
         SyncService node = nodes().open();
         Topic<Counter> topic = nodes().counters();
         Topic<Counter> healthy = nodes().counters();
-        Version stored = nodes().storeBytes(topic, "", GARBAGE);
+        Version stored = nodes().storeBytes(topic, "", MALFORMED_JSON);
         assertThatThrownBy(() -> node.optimisticUpdate(topic, state -> state.plus(1)))
                 .isInstanceOf(UndecodableStateException.class)
                 .hasMessageContaining(topic.name())
@@ -498,20 +498,20 @@ abstract class StateConformance {
         assertThat(node.optimisticUpdate(healthy, state -> state.plus(1)).value())
                 .isEqualTo(Counter.of(1));
         assertThat(nodes().head(topic)).isEqualTo(stored);
-        assertThat(nodes().storedBytes(topic, "")).isEqualTo(GARBAGE);
+        assertThat(nodes().storedBytes(topic, "")).isEqualTo(MALFORMED_JSON);
     }
 
     @Test
-    @DisplayName("S16: a topic that was known becomes undecodable: updates are refused, not computed on the old value")
-    void stateThatBecomesUndecodable() {
+    @DisplayName("S16: if a known state becomes undecodable, updates fail instead of using the old value")
+    void updateFailsOnceTheStateIsUndecodable() {
         SyncService node = nodes().open();
         Topic<Counter> topic = nodes().counters();
         try (DistributedSync<Counter> handle = node.sync(topic)) {
             Versioned<Counter> good = node.send(topic, Counter.of(1));
-            nodes().storeBytes(topic, "", GARBAGE);
+            nodes().storeBytes(topic, "", MALFORMED_JSON);
             assertThatThrownBy(() -> node.optimisticUpdate(topic, state -> state.plus(1)))
                     .isInstanceOf(UndecodableStateException.class);
-            assertThat(nodes().storedBytes(topic, "")).isEqualTo(GARBAGE);
+            assertThat(nodes().storedBytes(topic, "")).isEqualTo(MALFORMED_JSON);
             assertThat(handle.get()).as("last good value").isEqualTo(good.value());
         }
     }
@@ -521,17 +521,17 @@ abstract class StateConformance {
     void sendRepairsAnUndecodableState() {
         SyncService node = nodes().open();
         Topic<Counter> topic = nodes().counters();
-        nodes().storeBytes(topic, "", GARBAGE);
+        nodes().storeBytes(topic, "", MALFORMED_JSON);
         node.send(topic, Counter.of(3));
         assertThat(node.optimisticUpdate(topic, state -> state.plus(1)).value()).isEqualTo(Counter.of(4));
-        nodes().storeBytes(topic, "", GARBAGE);
+        nodes().storeBytes(topic, "", MALFORMED_JSON);
         assertThat(node.delete(topic)).isTrue();
         assertThat(node.optimisticUpdate(topic, state -> state.plus(1)).value()).isEqualTo(Counter.of(1));
     }
 
     @Test
-    @DisplayName("S30: over 256 checks or mutations in one commit: rejected before any I/O")
-    void tooManyMutations() {
+    @DisplayName("S30: a commit with more than 256 checks or mutations is rejected before any I/O")
+    void oversizedCommitIsRejected() {
         SyncService node = nodes().open();
         Topic<Counter> topic = nodes().counters();
         SyncMap<Counter> map = node.map(topic);
@@ -552,8 +552,8 @@ abstract class StateConformance {
     }
 
     @Test
-    @DisplayName("API: the state of an absent topic starts from its initial value; without one the error says so")
-    void absentStateWithoutInitialValue() {
+    @DisplayName("API: an update of an absent state starts from the initial value, or fails if there is none")
+    void updateOfAbsentStateNeedsAnInitialValue() {
         SyncService node = nodes().open();
         Topic<Counter> without = nodes().uninitialised();
         assertThatThrownBy(() -> node.optimisticUpdate(without, state -> state.plus(1)))
@@ -588,8 +588,8 @@ abstract class StateConformance {
     }
 
     @Test
-    @DisplayName("API: delete says whether there was something, and uses no revision if not")
-    void deleteSaysWhetherThereWasSomething() {
+    @DisplayName("API: delete returns whether the state existed, and uses no revision if it did not")
+    void deleteReturnsWhetherTheStateExisted() {
         SyncService node = nodes().open();
         Topic<Counter> topic = nodes().counters();
         assertThat(node.delete(topic)).isFalse();
@@ -601,7 +601,7 @@ abstract class StateConformance {
     }
 
     @Test
-    @DisplayName("API: send overwrites what others wrote, and writes even an equal value")
+    @DisplayName("API: send overwrites the writes of other nodes and writes even an equal value")
     void sendOverwrites() {
         SyncService node = nodes().open();
         Topic<Counter> topic = nodes().counters();
@@ -626,9 +626,9 @@ abstract class StateConformance {
     }
 
     @Test
-    @DisplayName("API: a null argument is refused before any I/O")
-    @SuppressWarnings("NullAway") // breaking the contract is the point
-    void nullIsRefused() {
+    @DisplayName("API: a null argument is rejected before any I/O")
+    @SuppressWarnings("NullAway") // violates the contract on purpose
+    void nullIsRejected() {
         SyncService node = nodes().open();
         Topic<Counter> topic = nodes().counters();
         for (Throwable failure : List.of(
@@ -644,8 +644,8 @@ abstract class StateConformance {
     }
 
     @Test
-    @DisplayName("API: bad names are refused before any I/O")
-    void badNamesAreRefused() {
+    @DisplayName("API: invalid topic names and keys are rejected before any I/O")
+    void invalidNamesAreRejected() {
         SyncService node = nodes().open();
         for (String name : List.of("", "with space", "brace{", "ünicode", "x".repeat(201))) {
             assertThatThrownBy(() -> Topic.of(name, Counter.class)).isInstanceOf(IllegalArgumentException.class);
@@ -660,8 +660,8 @@ abstract class StateConformance {
     }
 
     @Test
-    @DisplayName("API: a topic keeps one type and one set of options in a service")
-    void oneTopicOneType() {
+    @DisplayName("API: a service rejects a second type or different options for the same topic")
+    void secondTypeForATopicIsRejected() {
         SyncService node = nodes().open();
         Topic<Counter> topic = nodes().counters();
         node.send(topic, Counter.of(1));
@@ -709,7 +709,7 @@ abstract class StateConformance {
         assertThat(node.fetchLatest(one).orElseThrow().value()).isEqualTo(Counter.of(1));
     }
 
-    /** A state whose topic is named by its type. */
+    /** A state type that declares its topic with an annotation. */
     @SyncTopic("conformance_annotated")
     public record Annotated(int value) {
         Annotated() {
@@ -721,20 +721,20 @@ abstract class StateConformance {
         private static final long serialVersionUID = 1L;
     }
 
-    /** Throws what a function is not allowed to declare. */
-    private static RuntimeException sneaky(Throwable thrown) {
+    /** Throws a checked exception without declaring it. */
+    private static RuntimeException sneakyThrow(Throwable thrown) {
         StateConformance.<RuntimeException>throwAs(thrown);
         throw new AssertionError();
     }
 
-    @SuppressWarnings({"unchecked", "TypeParameterUnusedInFormals"}) // the cast is erased, which is the point
+    @SuppressWarnings({"unchecked", "TypeParameterUnusedInFormals"}) // relies on the erasure of the cast
     private static <E extends Throwable> void throwAs(Throwable thrown) throws E {
         throw (E) thrown;
     }
 
     @Test
-    @DisplayName("S34: a fenced update is refused with an older token, which changes nothing and says so")
-    void fencedUpdate() {
+    @DisplayName("S34: a fenced update with an older token fails with StaleTokenException and changes nothing")
+    void fencedUpdateRejectsAnOlderToken() {
         SyncService[] node = {nodes().open(), nodes().open()};
         Topic<Counter> topic = nodes().counters();
         Version older = new Version(1, 7, 0);
@@ -764,7 +764,7 @@ abstract class StateConformance {
     }
 
     @Test
-    @DisplayName("S34: fenced updates of two nodes with one token add up exactly, beside others")
+    @DisplayName("S34: concurrent fenced and unfenced updates from two nodes lose no update")
     void fencedUpdatesAddUp() {
         SyncService[] node = {nodes().open(), nodes().open()};
         Topic<Counter> topic = nodes().counters();

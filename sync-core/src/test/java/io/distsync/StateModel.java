@@ -4,16 +4,16 @@ import io.distsync.testsupport.history.SequentialModel;
 import java.util.Optional;
 
 /**
- * What a single state of counters does when calls come one after another. The model knows the revisions, so a history
- * that skips or repeats one is not explained by it.
+ * The sequential specification of a counter state. The model tracks revisions, so it rejects a history that skips or
+ * repeats a revision.
  */
 final class StateModel implements SequentialModel<StateModel.State, StateModel.Input, StateModel.Output> {
 
     /**
-     * The topic.
+     * The state of the topic.
      *
-     * @param revision of the topic's last change
-     * @param stored the state as callers see it
+     * @param revision the revision of the head
+     * @param stored the state that callers see
      */
     record State(long revision, Output.Stored stored) {
 
@@ -29,23 +29,21 @@ final class StateModel implements SequentialModel<StateModel.State, StateModel.I
     /** A call. */
     sealed interface Input {
 
-        /** An update that adds; adding 0 changes nothing. */
+        /** An update that adds a number. Adding 0 is a no-op. */
         record Add(long delta) implements Input {}
 
-        /** An overwrite. */
+        /** An unconditional write. */
         record Send(long value) implements Input {}
 
-        /** A compare-and-set; 0 expects an absent state. */
+        /** A compare-and-set. The expected revision 0 means an absent state. */
         record CompareAndSet(long expectedRevision, long value) implements Input {}
 
-        /** A delete. */
         record Delete() implements Input {}
 
-        /** A read. */
         record Fetch() implements Input {}
     }
 
-    /** An answer. */
+    /** The result of a call. */
     sealed interface Output {
 
         /** The state after the call. */
@@ -53,11 +51,11 @@ final class StateModel implements SequentialModel<StateModel.State, StateModel.I
             static final Stored ABSENT = new Stored(false, 0, 0);
         }
 
-        /** The compare-and-set met this. */
-        record Refused(Stored met) implements Output {}
+        /** A failed compare-and-set, with the current state. */
+        record Conflict(Stored current) implements Output {}
 
-        /** Whether there was something to delete. */
-        record Deleted(boolean something) implements Output {}
+        /** The result of a delete. */
+        record Deleted(boolean existed) implements Output {}
     }
 
     @Override
@@ -72,7 +70,7 @@ final class StateModel implements SequentialModel<StateModel.State, StateModel.I
         if (input instanceof Input.Delete) {
             expected = new Output.Deleted(state.stored().present());
         } else if (input instanceof Input.CompareAndSet && after.equals(state)) {
-            expected = new Output.Refused(state.stored());
+            expected = new Output.Conflict(state.stored());
         } else {
             expected = after.stored();
         }

@@ -8,10 +8,12 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /**
- * What {@link SyncService} promises, whatever backend it stands on. A backend runs it by extending this class and
- * supplying a {@link ServiceFixture}; what its fixture cannot play is skipped with the reason. Display names begin with
- * the number of the case: S for state and compare-and-set, F for the change feed, API for what the Javadoc promises
- * beyond them.
+ * The conformance suite for the guarantees that {@link SyncService} gives on every backend. To run it on a backend,
+ * extend this class and supply a {@link ServiceFixture}. The suite skips tests that need an unsupported capability and
+ * reports the reason.
+ *
+ * <p>Each display name starts with a rule number from {@code docs/semantics.md}: S for state and compare-and-set, F for
+ * the change feed, or API for the other guarantees in the Javadoc.
  */
 @Timeout(60)
 public abstract class SyncServiceConformance {
@@ -21,7 +23,7 @@ public abstract class SyncServiceConformance {
 
     private Nodes nodes;
 
-    /** Makes the store of one test, empty or with topics of other names only. */
+    /** Creates the fixture for one test. The store may contain topics of other tests. */
     protected abstract ServiceFixture createFixture() throws Exception;
 
     @BeforeEach

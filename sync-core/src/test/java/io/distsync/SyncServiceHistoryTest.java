@@ -28,7 +28,7 @@ import org.junit.jupiter.api.RepeatedTest;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Records what concurrent callers are told, and looks for one order of all calls that explains every answer. */
+/** Records the results of concurrent calls and checks that some sequential order of the calls explains them all. */
 @Timeout(120)
 class SyncServiceHistoryTest {
 
@@ -38,79 +38,78 @@ class SyncServiceHistoryTest {
 
     @RepeatedTest(10)
     @DisplayName("S1: calls of several threads through one service are linearizable")
-    void oneService() {
-        check(new Setting(1, 4, 60, Network.NONE));
+    void callsThroughOneServiceAreLinearizable() {
+        check(new Scenario(1, 4, 60, Network.NONE));
     }
 
     @RepeatedTest(10)
     @DisplayName("S1: calls through two services on one store are linearizable")
-    void twoServices() {
-        check(new Setting(2, 4, 40, Network.NONE));
+    void callsThroughTwoServicesAreLinearizable() {
+        check(new Scenario(2, 4, 40, Network.NONE));
     }
 
     @RepeatedTest(5)
-    @DisplayName("S13: calls whose requests and replies are lost are linearizable, with each unknown one or without")
-    void twoServicesWithFaults() {
-        check(new Setting(2, 4, 20, Network.BAD));
+    @DisplayName("S13: calls are linearizable when requests and replies are lost")
+    void callsWithLostMessagesAreLinearizable() {
+        check(new Scenario(2, 4, 20, Network.LOSSY));
     }
 
     @RepeatedTest(10)
-    @DisplayName(
-            "S33: calls of several threads are linearizable with two commits under way, some of which meet with faults")
-    void twoCommitsUnderWay() {
-        check(new Setting(1, 6, 100, Network.SLOW));
-        check(new Setting(2, 8, 40, Network.SLOW));
+    @DisplayName("S33: concurrent calls are linearizable when replies are slow and some commits fail")
+    void callsWithSlowRepliesAreLinearizable() {
+        check(new Scenario(1, 6, 100, Network.SLOW));
+        check(new Scenario(2, 8, 40, Network.SLOW));
     }
 
     @FullBuildTest
     @Test
     @Timeout(900)
     @DisplayName("S1, S13: hundreds of histories are linearizable")
-    void manyHistories() {
+    void manyHistoriesAreLinearizable() {
         for (int i = 0; i < 200; i++) {
-            check(new Setting(1, 3, 100, Network.NONE));
-            check(new Setting(3, 6, 50, Network.NONE));
-            check(new Setting(2, 4, 30, Network.BAD));
-            check(new Setting(1, 6, 100, Network.SLOW));
-            check(new Setting(2, 8, 40, Network.SLOW));
+            check(new Scenario(1, 3, 100, Network.NONE));
+            check(new Scenario(3, 6, 50, Network.NONE));
+            check(new Scenario(2, 4, 30, Network.LOSSY));
+            check(new Scenario(1, 6, 100, Network.SLOW));
+            check(new Scenario(2, 8, 40, Network.SLOW));
         }
     }
 
     private enum Network {
-        /** The store is at hand. */
+        /** The store is local. */
         NONE,
-        /** More than every second commit meets with a fault. */
-        BAD,
-        /** Answers take their time, and a few commits meet with a fault. */
+        /** More than half of the commits suffer a fault. */
+        LOSSY,
+        /** Replies are delayed, and a few commits suffer a fault. */
         SLOW
     }
 
-    private record Setting(int services, int threads, int calls, Network network) {}
+    private record Scenario(int services, int threads, int calls, Network network) {}
 
-    private void check(Setting setting) {
+    private void check(Scenario scenario) {
         long seed = seeds.nextLong();
         HistoryRecorder<Input, Output> history = new HistoryRecorder<>();
         AtomicInteger notApplied = new AtomicInteger();
         List<ScriptedBackend> connections = new ArrayList<>();
-        boolean local = setting.network() == Network.NONE;
+        boolean local = scenario.network() == Network.NONE;
         ExecutorService wire = Executors.newSingleThreadExecutor(work -> new Thread(work, "wire"));
         try (Nodes nodes = new Nodes(local ? new LocalFixture() : new ScriptedFixture(connections::add))) {
             List<SyncService> services = new ArrayList<>();
-            for (int i = 0; i < setting.services(); i++) {
+            for (int i = 0; i < scenario.services(); i++) {
                 services.add(
-                        nodes.open(builder -> setting.network() == Network.BAD ? builder.timeout(SHORT) : builder));
+                        nodes.open(builder -> scenario.network() == Network.LOSSY ? builder.timeout(SHORT) : builder));
             }
             Topic<Counter> topic = nodes.counters();
             if (!local) {
-                Fault dice = new Dice(new Random(seed), setting.network() == Network.BAD ? 20 : 200);
-                Fault fault = setting.network() == Network.BAD ? dice : Fault.over(wire, dice);
+                Fault randomFault = new RandomFault(new Random(seed), scenario.network() == Network.LOSSY ? 20 : 200);
+                Fault fault = scenario.network() == Network.LOSSY ? randomFault : Fault.over(wire, randomFault);
                 connections.forEach(connection -> connection.always(fault));
                 connections.get(0).always(Fault.pass());
             }
-            Together.run(setting.threads(), thread -> {
+            Together.run(scenario.threads(), thread -> {
                 Random random = new Random(seed + thread);
                 Caller caller = new Caller(services.get(thread % services.size()), topic, random);
-                for (int i = 0; i < setting.calls(); i++) {
+                for (int i = 0; i < scenario.calls(); i++) {
                     Input input = caller.choose();
                     HistoryRecorder<Input, Output>.Call call = history.begin(thread, input);
                     try {
@@ -130,12 +129,14 @@ class SyncServiceHistoryTest {
         Verdict verdict = new LinearizabilityChecker<>(new StateModel()).check(history.operations());
         assertThat(verdict.isLinearizable()).as("seed %s: %s", seed, verdict).isTrue();
         if (local) {
-            assertThat(notApplied).as("nothing was in the way of these").hasValue(0);
-            assertThat(history.operations()).hasSize(setting.threads() * setting.calls());
+            assertThat(notApplied)
+                    .as("calls that were not applied although no fault was injected")
+                    .hasValue(0);
+            assertThat(history.operations()).hasSize(scenario.threads() * scenario.calls());
         }
     }
 
-    /** Chooses calls and makes them; used by one thread. */
+    /** Chooses and makes random calls. Confined to one thread. */
     private static final class Caller {
 
         private final SyncService service;
@@ -150,20 +151,20 @@ class SyncServiceHistoryTest {
         }
 
         Input choose() {
-            int dice = random.nextInt(20);
-            if (dice < 8) {
+            int choice = random.nextInt(20);
+            if (choice < 8) {
                 return new Input.Add(1 + random.nextInt(9));
             }
-            if (dice < 11) {
+            if (choice < 11) {
                 return new Input.Add(0);
             }
-            if (dice < 14) {
+            if (choice < 14) {
                 return new Input.CompareAndSet(seen.revision(), random.nextInt(1_000));
             }
-            if (dice < 16) {
+            if (choice < 16) {
                 return new Input.Send(random.nextInt(1_000));
             }
-            return dice < 18 ? new Input.Fetch() : new Input.Delete();
+            return choice < 18 ? new Input.Fetch() : new Input.Delete();
         }
 
         Output call(Input input) {
@@ -176,7 +177,7 @@ class SyncServiceHistoryTest {
             if (input instanceof Input.CompareAndSet compare) {
                 CasResult<Counter> result = service.compareAndSet(topic, seen, Counter.of(compare.value()));
                 Output.Stored current = state(result.current());
-                return result.isCommitted() ? current : new Output.Refused(current);
+                return result.isCommitted() ? current : new Output.Conflict(current);
             }
             if (input instanceof Input.Delete) {
                 boolean deleted = service.delete(topic);
@@ -196,30 +197,30 @@ class SyncServiceHistoryTest {
         }
     }
 
-    /** Decides by chance what happens to a commit. */
-    private static final class Dice implements Fault {
+    /** Injects a random fault into a commit. */
+    private static final class RandomFault implements Fault {
 
         private final Random random;
-        private final int sides;
+        private final int range;
 
-        /** @param sides 12 of them are faults */
-        Dice(Random random, int sides) {
+        /** Creates a fault that affects 12 out of {@code range} commits on average. */
+        RandomFault(Random random, int range) {
             this.random = random;
-            this.sides = sides;
+            this.range = range;
         }
 
         @Override
         public CompletionStage<CommitResult> play(
                 Commit commit, Function<Commit, CompletionStage<CommitResult>> store) {
-            int dice;
+            int choice;
             synchronized (random) {
-                dice = random.nextInt(sides);
+                choice = random.nextInt(range);
             }
-            Fault fault = dice < 4
+            Fault fault = choice < 4
                     ? Fault.requestLost()
-                    : dice < 8
+                    : choice < 8
                             ? Fault.replyLost()
-                            : dice < 10 ? Fault.unavailable() : dice < 12 ? Fault.duplicated() : Fault.pass();
+                            : choice < 10 ? Fault.unavailable() : choice < 12 ? Fault.duplicated() : Fault.pass();
             return fault.play(commit, store);
         }
     }

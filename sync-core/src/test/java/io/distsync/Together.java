@@ -10,19 +10,19 @@ import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
-/** Runs something on threads of the test's own. */
+/** Runs test code on separate threads. */
 public final class Together {
 
-    private static final long PATIENCE_SECONDS = 50;
+    private static final long TIMEOUT_SECONDS = 50;
 
     private Together() {}
 
-    /** What one of the threads does. */
+    /** The work of one thread, which receives its index. */
     public interface Work {
         void run(int thread) throws Exception;
     }
 
-    /** Runs the work on so many threads that start together, and waits for all of them. */
+    /** Runs the work on the given number of threads, which start together, and waits for all of them. */
     public static void run(int threads, Work work) {
         CyclicBarrier start = new CyclicBarrier(threads);
         List<Running<Void>> running = new ArrayList<>();
@@ -37,7 +37,7 @@ public final class Together {
         running.forEach(Running::result);
     }
 
-    /** Starts a thread that computes something. */
+    /** Starts a daemon thread that runs the task. */
     static <T> Running<T> start(String name, Callable<T> work) {
         FutureTask<T> task = new FutureTask<>(work);
         Thread thread = new Thread(task, name);
@@ -46,13 +46,13 @@ public final class Together {
         return new Running<>(thread, task);
     }
 
-    /** A thread that was started. */
+    /** A started thread and its result. */
     record Running<T>(Thread thread, FutureTask<T> task) {
 
-        /** Waits for the end; what the thread threw is thrown here. */
+        /** Waits for the thread and returns its result. Fails if the thread threw an exception. */
         T result() {
             try {
-                return task.get(PATIENCE_SECONDS, TimeUnit.SECONDS);
+                return task.get(TIMEOUT_SECONDS, TimeUnit.SECONDS);
             } catch (ExecutionException e) {
                 throw new AssertionError("thread " + thread.getName() + " failed: " + e.getCause(), e.getCause());
             } catch (TimeoutException e) {
@@ -65,10 +65,10 @@ public final class Together {
             }
         }
 
-        /** Waits for the end and returns what the thread threw. */
+        /** Waits for the thread and returns the exception that it threw. */
         Throwable failure() {
             try {
-                T value = task.get(PATIENCE_SECONDS, TimeUnit.SECONDS);
+                T value = task.get(TIMEOUT_SECONDS, TimeUnit.SECONDS);
                 throw new AssertionError("expected a failure, but the result is " + value);
             } catch (ExecutionException e) {
                 return Objects.requireNonNull(e.getCause());

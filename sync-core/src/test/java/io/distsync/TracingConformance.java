@@ -19,13 +19,13 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
-/** Cases of calls that are followed, to the store and to listeners. */
+/** Tests the tracing of calls, from the caller through the store to the listeners. */
 abstract class TracingConformance {
 
     abstract Nodes nodes();
 
     @Test
-    @DisplayName("F25: a listener on another node is told a change together with what the call said of itself")
+    @DisplayName("F25: a listener on another node receives a change with the trace headers of the call")
     void headersReachListeners() {
         TracingRecorder calls = new TracingRecorder();
         TracingRecorder deliveries = new TracingRecorder();
@@ -37,47 +37,48 @@ abstract class TracingConformance {
             awaitCurrent(handle);
             handle.onChange(Delivery.EVERY, new Recorder<>());
             writer.optimisticUpdate(topic, state -> state.plus(1));
-            eventually(() -> assertThat(deliveries.of("delivery")).containsExactly("call-1 told"));
+            eventually(() -> assertThat(deliveries.of("delivery")).containsExactly("call-1 delivered"));
             handle.onChange(Delivery.LATEST, new Recorder<>());
-            eventually(() -> assertThat(deliveries.of("delivery")).containsExactly("call-1 told", "call-1 told"));
+            eventually(() ->
+                    assertThat(deliveries.of("delivery")).containsExactly("call-1 delivered", "call-1 delivered"));
             replica.onChange(new MapRecorder<>());
-            eventually(() -> assertThat(deliveries.of("delivery")).contains("none told"));
+            eventually(() -> assertThat(deliveries.of("delivery")).contains("none delivered"));
             deliveries.entries().clear();
 
             writer.delete(topic);
 
-            eventually(() -> assertThat(deliveries.of("delivery")).hasSize(3).containsOnly("call-2 told"));
+            eventually(() -> assertThat(deliveries.of("delivery")).hasSize(3).containsOnly("call-2 delivered"));
         }
     }
 
     @Test
-    @DisplayName("F25: a follower is told a commit with the headers of its first change that has any")
-    void headersReachFollowers() {
+    @DisplayName("F25: a subscriber receives a commit with the first non-empty headers among its changes")
+    void headersReachSubscribers() {
         SyncService writer = nodes().open(builder -> builder.tracing(new TracingRecorder()));
         TracingRecorder deliveries = new TracingRecorder();
         SyncService reader = nodes().open(builder -> builder.tracing(deliveries));
         Topic<Counter> topic = nodes().counters();
         MapRecorder<Counter> listener = new MapRecorder<>();
-        try (Subscription following = reader.map(topic).follow(Scope.log(), Version.ABSENT, listener)) {
-            assertThat(following).isNotNull();
+        try (Subscription subscription = reader.map(topic).follow(Scope.log(), Version.ABSENT, listener)) {
+            assertThat(subscription).isNotNull();
             writer.map(topic).commit(commit -> commit.put("a", Counter.of(1)).put("b", Counter.of(2)));
 
-            eventually(() -> assertThat(deliveries.of("delivery")).contains("call-1 told"));
+            eventually(() -> assertThat(deliveries.of("delivery")).contains("call-1 delivered"));
             assertThat(deliveries.of("delivery").stream().filter(each -> each.startsWith("call")))
                     .hasSize(1);
         }
     }
 
     @Test
-    @DisplayName("F25: updates that travel in one commit keep what each said of itself")
-    void headersOfCombinedUpdates() {
+    @DisplayName("F25: each update in a batch keeps its own headers")
+    void batchedUpdatesKeepTheirHeaders() {
         TracingRecorder tracing = new TracingRecorder();
         SyncService node = nodes().open(builder -> builder.tracing(tracing));
         Topic<Counter> topic = nodes().counters();
         try (DistributedSync<Counter> handle = node.sync(topic)) {
             awaitCurrent(handle);
             handle.onChange(Delivery.EVERY, new Recorder<>());
-            Gate gate = nodes().occupy(node, topic); // is call-1
+            Gate gate = nodes().occupy(node, topic); // traced as call-1
             List<CompletableFuture<Versioned<Counter>>> updates = List.of(
                     node.optimisticUpdateAsync(topic, state -> state.plus(1)),
                     node.optimisticUpdateAsync(topic, state -> state),
@@ -85,18 +86,19 @@ abstract class TracingConformance {
             gate.open();
             updates.forEach(Nodes::join);
 
-            eventually(() -> assertThat(tracing.of("delivery")).containsExactly("call-2 told", "call-4 told"));
+            eventually(
+                    () -> assertThat(tracing.of("delivery")).containsExactly("call-2 delivered", "call-4 delivered"));
             eventually(() -> assertThat(tracing.of("attempt")).contains("call-2 of 3 committed"));
         }
     }
 
     @Test
-    @DisplayName("API: every call that may write is followed to its end, with what came of it")
-    void callsAreFollowed() {
+    @DisplayName("API: every call that may write is traced with its outcome")
+    void writingCallsAreTraced() {
         TracingRecorder tracing = new TracingRecorder();
         SyncService node = nodes().open(builder -> builder.tracing(tracing));
         Topic<Counter> topic = nodes().counters();
-        IllegalStateException thrown = new IllegalStateException("by the function");
+        IllegalStateException thrown = new IllegalStateException("thrown by the function");
 
         Version sent = node.send(topic, Counter.of(1)).version();
         node.optimisticUpdate(topic, state -> state);
@@ -125,20 +127,18 @@ abstract class TracingConformance {
     }
 
     @Test
-    @DisplayName(
-            "API: a fenced update is followed as one call, which begins on its caller's thread, however often it is"
-                    + " tried")
-    void fencedUpdatesAreFollowed() {
+    @DisplayName("API: a fenced update is traced as one call that starts on the calling thread, despite retries")
+    void fencedUpdateIsTracedAsOneCall() {
         TracingRecorder tracing = new TracingRecorder();
         SyncService node = nodes().open(builder -> builder.tracing(tracing));
         SyncService other = nodes().open();
         Topic<Counter> topic = nodes().counters();
         Version older = new Version(1, 7, 0);
         Version newer = new Version(1, 8, 0);
-        AtomicBoolean disturbed = new AtomicBoolean();
+        AtomicBoolean conflictInjected = new AtomicBoolean();
 
         join(node.fencedUpdateAsync(topic, "lock", newer, state -> {
-            if (disturbed.compareAndSet(false, true)) {
+            if (conflictInjected.compareAndSet(false, true)) {
                 other.send(topic, Counter.of(7));
             }
             return state.plus(1);
@@ -159,25 +159,25 @@ abstract class TracingConformance {
     }
 
     @Test
-    @DisplayName("API: headers over the limit are left behind, and the call goes on")
-    void tooManyHeaders() {
-        assertThat(headerTold(Map.of("call", "x".repeat(Limits.MAX_HEADERS_LENGTH))))
-                .isEqualTo("none told");
+    @DisplayName("API: headers over the limit are dropped, and the call succeeds")
+    void oversizedHeadersAreDropped() {
+        assertThat(deliveryWithHeaders(Map.of("call", "x".repeat(Limits.MAX_HEADERS_LENGTH))))
+                .isEqualTo("none delivered");
     }
 
     @Test
-    @DisplayName("API: a header that is too long is left behind, and the others travel")
-    void oneLongHeader() {
+    @DisplayName("API: an oversized header is dropped, and the other headers are delivered")
+    void onlyTheOversizedHeaderIsDropped() {
         Map<String, String> headers = new LinkedHashMap<>();
         headers.put("tracestate", "x".repeat(Limits.MAX_HEADERS_LENGTH));
         headers.put("call", "short");
 
-        assertThat(headerTold(headers)).isEqualTo("short told");
+        assertThat(deliveryWithHeaders(headers)).isEqualTo("short delivered");
     }
 
-    /** The header "call" that a listener receives if a call has these headers. */
-    private String headerTold(Map<String, String> headers) {
-        SyncTracing talkative = new SyncTracing() {
+    /** Sends a state with the given headers and returns the recorded delivery, which starts with the "call" header. */
+    private String deliveryWithHeaders(Map<String, String> headers) {
+        SyncTracing fixedHeaders = new SyncTracing() {
             @Override
             public Span call(String topic, String operation) {
                 return new Span() {
@@ -188,7 +188,7 @@ abstract class TracingConformance {
                 };
             }
         };
-        SyncService writer = nodes().open(builder -> builder.tracing(talkative));
+        SyncService writer = nodes().open(builder -> builder.tracing(fixedHeaders));
         TracingRecorder deliveries = new TracingRecorder();
         SyncService reader = nodes().open(builder -> builder.tracing(deliveries));
         Topic<Counter> topic = nodes().counters();

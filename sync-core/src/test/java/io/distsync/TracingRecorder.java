@@ -7,10 +7,10 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
-/** Gives every call a name that travels with its changes, and writes down what is followed. */
+/** Records all spans and deliveries. Gives each call a name and propagates the name in a header. */
 final class TracingRecorder implements SyncTracing {
 
-    /** What a call, a commit or a delivery said of itself. */
+    /** A finished call, commit attempt or delivery. */
     record Entry(
             String kind,
             String name,
@@ -25,7 +25,7 @@ final class TracingRecorder implements SyncTracing {
         return entries;
     }
 
-    /** Where each call began. */
+    /** Returns the thread on which each call started. */
     List<Thread> callers() {
         return callers;
     }
@@ -43,31 +43,31 @@ final class TracingRecorder implements SyncTracing {
     @Override
     public Span call(String topic, String operation) {
         callers.add(Thread.currentThread());
-        return new Recording(operation, "call-" + calls.incrementAndGet());
+        return new RecordingSpan(operation, "call-" + calls.incrementAndGet());
     }
 
     @Override
     public Span commit(String topic, Span first, int count) {
-        return new Recording("attempt", ((Recording) first).name + " of " + count);
+        return new RecordingSpan("attempt", ((RecordingSpan) first).name + " of " + count);
     }
 
     @Override
     public void deliver(String topic, String listener, Map<String, String> headers, Call call) throws Exception {
         try {
             call.run();
-            entries.add(new Entry("delivery", headers.getOrDefault("call", "none"), "told", null));
+            entries.add(new Entry("delivery", headers.getOrDefault("call", "none"), "delivered", null));
         } catch (Exception e) {
             entries.add(new Entry("delivery", headers.getOrDefault("call", "none"), "failed", e));
             throw e;
         }
     }
 
-    private final class Recording implements Span {
+    private final class RecordingSpan implements Span {
 
         private final String kind;
         private final String name;
 
-        Recording(String kind, String name) {
+        RecordingSpan(String kind, String name) {
             this.kind = kind;
             this.name = name;
         }

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
-/** Nodes with different versions of a type, and types that cannot be stored. */
+/** Tests nodes that have different versions of a type, and types that cannot be stored. */
 abstract class TypeConformance {
 
     abstract Nodes nodes();
@@ -54,7 +54,7 @@ abstract class TypeConformance {
 
     @Test
     @DisplayName("API: an update that would remove unknown properties from an object in a list is not applied")
-    void unknownPropertiesInLists() {
+    void updateThatWouldDropUnknownPropertiesFails() {
         nodes().require(Capability.SERIALIZES);
         String name = name();
         SyncService old = nodes().open();
@@ -69,8 +69,8 @@ abstract class TypeConformance {
     }
 
     @Test
-    @DisplayName("API: a property that was added to a type has its value from the initial one")
-    void addedProperties() {
+    @DisplayName("API: a property that was added to a type takes its value from the initial value")
+    void addedPropertyComesFromTheInitialValue() {
         nodes().require(Capability.SERIALIZES);
         String name = name();
         nodes().open().send(Topic.of(name, OldSettings.class), new OldSettings(5, null));
@@ -83,8 +83,8 @@ abstract class TypeConformance {
     }
 
     @Test
-    @DisplayName("API: all nodes read equal values")
-    void dates() {
+    @DisplayName("API: another node reads an equal value, including its time zone")
+    void zonedDateTimeRoundTrips() {
         Topic<Opening> topic = Topic.of(name(), Opening.class);
         Opening opening = new Opening(ZonedDateTime.of(2026, 3, 1, 0, 30, 0, 0, ZoneId.of("Europe/Berlin")));
         nodes().open().send(topic, opening);
@@ -94,7 +94,7 @@ abstract class TypeConformance {
 
     @Test
     @DisplayName("API: a value that could not be read back is not written")
-    void unreadableTypes() {
+    void unreadableValueIsNotWritten() {
         nodes().require(Capability.SERIALIZES);
         Topic<Job> topic = Topic.of(name(), Job.class);
         SyncService node = nodes().open();

@@ -33,7 +33,7 @@ abstract class AdditionCases {
     }
 
     @Test
-    @DisplayName("B16: add works on a decimal integer that was put")
+    @DisplayName("B16: add accepts a decimal integer that a put wrote")
     void additionWorksOnWrittenIntegers(TopicUnderTest topic) {
         topic.put(KEY, "40");
 
@@ -41,7 +41,7 @@ abstract class AdditionCases {
     }
 
     @Test
-    @DisplayName("B16: add in a commit sees the mutations before it")
+    @DisplayName("B16: add sees the earlier mutations of its commit")
     void additionSeesEarlierMutations(TopicUnderTest topic) {
         Committed committed = topic.committed(
                 List.of(),
@@ -71,7 +71,7 @@ abstract class AdditionCases {
     }
 
     @Test
-    @DisplayName("B17: add to something that is no integer is rejected with all of its commit")
+    @DisplayName("B17: add on a value that is not an integer rejects the whole commit")
     void additionToTextIsRejected(TopicUnderTest topic) {
         topic.apply(
                 putText(KEY, "four"), putText("empty", ""), putText("fraction", "1.5"), putText("big", "9".repeat(30)));
@@ -83,7 +83,7 @@ abstract class AdditionCases {
     }
 
     @Test
-    @DisplayName("B18: add stays within 2^53 - 1 on both sides")
+    @DisplayName("B18: add rejects a sum whose magnitude exceeds 2^53 - 1")
     void additionStaysInRange(TopicUnderTest topic) {
         assertThat(sum(topic.committed(List.of(), Mutation.add(KEY, Limits.MAX_INTEGER)), 0))
                 .isEqualTo(Limits.MAX_INTEGER);
@@ -117,7 +117,7 @@ abstract class AdditionCases {
     }
 
     @Test
-    @DisplayName("B19: sequential keys sort in commit order, whoever wrote them")
+    @DisplayName("B19: sequential keys from concurrent writers sort in commit order")
     void sequentialKeysSortInCommitOrder(TopicUnderTest topic) {
         try (Workers workers = Workers.start(4, worker -> {
             for (int i = 0; i < 25; i++) {
@@ -133,7 +133,7 @@ abstract class AdditionCases {
     }
 
     @Test
-    @DisplayName("B19: the commit's own selection tells the place among the sequential keys")
+    @DisplayName("B19: the selection of a commit shows the position of its sequential key")
     void selectionShowsTheSequentialKey(TopicUnderTest topic) {
         topic.apply(append("q/"));
         Committed second = topic.committed(topic.request(List.of(), Selection.first("q/", 1), append("q/")));

@@ -6,17 +6,17 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
-/** What backends answer. */
+/** Waits for the replies of a backend. */
 public final class Answers {
 
-    private static final Duration BOUND = Duration.ofSeconds(30);
+    private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
     private Answers() {}
 
-    /** Waits for a stage, and throws what it failed with. */
+    /** Returns the result of the stage, or rethrows its failure. */
     public static <R> R answer(CompletionStage<R> stage) {
         try {
-            return stage.toCompletableFuture().get(BOUND.toMillis(), TimeUnit.MILLISECONDS);
+            return stage.toCompletableFuture().get(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
         } catch (ExecutionException e) {
             if (e.getCause() instanceof RuntimeException failure) {
                 throw failure;
@@ -26,7 +26,7 @@ public final class Answers {
             Thread.currentThread().interrupt();
             throw new AssertionError("interrupted", e);
         } catch (TimeoutException e) {
-            throw new AssertionError("no answer within " + BOUND, e);
+            throw new AssertionError("no reply within " + TIMEOUT, e);
         }
     }
 }

@@ -4,124 +4,133 @@ import java.time.Duration;
 import java.util.Map;
 
 /**
- * One store under test, new for each case or shared with others: every case uses topics of its own.
+ * Gives {@link SyncBackendConformance} access to a store and injects faults into it. Test cases may share a store,
+ * because each case uses its own topics.
  *
- * <p>The methods that stand for a {@link Capability} are called only if it is not {@link #lacking()}.
+ * <p>The suite never calls a method whose {@link Capability} is listed in {@link #lacking()}.
  */
 public interface BackendFixture extends AutoCloseable {
 
     /**
-     * Opens a client of the store; the suite closes it. A further call opens another one ({@link
+     * Opens a client of the store. The suite closes the client. Every further call opens another client ({@link
      * Capability#SECOND_CLIENT}).
      */
     SyncBackend open();
 
-    /** Every capability this fixture has not, each with the reason; its cases are reported as skipped. */
+    /** Returns the unsupported capabilities, each with a reason. The suite skips the cases that need them. */
     Map<Capability, String> lacking();
 
-    /** How often the store looks for due entries: an expiry is a change within its time to live and twice this. */
+    /** Returns the interval between sweeps. An expiry must be logged within the time to live plus two intervals. */
     default Duration sweep() {
         return Duration.ofMillis(500);
     }
 
     /**
-     * How many changes have to follow for a change to leave log and request memory for certain, in a topic that retains
-     * so many; a store may keep more than it has to.
+     * Returns the number of later changes after which a change has certainly left the log and the request memory. A
+     * store may keep more changes than the retention requires.
+     *
+     * @param retained the retention of the topic, as a number of changes
      */
     default long forgottenAfter(long retained) {
         return 2 * retained;
     }
 
-    /** How much longer than its idle time a store that looks twice keeps a topic, if it has time to look in between. */
+    /**
+     * Returns the extra time for which the store keeps an idle topic, if it confirms idleness in a second check before
+     * it drops the topic.
+     */
     default Duration secondLook() {
         return Duration.ZERO;
     }
 
-    /** Moves the store's time forward ({@link Capability#TIME}). */
+    /** Advances the clock of the store ({@link Capability#TIME}). */
     default void advance(Duration time) {
-        throw lacks(Capability.TIME);
+        throw unsupported(Capability.TIME);
     }
 
-    /** Sets the wall clocks of store and clients forward or back ({@link Capability#WALL_CLOCK}). */
+    /** Moves the wall clocks of the store and its clients forward or back ({@link Capability#WALL_CLOCK}). */
     default void jumpWallClock(Duration time) {
-        throw lacks(Capability.WALL_CLOCK);
+        throw unsupported(Capability.WALL_CLOCK);
     }
 
-    /** Closes the connection of a client and lets it open no other ({@link Capability#CONNECTION}). */
+    /** Disconnects the client and prevents it from reconnecting ({@link Capability#CONNECTION}). */
     default void cut(SyncBackend client) {
-        throw lacks(Capability.CONNECTION);
+        throw unsupported(Capability.CONNECTION);
     }
 
-    /** Leaves the connection of a client open and carries nothing over it ({@link Capability#SILENCE}). */
+    /** Keeps the connection of the client open but stops all traffic on it ({@link Capability#SILENCE}). */
     default void silence(SyncBackend client) {
-        throw lacks(Capability.SILENCE);
+        throw unsupported(Capability.SILENCE);
     }
 
-    /** Ends {@link #cut} and {@link #silence}. */
+    /** Restores the connection after {@link #cut} or {@link #silence}. */
     default void heal(SyncBackend client) {
-        throw lacks(Capability.CONNECTION);
+        throw unsupported(Capability.CONNECTION);
     }
 
-    /** The store carries out the next commit of this client, whose reply is lost ({@link Capability#LOST_REPLY}). */
+    /** Drops the reply to the client's next commit after the store has applied it ({@link Capability#LOST_REPLY}). */
     default void loseNextReply(SyncBackend client) {
-        throw lacks(Capability.LOST_REPLY);
+        throw unsupported(Capability.LOST_REPLY);
     }
 
-    /** The store refuses the next commit of this client for a passing reason ({@link Capability#REFUSAL}). */
+    /** Makes the store reply to the client's next commit with a transient error ({@link Capability#REFUSAL}). */
     default void refuseNext(SyncBackend client) {
-        throw lacks(Capability.REFUSAL);
+        throw unsupported(Capability.REFUSAL);
     }
 
-    /** Restarts the store; nothing is lost ({@link Capability#RESTART}). */
+    /** Restarts the store without data loss ({@link Capability#RESTART}). */
     default void restart() {
-        throw lacks(Capability.RESTART);
+        throw unsupported(Capability.RESTART);
     }
 
-    /** Remembers the store as it is; the task returned brings it back to that ({@link Capability#REWIND}). */
+    /** Saves the state of the store and returns a task that restores that state ({@link Capability#REWIND}). */
     default Runnable remember() {
-        throw lacks(Capability.REWIND);
+        throw unsupported(Capability.REWIND);
     }
 
-    /** Loses the entries of a topic ({@link Capability#LOSE_STATE}). */
+    /** Deletes the entries of a topic and keeps its log ({@link Capability#LOSE_STATE}). */
     default void loseState(String topic) {
-        throw lacks(Capability.LOSE_STATE);
+        throw unsupported(Capability.LOSE_STATE);
     }
 
-    /** Loses the log of a topic ({@link Capability#LOSE_LOG}). */
+    /** Deletes the log of a topic and keeps its entries ({@link Capability#LOSE_LOG}). */
     default void loseLog(String topic) {
-        throw lacks(Capability.LOSE_LOG);
+        throw unsupported(Capability.LOSE_LOG);
     }
 
-    /** Whether changes that the log has lost may still come, from what carries them besides. Then nothing is lost, and no reset due. */
+    /**
+     * Returns whether a separate broadcast system may still deliver changes that the log no longer holds. A subscriber
+     * that receives all changes in this way needs no reset.
+     */
     default boolean broadcastOutlastsTheLog() {
         return false;
     }
 
-    /** Loses all of a topic ({@link Capability#LOSE_TOPIC}). */
+    /** Deletes all data of a topic ({@link Capability#LOSE_TOPIC}). */
     default void loseTopic(String topic) {
-        throw lacks(Capability.LOSE_TOPIC);
+        throw unsupported(Capability.LOSE_TOPIC);
     }
 
-    /** Empties the caches of the store ({@link Capability#FLUSH_CACHES}). */
+    /** Flushes the caches of the store ({@link Capability#FLUSH_CACHES}). */
     default void flushCaches() {
-        throw lacks(Capability.FLUSH_CACHES);
+        throw unsupported(Capability.FLUSH_CACHES);
     }
 
-    /** Puts data of a foreign kind where the topic should be ({@link Capability#FOREIGN_DATA}). */
+    /** Writes data of another application at the location of the topic ({@link Capability#FOREIGN_DATA}). */
     default void plantForeignData(String topic) {
-        throw lacks(Capability.FOREIGN_DATA);
+        throw unsupported(Capability.FOREIGN_DATA);
     }
 
-    /** Puts data of an unknown layout version where the topic should be ({@link Capability#UNKNOWN_LAYOUT}). */
+    /** Writes data with an unknown layout version at the location of the topic ({@link Capability#UNKNOWN_LAYOUT}). */
     default void plantUnknownLayout(String topic) {
-        throw lacks(Capability.UNKNOWN_LAYOUT);
+        throw unsupported(Capability.UNKNOWN_LAYOUT);
     }
 
-    /** Checks, after the clients were closed, that nothing of them is left, and frees the store. */
+    /** Verifies that the closed clients leaked no resources, and releases the store. */
     @Override
     void close();
 
-    private static UnsupportedOperationException lacks(Capability capability) {
+    private static UnsupportedOperationException unsupported(Capability capability) {
         return new UnsupportedOperationException(
                 capability + " is neither implemented by this fixture nor listed as lacking");
     }

@@ -1,50 +1,50 @@
 package io.distsync.backend;
 
-/** What a fixture must be able to do for certain cases to be played. */
+/** An optional ability of a {@link BackendFixture} that some test cases need. */
 public enum Capability {
 
     /** Opens a second client of the same store. */
     SECOND_CLIENT,
 
-    /** Moves the store's time forward. */
+    /** Advances the clock of the store. */
     TIME,
 
-    /** Makes the wall clock jump, forward and back. */
+    /** Moves the wall clock forward and back. */
     WALL_CLOCK,
 
-    /** Cuts and heals the connection between a client and the store. */
+    /** Cuts and restores the connection between a client and the store. */
     CONNECTION,
 
-    /** Lets a connection fall silent without closing it. */
+    /** Stops all traffic on a connection without closing it. */
     SILENCE,
 
-    /** Swallows the reply of a commit that the store has carried out. */
+    /** Drops the reply to a commit that the store has applied. */
     LOST_REPLY,
 
-    /** Lets the store refuse one request for a passing reason. */
+    /** Makes the store reply to one request with a transient error. */
     REFUSAL,
 
-    /** Restarts the store with its data. */
+    /** Restarts the store without data loss. */
     RESTART,
 
-    /** Brings the store back to an earlier moment, as a fail-over to a replica that was behind. */
+    /** Restores an earlier state of the store, like a failover to a server that lags behind. */
     REWIND,
 
-    /** Loses the entries of a topic and keeps its log. */
+    /** Deletes the entries of a topic and keeps its log. */
     LOSE_STATE,
 
-    /** Loses the log of a topic and keeps its entries. */
+    /** Deletes the log of a topic and keeps its entries. */
     LOSE_LOG,
 
-    /** Loses entries and log of a topic. */
+    /** Deletes the entries and the log of a topic. */
     LOSE_TOPIC,
 
-    /** Empties the caches of the store, such as those of scripts. */
+    /** Flushes the caches of the store, such as its script cache. */
     FLUSH_CACHES,
 
-    /** Puts data of a foreign kind where a topic should be. */
+    /** Writes data of another application at the location of a topic. */
     FOREIGN_DATA,
 
-    /** Puts data of an unknown layout version where a topic should be. */
+    /** Writes data with an unknown layout version at the location of a topic. */
     UNKNOWN_LAYOUT
 }

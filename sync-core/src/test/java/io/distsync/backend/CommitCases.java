@@ -23,61 +23,64 @@ import org.junit.jupiter.api.Test;
 abstract class CommitCases {
 
     @Test
-    @DisplayName("B58: the version foreseen for each mutation is the one it gets")
-    void foreseenVersions(TopicUnderTest topic) {
+    @DisplayName("B58: each mutation gets the version that foresee predicted")
+    void mutationsGetThePredictedVersions(TopicUnderTest topic) {
         Version head = topic.put("a", "0");
         for (int round = 0; round < 5; round++) {
             Commit commit = topic.request(List.of(), putText("a", "1"), putText("b", "2"), putText("a", "3"));
-            List<Version> foreseen = foreseen(topic, head, commit);
+            List<Version> predicted = predicted(topic, head, commit);
 
             Committed committed = topic.committed(commit);
 
-            assertThat(versions(committed)).isEqualTo(foreseen);
+            assertThat(versions(committed)).isEqualTo(predicted);
             head = committed.head();
         }
     }
 
     @Test
-    @DisplayName("B58: a commit that does not follow the head it was foreseen for gets other versions")
-    void versionsThatDoNotComeTrue(TopicUnderTest topic) {
+    @DisplayName("B58: an intervening commit invalidates the predicted versions")
+    void interveningCommitInvalidatesThePrediction(TopicUnderTest topic) {
         Version head = topic.put("a", "0");
         Commit commit = topic.request(List.of(), putText("a", "1"), putText("b", "2"));
-        List<Version> foreseen = foreseen(topic, head, commit);
-        Version another = topic.put("c", "0");
+        List<Version> predicted = predicted(topic, head, commit);
+        Version intervening = topic.put("c", "0");
 
         Committed committed = topic.committed(commit);
 
-        assertThat(versions(committed)).doesNotContainAnyElementsOf(foreseen);
-        assertThat(versions(committed)).isEqualTo(foreseen(topic, another, commit));
-        assertThat(foreseen).as("nor has what came in between").doesNotContain(another);
+        assertThat(versions(committed)).doesNotContainAnyElementsOf(predicted);
+        assertThat(versions(committed)).isEqualTo(predicted(topic, intervening, commit));
+        assertThat(predicted)
+                .as("the intervening commit has no predicted version either")
+                .doesNotContain(intervening);
     }
 
     @Test
-    @DisplayName("B59: headers come with the change of their mutation, to followers, in history and in the answer")
-    void headersTravel(TopicUnderTest topic) {
+    @DisplayName("B59: a change carries the headers of its mutation in the reply, the feed and the log")
+    void changesCarryTheirHeaders(TopicUnderTest topic) {
         topic.put("before", "1");
-        try (RecordingFollower follower = topic.follow(topic.head(), Scope.log())) {
+        try (RecordingSubscriber subscriber = topic.follow(topic.head(), Scope.log())) {
             List<Map<String, String>> none = List.of();
             Map<String, String> trace =
                     Map.of("traceparent", "00-0af7651916cd43dd8448eb211c80319c-b7ad6b7169203331-01");
-            Map<String, String> odd = Map.of("a name=,&", "ä \n,&=%", "empty", "");
+            Map<String, String> unusual = Map.of("a name=,&", "ä \n,&=%", "empty", "");
             List<Commit> commits = List.of(
-                    TopicUnderTest.with(List.of(trace), topic.request(List.of(), putText("", "1"))),
-                    TopicUnderTest.with(none, topic.request(List.of(), putText("", "2"))),
-                    TopicUnderTest.with(
-                            List.of(Map.of(), odd), topic.request(List.of(), putText("", "3"), putText("", "4"))),
-                    TopicUnderTest.with(List.of(trace), topic.request(List.of(), putText("", "x".repeat(4_000)))),
-                    TopicUnderTest.with(
-                            List.of(odd, trace, Map.of(), trace),
+                    TopicUnderTest.withHeaders(List.of(trace), topic.request(List.of(), putText("", "1"))),
+                    TopicUnderTest.withHeaders(none, topic.request(List.of(), putText("", "2"))),
+                    TopicUnderTest.withHeaders(
+                            List.of(Map.of(), unusual), topic.request(List.of(), putText("", "3"), putText("", "4"))),
+                    TopicUnderTest.withHeaders(
+                            List.of(trace), topic.request(List.of(), putText("", "x".repeat(4_000)))),
+                    TopicUnderTest.withHeaders(
+                            List.of(unusual, trace, Map.of(), trace),
                             topic.request(
                                     List.of(),
                                     Mutation.delete("missing"),
                                     putText("a", "1"),
                                     Mutation.add("sum", 1),
                                     Mutation.delete("a"))),
-                    TopicUnderTest.with(List.of(odd), topic.request(List.of(), leasedSequential("q/"))),
-                    TopicUnderTest.with(List.of(trace), topic.request(List.of(), leasedSequential("q/"))));
-            List<Map<String, String>> told = new ArrayList<>();
+                    TopicUnderTest.withHeaders(List.of(unusual), topic.request(List.of(), leasedSequential("q/"))),
+                    TopicUnderTest.withHeaders(List.of(trace), topic.request(List.of(), leasedSequential("q/"))));
+            List<Map<String, String>> expectedHeaders = new ArrayList<>();
             Version head = Version.ABSENT;
             for (Commit commit : commits) {
                 Committed committed = topic.committed(commit);
@@ -86,20 +89,20 @@ abstract class CommitCases {
                     Change change = committed.outcome(i);
                     if (change != null) {
                         assertThat(change.headers()).isEqualTo(commit.headers(i));
-                        told.add(change.headers());
+                        expectedHeaders.add(change.headers());
                     }
                 }
             }
 
-            follower.awaitAt(head);
+            subscriber.awaitAt(head);
 
-            assertThat(follower.changes().stream().map(Change::headers)).containsExactlyElementsOf(told);
+            assertThat(subscriber.changes().stream().map(Change::headers)).containsExactlyElementsOf(expectedHeaders);
             List<Change> log = topic.log(Version.ABSENT);
-            assertThat(log.subList(log.size() - told.size(), log.size()).stream()
+            assertThat(log.subList(log.size() - expectedHeaders.size(), log.size()).stream()
                             .map(Change::headers))
-                    .containsExactlyElementsOf(told);
+                    .containsExactlyElementsOf(expectedHeaders);
             assertThat(topic.send(commits.get(0)))
-                    .as("a repeat")
+                    .as("reply to a retry")
                     .isInstanceOfSatisfying(
                             Committed.class,
                             again -> assertThat(Objects.requireNonNull(again.outcome(0))
@@ -114,12 +117,12 @@ abstract class CommitCases {
     }
 
     @Test
-    @DisplayName("B59: a topic that logs keys without payloads has headers all the same")
-    void headersOfAKeysOnlyLog(TopicUnderTest topic) {
-        TopicUnderTest keysOnly = topic.kept(TopicOptions.defaults().withLogPayloads(false));
+    @DisplayName("B59: a keys-only log retains headers")
+    void keysOnlyLogRetainsHeaders(TopicUnderTest topic) {
+        TopicUnderTest keysOnly = topic.withOptions(TopicOptions.defaults().withLogPayloads(false));
         Map<String, String> headers = Map.of("traceparent", "00-1-2-01");
-        keysOnly.committed(TopicUnderTest.with(List.of(headers), keysOnly.request(List.of(), putText("", "1"))));
-        keysOnly.committed(TopicUnderTest.with(List.of(headers), keysOnly.request(List.of(), putText("", "2"))));
+        keysOnly.committed(TopicUnderTest.withHeaders(List.of(headers), keysOnly.request(List.of(), putText("", "1"))));
+        keysOnly.committed(TopicUnderTest.withHeaders(List.of(headers), keysOnly.request(List.of(), putText("", "2"))));
 
         assertThat(keysOnly.log(Version.ABSENT)).hasSize(2).allSatisfy(change -> {
             assertThat(change.payload()).isNull();
@@ -128,7 +131,7 @@ abstract class CommitCases {
     }
 
     @SuppressWarnings("deprecation")
-    private static List<Version> foreseen(TopicUnderTest topic, Version head, Commit commit) {
+    private static List<Version> predicted(TopicUnderTest topic, Version head, Commit commit) {
         return IntStream.range(0, commit.mutations().size())
                 .mapToObj(i -> Objects.requireNonNull(topic.client().foresee(head, commit, i)))
                 .toList();
@@ -141,7 +144,7 @@ abstract class CommitCases {
     }
 
     @Test
-    @DisplayName("B6: each mutation uses one revision, in order, and its change says all of itself")
+    @DisplayName("B6: each mutation uses the next revision and produces a complete change record")
     void eachMutationIsOneChange(TopicUnderTest topic) {
         Version before = topic.put("a", "0");
         Commit commit = topic.request(List.of(), putText("a", "1"), putText("b", "2"), Mutation.delete("a"));
@@ -189,7 +192,7 @@ abstract class CommitCases {
     }
 
     @Test
-    @DisplayName("B7: a commit whose check fails changes nothing at all")
+    @DisplayName("B7: a commit with a failed check changes nothing")
     void failedCommitChangesNothing(TopicUnderTest topic) {
         topic.put("a", "kept");
         Version head = topic.put("b", "kept");
@@ -208,12 +211,12 @@ abstract class CommitCases {
     }
 
     @Test
-    @DisplayName("B8: readers and followers never see half of a commit")
+    @DisplayName("B8: readers and subscribers never see a partial commit")
     void commitOfSeveralKeysIsAtomic(TopicUnderTest topic) {
         topic.apply(putText("a", "0"), putText("b", "0"));
         AtomicBoolean done = new AtomicBoolean();
 
-        try (RecordingFollower follower = topic.followEntries();
+        try (RecordingSubscriber subscriber = topic.followEntries();
                 Workers workers = Workers.start(3, worker -> {
                     for (int i = 1; worker == 0 && i <= 200; i++) {
                         topic.apply(putText("a", "" + i), putText("b", "" + i));
@@ -225,7 +228,7 @@ abstract class CommitCases {
                     }
                 })) {
             workers.join();
-            follower.awaitAt(topic.head()).verifyHolds(topic);
+            subscriber.awaitAt(topic.head()).assertMatches(topic);
         }
     }
 
@@ -259,7 +262,7 @@ abstract class CommitCases {
     }
 
     @Test
-    @DisplayName("B10: a put writes even an equal value")
+    @DisplayName("B10: a put writes a value even if it equals the stored value")
     void equalValueIsWritten(TopicUnderTest topic) {
         Version first = topic.put("a", "same");
         Version second = topic.put("a", "same");
@@ -309,8 +312,8 @@ abstract class CommitCases {
     }
 
     @Test
-    @DisplayName("B13: payloads and keys come back as they were given")
-    void payloadsAndKeysComeBack(TopicUnderTest topic) {
+    @DisplayName("B13: payloads and keys are read back unchanged")
+    void payloadsAndKeysRoundTrip(TopicUnderTest topic) {
         byte[] everyByte = new byte[256];
         for (int i = 0; i < everyByte.length; i++) {
             everyByte[i] = (byte) i;
@@ -342,8 +345,8 @@ abstract class CommitCases {
     }
 
     @Test
-    @DisplayName("B14: an object payload is the same value for every reader")
-    void objectPayloadsComeBack(TopicUnderTest topic) {
+    @DisplayName("B14: an object payload yields the same value for every reader")
+    void objectPayloadsRoundTrip(TopicUnderTest topic) {
         PayloadFormat<Integer> format = new PayloadFormat<>() {
             @Override
             public byte[] encode(Integer value) {
@@ -370,7 +373,7 @@ abstract class CommitCases {
     }
 
     @Test
-    @DisplayName("B15: a topic nobody wrote is empty, at the absent version")
+    @DisplayName("B15: a topic that was never written is empty and has the absent version")
     void unwrittenTopicIsEmpty(TopicUnderTest topic) {
         Page page = topic.read(Selection.first("", 10));
 

@@ -21,7 +21,7 @@ abstract class CompareAndSetCases {
     private static final Duration TTL = Duration.ofSeconds(10);
 
     @Test
-    @DisplayName("S1: four writers on one key: the exact sum")
+    @DisplayName("S1: four concurrent writers on one key lose no update")
     void writersOnOneKeyAddUp(TopicUnderTest topic) {
         try (Workers workers = Workers.start(4, worker -> increment(topic, 50))) {
             workers.join();
@@ -33,16 +33,16 @@ abstract class CompareAndSetCases {
 
     @Test
     @Needs(SECOND_CLIENT)
-    @DisplayName("S1: writers on two clients: the exact sum")
+    @DisplayName("S1: concurrent writers on two clients lose no update")
     void writersOnTwoClientsAddUp(StoreUnderTest store, TopicUnderTest topic) {
-        TopicUnderTest elsewhere = topic.through(store.open());
+        TopicUnderTest viaSecondClient = topic.through(store.open());
 
-        try (Workers workers = Workers.start(4, worker -> increment(worker % 2 == 0 ? topic : elsewhere, 40))) {
+        try (Workers workers = Workers.start(4, worker -> increment(worker % 2 == 0 ? topic : viaSecondClient, 40))) {
             workers.join();
         }
 
         assertThat(topic.text(KEY)).isEqualTo("160");
-        assertThat(elsewhere.text(KEY)).isEqualTo("160");
+        assertThat(viaSecondClient.text(KEY)).isEqualTo("160");
     }
 
     private static void increment(TopicUnderTest topic, int times) {
@@ -58,7 +58,7 @@ abstract class CompareAndSetCases {
 
     @Test
     @Needs(TIME)
-    @DisplayName("S6: the entry expires between read and commit: a conflict, and the entry stays gone")
+    @DisplayName("S6: a commit conflicts if its entry expired after the read, and the entry stays absent")
     void entryThatExpiredMeanwhileIsNotRevived(StoreUnderTest store, TopicUnderTest topic) {
         Version seen = topic.put(KEY, "leased", "lease", TTL);
 
@@ -70,7 +70,7 @@ abstract class CompareAndSetCases {
     }
 
     @Test
-    @DisplayName("S7: delete between fetch and compare: a conflict that shows the absence")
+    @DisplayName("S7: a delete between read and commit causes a conflict that reports the entry as absent")
     void deleteBetweenFetchAndCompareConflicts(TopicUnderTest topic) {
         Version seen = topic.put(KEY, "first");
         Version deleted = topic.delete(KEY);
@@ -84,7 +84,7 @@ abstract class CompareAndSetCases {
     }
 
     @Test
-    @DisplayName("S8: delete, then recreate: the version grows, a compare from before fails")
+    @DisplayName("S8: a recreated entry has a newer version, and a check of the old version fails")
     void staleCompareAfterRecreationConflicts(TopicUnderTest topic) {
         Version first = topic.put(KEY, "same");
         Version deleted = topic.delete(KEY);
@@ -100,7 +100,7 @@ abstract class CompareAndSetCases {
     }
 
     @Test
-    @DisplayName("S8: the version of a deleted entry does not stand for its absence")
+    @DisplayName("S8: the version of a delete does not match the absent entry")
     void versionOfDeletionIsNotAbsence(TopicUnderTest topic) {
         topic.put(KEY, "first");
         Version deleted = topic.delete(KEY);
@@ -110,8 +110,8 @@ abstract class CompareAndSetCases {
     }
 
     @Test
-    @DisplayName("S9: expected absent on an absent and a deleted key")
-    void expectedAbsentFitsAbsentAndDeletedKeys(TopicUnderTest topic) {
+    @DisplayName("S9: the absent check passes for a new key and for a deleted key")
+    void absentCheckPassesForNewAndDeletedKeys(TopicUnderTest topic) {
         topic.committed(List.of(Check.absent(KEY)), put(KEY));
         topic.conflict(List.of(Check.absent(KEY)), put(KEY));
         topic.delete(KEY);
@@ -120,8 +120,8 @@ abstract class CompareAndSetCases {
 
     @Test
     @Needs(TIME)
-    @DisplayName("S9: expected absent on a key that is due, swept or not")
-    void expectedAbsentFitsExpiredKeys(StoreUnderTest store, TopicUnderTest topic) {
+    @DisplayName("S9: the absent check passes for an expired key, before and after the sweep")
+    void absentCheckPassesForExpiredKeys(StoreUnderTest store, TopicUnderTest topic) {
         topic.put(KEY, "leased", "lease", TTL);
         topic.conflict(List.of(Check.absent(KEY)), put(KEY));
 
@@ -133,7 +133,7 @@ abstract class CompareAndSetCases {
     }
 
     @Test
-    @DisplayName("S12: a conflict carries the winner's entry and version, so that the next try needs no read")
+    @DisplayName("S12: a conflict carries the current entry and version, so a retry needs no read")
     void conflictCarriesTheWinner(TopicUnderTest topic) {
         Version first = topic.put(KEY, "first");
         Version winner = topic.put(KEY, "winner");
@@ -149,8 +149,8 @@ abstract class CompareAndSetCases {
     }
 
     @Test
-    @DisplayName("B1: versions are equal only in all three parts")
-    void compareLooksAtAllThreePartsOfAVersion(TopicUnderTest topic) {
+    @DisplayName("B1: a version check compares epoch, revision and link")
+    void versionCheckComparesAllThreeParts(TopicUnderTest topic) {
         Version actual = topic.put(KEY, "kept");
 
         for (Version near : List.of(
@@ -166,8 +166,8 @@ abstract class CompareAndSetCases {
     }
 
     @Test
-    @DisplayName("B2: exists fits any version of an entry, and no absent key")
-    void existsFitsAnyVersion(TopicUnderTest topic) {
+    @DisplayName("B2: the exists check passes for any version and fails for an absent key")
+    void existsCheckPassesForAnyVersion(TopicUnderTest topic) {
         Check check = Check.exists(KEY);
         Conflict conflict = topic.conflict(List.of(check), put("other"));
         assertThat(conflict.failed()).containsExactly(new FailedCheck(check, null, null));
@@ -179,7 +179,7 @@ abstract class CompareAndSetCases {
     }
 
     @Test
-    @DisplayName("B3: a conflict names every check that failed, and no other")
+    @DisplayName("B3: a conflict lists exactly the checks that failed")
     void conflictNamesEveryFailedCheck(TopicUnderTest topic) {
         Version a = topic.put("a", "1");
         topic.put("b", "1");
@@ -199,7 +199,7 @@ abstract class CompareAndSetCases {
     }
 
     @Test
-    @DisplayName("B4: checks look at the state before the first mutation")
+    @DisplayName("B4: checks see the state before the first mutation")
     void checksSeeTheStateBeforeTheMutations(TopicUnderTest topic) {
         topic.committed(List.of(Check.absent(KEY), Check.absent("b")), put(KEY), put("b"), Mutation.delete("b"));
         topic.conflict(List.of(Check.exists("b")), put("b"));
@@ -212,11 +212,11 @@ abstract class CompareAndSetCases {
         Version version = topic.put(KEY, "kept");
 
         Committed confirmed = topic.committed(List.of(Check.versionIs(KEY, version)));
-        Conflict refused = topic.conflict(List.of(Check.absent(KEY)));
+        Conflict conflicted = topic.conflict(List.of(Check.absent(KEY)));
 
         assertThat(confirmed.head()).isEqualTo(version);
         assertThat(confirmed.outcomes()).isEmpty();
-        assertThat(refused.head()).isEqualTo(version);
+        assertThat(conflicted.head()).isEqualTo(version);
         assertThat(topic.head()).isEqualTo(version);
     }
 }

@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.RepeatedTest;
 
-/** Commits of one topic are linearizable, reads included: random concurrent histories, checked against a model. */
+/** Checks random concurrent histories against a sequential model, to show that commits and reads are linearizable. */
 abstract class ConcurrentHistoryCases {
 
     private static final String KEY = "register";
@@ -57,7 +57,7 @@ abstract class ConcurrentHistoryCases {
     }
 
     @RepeatedTest(5)
-    @DisplayName("B57: concurrent additions to one key, and reads of it, are linearizable")
+    @DisplayName("B57: concurrent additions and reads of one key are linearizable")
     void counterIsLinearizable(TopicUnderTest topic) {
         long seed = newSeed("counter");
         HistoryRecorder<Long, Long> recorder = new HistoryRecorder<>();
@@ -94,14 +94,14 @@ abstract class ConcurrentHistoryCases {
         return Objects.requireNonNull(change.payload()).integer();
     }
 
-    /** The seed decides what each process does; how they interleave, no seed can tell. */
-    private static long newSeed(String what) {
+    /** Returns the seed for the operations of each process. The seed does not determine their interleaving. */
+    private static long newSeed(String model) {
         long seed = Long.getLong("sync.test.seed", ThreadLocalRandom.current().nextLong());
-        System.out.println("history of a " + what + ": seed " + seed + " (repeat with -Dsync.test.seed)");
+        System.out.println("history of a " + model + ": seed " + seed + " (repeat with -Dsync.test.seed)");
         return seed;
     }
 
-    /** One process: does random things to the register and expects, when it compares, what it saw last. */
+    /** A process that runs random operations on the register. A compare-and-set expects the last version it saw. */
     private static final class RegisterClient {
 
         private final TopicUnderTest topic;
@@ -118,13 +118,13 @@ abstract class ConcurrentHistoryCases {
 
         void step(int choice, String value) {
             if (choice < 3) {
-                call(new Read(), () -> saw(topic.entry(KEY)));
+                call(new Read(), () -> recordRead(topic.entry(KEY)));
             } else if (choice < 4) {
-                call(new Write(value), () -> wrote(topic.put(KEY, value), value));
+                call(new Write(value), () -> recordWrite(topic.put(KEY, value), value));
             } else if (choice < 5) {
                 call(new Write(null), () -> {
                     topic.delete(KEY);
-                    return wrote(Version.ABSENT, null);
+                    return recordWrite(Version.ABSENT, null);
                 });
             } else {
                 call(new CompareAndSet(seenValue, value), () -> compareAndSet(value));
@@ -145,19 +145,19 @@ abstract class ConcurrentHistoryCases {
         private Output compareAndSet(String value) {
             CommitResult result = topic.commit(List.of(Check.versionIs(KEY, seenVersion)), putText(KEY, value));
             if (result instanceof Committed committed) {
-                return wrote(committed.head(), value);
+                return recordWrite(committed.head(), value);
             }
-            saw(((Conflict) result).failed().get(0).entry());
+            recordRead(((Conflict) result).failed().get(0).entry());
             return new Refused(seenValue);
         }
 
-        private Output saw(@Nullable Entry entry) {
+        private Output recordRead(@Nullable Entry entry) {
             seenVersion = entry == null ? Version.ABSENT : entry.version();
             seenValue = entry == null ? null : TopicUnderTest.text(entry.payload());
             return new Value(seenValue);
         }
 
-        private Output wrote(Version version, @Nullable String value) {
+        private Output recordWrite(Version version, @Nullable String value) {
             seenVersion = version;
             seenValue = value;
             return new Done();

@@ -19,18 +19,18 @@ import org.junit.jupiter.api.extension.ParameterContext;
 import org.junit.jupiter.api.extension.ParameterResolver;
 
 /**
- * Gives each case its store, skips those whose capability is lacking, checks the invariants afterwards, and at the end
- * prints which cases were skipped and why.
+ * Provides a store to each test case and verifies the invariants afterwards. Skips cases that need an unsupported
+ * capability, and prints them with the reason at the end of the suite.
  */
 final class ConformanceLifecycle
         implements BeforeAllCallback, BeforeEachCallback, AfterEachCallback, AfterAllCallback, ParameterResolver {
 
     private static final Namespace NAMESPACE = Namespace.create(ConformanceLifecycle.class);
 
-    private final NothingLeftBehind watch;
+    private final NothingLeftBehind leakCheck;
 
-    ConformanceLifecycle(NothingLeftBehind watch) {
-        this.watch = watch;
+    ConformanceLifecycle(NothingLeftBehind leakCheck) {
+        this.leakCheck = leakCheck;
     }
 
     @Override
@@ -56,7 +56,7 @@ final class ConformanceLifecycle
             report.skipped.add(context.getDisplayName() + " (" + reason + ")");
             assumeTrue(false, reason);
         }
-        context.getStore(NAMESPACE).put(StoreUnderTest.class, new StoreUnderTest(fixture, watch));
+        context.getStore(NAMESPACE).put(StoreUnderTest.class, new StoreUnderTest(fixture, leakCheck));
     }
 
     @Override
@@ -94,7 +94,7 @@ final class ConformanceLifecycle
     public Object resolveParameter(ParameterContext parameter, ExtensionContext context) {
         StoreUnderTest store = context.getStore(NAMESPACE).get(StoreUnderTest.class, StoreUnderTest.class);
         if (store == null) {
-            throw new IllegalStateException("only the cases themselves have a store");
+            throw new IllegalStateException("the store is only available as a parameter of a test method");
         }
         return parameter.getParameter().getType() == StoreUnderTest.class ? store : store.topic("topic");
     }

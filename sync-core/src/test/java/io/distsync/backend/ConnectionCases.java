@@ -16,83 +16,89 @@ abstract class ConnectionCases {
 
     @Test
     @Needs({CONNECTION, SECOND_CLIENT})
-    @DisplayName("F2: disconnect, many commits, reconnect: every missed change, in order, no Reset")
+    @DisplayName("F2: after a reconnect, every missed change arrives in order without a reset")
     void missedChangesArriveAfterReconnect(StoreUnderTest store, TopicUnderTest topic) {
-        TopicUnderTest elsewhere = topic.through(store.open());
-        try (RecordingFollower follower = topic.followEntries()) {
-            follower.awaitAt(topic.put("a", "before"));
+        TopicUnderTest viaSecondClient = topic.through(store.open());
+        try (RecordingSubscriber subscriber = topic.followEntries()) {
+            subscriber.awaitAt(topic.put("a", "before"));
             store.cut(topic.client());
-            follower.awaitState(FeedState.STALE);
+            subscriber.awaitState(FeedState.STALE);
             for (int i = 0; i < 300; i++) {
-                elsewhere.put("k" + i % 10, "" + i);
+                viaSecondClient.put("k" + i % 10, "" + i);
             }
             store.heal(topic.client());
 
-            follower.awaitAt(elsewhere.head()).awaitState(FeedState.CURRENT).verifyHolds(elsewhere);
-            assertThat(follower.resets()).isEmpty();
-            assertThat(follower.changes().size()).isGreaterThanOrEqualTo(300);
+            subscriber
+                    .awaitAt(viaSecondClient.head())
+                    .awaitState(FeedState.CURRENT)
+                    .assertMatches(viaSecondClient);
+            assertThat(subscriber.resets()).isEmpty();
+            assertThat(subscriber.changes().size()).isGreaterThanOrEqualTo(300);
         }
     }
 
     @Test
     @Needs({CONNECTION, SECOND_CLIENT})
-    @DisplayName("F3: disconnect past the trim: one Reset")
+    @DisplayName("F3: a subscriber receives one reset if the log was trimmed while it was disconnected")
     void reconnectPastTheTrimIsOneReset(StoreUnderTest store, TopicUnderTest topic) {
-        TopicUnderTest kept = topic.keptShort();
-        TopicUnderTest elsewhere = kept.through(store.open());
-        try (RecordingFollower follower = kept.followEntries()) {
-            Version seen = kept.put("a", "before");
-            follower.awaitAt(seen).awaitState(FeedState.CURRENT); // no question is under way any more
-            store.cut(kept.client());
-            follower.awaitState(FeedState.STALE);
-            Version head = elsewhere.forget();
-            store.heal(kept.client());
+        TopicUnderTest configured = topic.withMinimalRetention();
+        TopicUnderTest viaSecondClient = configured.through(store.open());
+        try (RecordingSubscriber subscriber = configured.followEntries()) {
+            Version seen = configured.put("a", "before");
+            subscriber.awaitAt(seen).awaitState(FeedState.CURRENT); // no read is in flight
+            store.cut(configured.client());
+            subscriber.awaitState(FeedState.STALE);
+            Version head = viaSecondClient.fillPastRetention();
+            store.heal(configured.client());
 
-            follower.awaitAt(head).awaitState(FeedState.CURRENT).verifyHolds(elsewhere);
-            if (follower.resets().isEmpty() && store.fixture().broadcastOutlastsTheLog()) {
-                assertThat(follower.changes().stream()
+            subscriber.awaitAt(head).awaitState(FeedState.CURRENT).assertMatches(viaSecondClient);
+            if (subscriber.resets().isEmpty() && store.fixture().broadcastOutlastsTheLog()) {
+                assertThat(subscriber.changes().stream()
                                 .filter(change -> change.version().isNewerThan(seen)))
-                        .as("nothing was lost")
+                        .as("changes delivered by the broadcast")
                         .hasSize((int) (head.revision() - seen.revision()));
                 return;
             }
-            assertThat(follower.resets()).hasSize(1);
-            assertThat(follower.resets().get(0).from()).isEqualTo(seen);
+            assertThat(subscriber.resets()).hasSize(1);
+            assertThat(subscriber.resets().get(0).from()).isEqualTo(seen);
         }
     }
 
     @Test
     @Needs({SILENCE, SECOND_CLIENT})
-    @DisplayName("F13: a silent connection is found, and what was missed arrives")
-    void silentConnectionIsFound(StoreUnderTest store, TopicUnderTest topic) {
-        TopicUnderTest elsewhere = topic.through(store.open());
-        try (RecordingFollower follower = topic.followEntries()) {
-            follower.awaitState(FeedState.CURRENT);
+    @DisplayName("F13: a half-open connection is detected, and the missed changes arrive")
+    void halfOpenConnectionIsDetected(StoreUnderTest store, TopicUnderTest topic) {
+        TopicUnderTest viaSecondClient = topic.through(store.open());
+        try (RecordingSubscriber subscriber = topic.followEntries()) {
+            subscriber.awaitState(FeedState.CURRENT);
             store.silence(topic.client());
-            elsewhere.put("a", "missed");
-            follower.awaitState(FeedState.STALE);
+            viaSecondClient.put("a", "missed");
+            subscriber.awaitState(FeedState.STALE);
             store.heal(topic.client());
 
-            follower.awaitAt(elsewhere.head()).awaitState(FeedState.CURRENT).verifyHolds(elsewhere);
+            subscriber
+                    .awaitAt(viaSecondClient.head())
+                    .awaitState(FeedState.CURRENT)
+                    .assertMatches(viaSecondClient);
         }
     }
 
     @Test
     @Needs({CONNECTION, SECOND_CLIENT})
-    @DisplayName("F17: the state goes CURRENT, STALE, RESYNCING, CURRENT")
-    void stateFollowsTheConnection(StoreUnderTest store, TopicUnderTest topic) {
+    @DisplayName("F17: an outage moves the feed from CURRENT through STALE and RESYNCING back to CURRENT")
+    void feedStateReflectsTheConnection(StoreUnderTest store, TopicUnderTest topic) {
         topic.put("a", "1");
-        TopicUnderTest elsewhere = topic.through(store.open());
-        try (RecordingFollower follower = topic.followEntries()) {
-            follower.awaitState(FeedState.CURRENT);
-            int before = follower.states().size();
+        TopicUnderTest viaSecondClient = topic.through(store.open());
+        try (RecordingSubscriber subscriber = topic.followEntries()) {
+            subscriber.awaitState(FeedState.CURRENT);
+            int before = subscriber.states().size();
             store.cut(topic.client());
-            follower.awaitState(FeedState.STALE);
-            elsewhere.put("a", "2");
+            subscriber.awaitState(FeedState.STALE);
+            viaSecondClient.put("a", "2");
             store.heal(topic.client());
-            follower.awaitState(FeedState.CURRENT);
+            subscriber.awaitState(FeedState.CURRENT);
 
-            List<FeedState> states = follower.states();
+            List<FeedState> states = subscriber.states();
             assertThat(states.subList(before - 1, states.size()))
                     .containsExactly(FeedState.CURRENT, FeedState.STALE, FeedState.RESYNCING, FeedState.CURRENT);
         }
@@ -100,22 +106,22 @@ abstract class ConnectionCases {
 
     @Test
     @Needs({CONNECTION, SECOND_CLIENT})
-    @DisplayName("F17: a follower opened while the store is away gets there when it is back")
-    void followerOpenedWhileAwayGetsThere(StoreUnderTest store, TopicUnderTest topic) {
+    @DisplayName("F17: a subscription opened during an outage becomes current afterwards")
+    void subscriptionOpenedDuringOutageBecomesCurrent(StoreUnderTest store, TopicUnderTest topic) {
         topic.put("a", "1");
         store.cut(topic.client());
-        try (RecordingFollower follower = topic.followEntries()) {
-            assertThat(follower.states()).doesNotContain(FeedState.CURRENT);
+        try (RecordingSubscriber subscriber = topic.followEntries()) {
+            assertThat(subscriber.states()).doesNotContain(FeedState.CURRENT);
             store.heal(topic.client());
 
-            follower.awaitState(FeedState.CURRENT).verifyHolds(topic);
+            subscriber.awaitState(FeedState.CURRENT).assertMatches(topic);
         }
     }
 
     @Test
     @Needs(CONNECTION)
-    @DisplayName("B51: what is asked while the store is away fails typed, and works again after")
-    void operationsFailTypedWhileAway(StoreUnderTest store, TopicUnderTest topic) {
+    @DisplayName("B51: operations fail with a SyncException during an outage and succeed afterwards")
+    void operationsFailDuringOutageAndRecover(StoreUnderTest store, TopicUnderTest topic) {
         topic.put("counter", "1");
         Commit commit = topic.request(List.of(), Mutation.add("counter", 1));
 
@@ -126,7 +132,7 @@ abstract class ConnectionCases {
         assertThatThrownBy(() -> topic.keepAlive(topic.lease("a", "id"))).isInstanceOf(SyncException.class);
         store.heal(topic.client());
 
-        assertThat(StoreUnderTest.insist(topic.client(), commit)).isInstanceOf(CommitResult.Committed.class);
+        assertThat(StoreUnderTest.commitWithRetries(topic.client(), commit)).isInstanceOf(CommitResult.Committed.class);
         assertThat(topic.text("counter")).isEqualTo("2");
     }
 }

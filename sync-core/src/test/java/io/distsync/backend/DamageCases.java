@@ -23,10 +23,10 @@ abstract class DamageCases {
 
     @Test
     @Needs(FOREIGN_DATA)
-    @DisplayName("S17: data of a foreign kind is refused by name, and left alone")
-    void foreignDataIsRefused(StoreUnderTest store, TopicUnderTest topic) {
+    @DisplayName("S17: an operation on foreign data is rejected with the topic name, and other topics still work")
+    void foreignDataIsRejected(StoreUnderTest store, TopicUnderTest topic) {
         TopicUnderTest healthy = store.topic("healthy");
-        store.willNotAnswer();
+        store.skipTopicInvariants();
         store.fixture().plantForeignData(topic.name());
 
         assertThatThrownBy(() -> topic.put("a", "1"))
@@ -39,9 +39,9 @@ abstract class DamageCases {
 
     @Test
     @Needs(UNKNOWN_LAYOUT)
-    @DisplayName("S18: an unknown layout version is refused")
-    void unknownLayoutIsRefused(StoreUnderTest store, TopicUnderTest topic) {
-        store.willNotAnswer();
+    @DisplayName("S18: an unknown layout version is rejected")
+    void unknownLayoutIsRejected(StoreUnderTest store, TopicUnderTest topic) {
+        store.skipTopicInvariants();
         store.fixture().plantUnknownLayout(topic.name());
 
         assertThatThrownBy(() -> topic.put("a", "1")).isInstanceOf(RejectedException.class);
@@ -50,8 +50,8 @@ abstract class DamageCases {
 
     @Test
     @Needs(FLUSH_CACHES)
-    @DisplayName("S22: the caches of the store are emptied under load: nothing is lost")
-    void emptiedCachesLoseNothing(StoreUnderTest store, TopicUnderTest topic) {
+    @DisplayName("S22: flushing the caches of the store under load loses no commit")
+    void flushingCachesLosesNoCommit(StoreUnderTest store, TopicUnderTest topic) {
         try (Workers workers = Workers.start(3, worker -> {
             for (int i = 0; i < 50; i++) {
                 if (worker == 0) {
@@ -68,29 +68,29 @@ abstract class DamageCases {
 
     @Test
     @Needs(REWIND)
-    @DisplayName("S21: a store that went back and was written past the old revision: every follower converges")
-    void rewoundStoreIsNoticed(StoreUnderTest store, TopicUnderTest topic) {
+    @DisplayName("S21: subscribers converge after the store is rewound and written past its old revision")
+    void rewoundStoreIsDetected(StoreUnderTest store, TopicUnderTest topic) {
         topic.put("a", "common");
         Runnable rewind = store.fixture().remember();
-        try (RecordingFollower follower = topic.followEntries()) {
+        try (RecordingSubscriber subscriber = topic.followEntries()) {
             for (int i = 0; i < 5; i++) {
                 topic.put("lost", "" + i);
             }
             Version lost = topic.version("lost");
-            follower.awaitAt(lost);
+            subscriber.awaitAt(lost);
 
             rewind.run();
             for (int i = 0; i < 9; i++) {
-                insistentPut(topic, "kept", "" + i);
+                putWithRetries(topic, "kept", "" + i);
             }
 
-            follower.await("the store's entries", () -> {
-                return follower.texts().containsKey("kept")
-                        && !follower.texts().containsKey("lost")
-                        && "8".equals(follower.texts().get("kept"));
+            subscriber.await("the store's entries", () -> {
+                return subscriber.texts().containsKey("kept")
+                        && !subscriber.texts().containsKey("lost")
+                        && "8".equals(subscriber.texts().get("kept"));
             });
-            assertThat(follower.resets()).isNotEmpty();
-            follower.verifyHolds(topic);
+            assertThat(subscriber.resets()).isNotEmpty();
+            subscriber.assertMatches(topic);
             topic.conflict(List.of(Check.versionIs("lost", lost)), put("stale"));
             topic.conflict(List.of(Check.versionIs("kept", lost)), put("stale"));
         }
@@ -98,99 +98,100 @@ abstract class DamageCases {
 
     @Test
     @Needs(REWIND)
-    @DisplayName("F5: a position from a history that was rolled back is reset")
+    @DisplayName("F5: subscribing from a position in a rewound history causes a reset")
     void positionOfARolledBackHistoryIsReset(StoreUnderTest store, TopicUnderTest topic) {
         topic.put("a", "common");
         Runnable rewind = store.fixture().remember();
         Version lost = topic.put("a", "lost");
 
         rewind.run();
-        insistentPut(topic, "a", "other");
+        putWithRetries(topic, "a", "other");
 
-        try (RecordingFollower follower = topic.follow(lost, Scope.entries())) {
-            follower.await(
-                    "the other history", () -> "other".equals(follower.texts().get("a")));
-            assertThat(follower.resets()).hasSize(1);
+        try (RecordingSubscriber subscriber = topic.follow(lost, Scope.entries())) {
+            subscriber.await(
+                    "the new history", () -> "other".equals(subscriber.texts().get("a")));
+            assertThat(subscriber.resets()).hasSize(1);
         }
         assertThat(topic.history(lost, 10)).isInstanceOf(History.Gone.class);
     }
 
     @Test
     @Needs(REWIND)
-    @DisplayName("F23: the changes of a rewound history are not mistaken for duplicates")
+    @DisplayName("F23: changes made after a rewind are not mistaken for duplicates")
     void rewoundHistoryIsNotMistakenForDuplicates(StoreUnderTest store, TopicUnderTest topic) {
         topic.put("a", "common");
         Runnable rewind = store.fixture().remember();
-        try (RecordingFollower follower = topic.followEntries()) {
-            follower.awaitAt(topic.put("a", "lost"));
+        try (RecordingSubscriber subscriber = topic.followEntries()) {
+            subscriber.awaitAt(topic.put("a", "lost"));
 
             rewind.run();
-            insistentPut(topic, "a", "other");
+            putWithRetries(topic, "a", "other");
 
-            follower.await(
-                    "the other history", () -> "other".equals(follower.texts().get("a")));
-            assertThat(follower.resets()).isNotEmpty();
+            subscriber.await(
+                    "the new history", () -> "other".equals(subscriber.texts().get("a")));
+            assertThat(subscriber.resets()).isNotEmpty();
         }
     }
 
     @Test
     @Needs(LOSE_STATE)
-    @DisplayName("F6: the entries are lost, the log is kept: a new epoch, and followers converge")
-    void lostStateIsNoticed(StoreUnderTest store, TopicUnderTest topic) {
+    @DisplayName("F6: losing only the entries starts a new epoch, and subscribers converge")
+    void lostStateIsDetected(StoreUnderTest store, TopicUnderTest topic) {
         Version lost = topic.put("a", "lost");
-        try (RecordingFollower follower = topic.followEntries()) {
-            follower.awaitAt(lost);
+        try (RecordingSubscriber subscriber = topic.followEntries()) {
+            subscriber.awaitAt(lost);
             store.fixture().loseState(topic.name());
 
-            converges(topic, follower, lost);
+            assertConverges(topic, subscriber, lost);
         }
     }
 
     @Test
     @Needs(LOSE_LOG)
-    @DisplayName("F6: the log is lost, the entries are kept: a new epoch, and followers converge")
-    void lostLogIsNoticed(StoreUnderTest store, TopicUnderTest topic) {
+    @DisplayName("F6: losing only the log starts a new epoch, and subscribers converge")
+    void lostLogIsDetected(StoreUnderTest store, TopicUnderTest topic) {
         Version before = topic.put("a", "kept");
-        try (RecordingFollower follower = topic.followEntries()) {
-            follower.awaitAt(before);
+        try (RecordingSubscriber subscriber = topic.followEntries()) {
+            subscriber.awaitAt(before);
             store.fixture().loseLog(topic.name());
 
-            converges(topic, follower, before);
+            assertConverges(topic, subscriber, before);
             assertThat(topic.text("a")).isEqualTo("kept");
         }
     }
 
     @Test
     @Needs(LOSE_TOPIC)
-    @DisplayName("F5: all of a topic is lost: a new epoch, and followers converge")
-    void lostTopicIsNoticed(StoreUnderTest store, TopicUnderTest topic) {
+    @DisplayName("F5: losing the whole topic starts a new epoch, and subscribers converge")
+    void lostTopicIsDetected(StoreUnderTest store, TopicUnderTest topic) {
         for (int i = 0; i < 10; i++) {
             topic.put("a", "" + i);
         }
         Version lost = topic.head();
-        try (RecordingFollower follower = topic.followEntries()) {
-            follower.awaitAt(lost);
+        try (RecordingSubscriber subscriber = topic.followEntries()) {
+            subscriber.awaitAt(lost);
             store.fixture().loseTopic(topic.name());
 
-            converges(topic, follower, lost);
-            assertThat(follower.resets()).isNotEmpty();
+            assertConverges(topic, subscriber, lost);
+            assertThat(subscriber.resets()).isNotEmpty();
         }
     }
 
-    private static void converges(TopicUnderTest topic, RecordingFollower follower, Version before) {
-        Version written = insistentPut(topic, "b", "written");
+    private static void assertConverges(TopicUnderTest topic, RecordingSubscriber subscriber, Version before) {
+        Version written = putWithRetries(topic, "b", "written");
 
         assertThat(written.isNewerThan(before))
                 .as("%s after %s", written, before)
                 .isTrue();
-        follower.await("the new entry", () -> "written".equals(follower.texts().get("b")));
-        follower.awaitState(FeedState.CURRENT).verifyHolds(topic);
+        subscriber.await(
+                "the new entry", () -> "written".equals(subscriber.texts().get("b")));
+        subscriber.awaitState(FeedState.CURRENT).assertMatches(topic);
     }
 
     @Test
     @Needs(LOSE_TOPIC)
-    @DisplayName("S28: a repeat after all was lost is never applied as if it were new")
-    void repeatAfterLossIsNotApplied(StoreUnderTest store, TopicUnderTest topic) {
+    @DisplayName("S28: a retry after the loss of the topic is not applied as a new commit")
+    void retryAfterLossIsNotApplied(StoreUnderTest store, TopicUnderTest topic) {
         topic.put("a", "1");
         Commit commit = topic.request(List.of(), Mutation.add("counter", 1));
         topic.committed(commit);
@@ -203,29 +204,29 @@ abstract class DamageCases {
 
     @Test
     @Needs(RESTART)
-    @DisplayName("F22: a store that restarts with its data: nothing is lost, and it is no Reset")
-    void restartWithDataIsNoReset(StoreUnderTest store, TopicUnderTest topic) {
+    @DisplayName("F22: a restart with intact data loses nothing and causes no reset")
+    void restartWithDataCausesNoReset(StoreUnderTest store, TopicUnderTest topic) {
         Commit before = topic.request(List.of(), Mutation.add("counter", 1));
         CommitResult.Committed committed = topic.committed(before);
-        try (RecordingFollower follower = topic.followEntries()) {
-            follower.awaitAt(committed.head());
+        try (RecordingSubscriber subscriber = topic.followEntries()) {
+            subscriber.awaitAt(committed.head());
 
             store.fixture().restart();
-            Version after = insistentPut(topic, "a", "after");
+            Version after = putWithRetries(topic, "a", "after");
 
-            follower.awaitAt(after).awaitState(FeedState.CURRENT).verifyHolds(topic);
-            assertThat(follower.resets()).isEmpty();
+            subscriber.awaitAt(after).awaitState(FeedState.CURRENT).assertMatches(topic);
+            assertThat(subscriber.resets()).isEmpty();
         }
-        CommitResult again = StoreUnderTest.insist(topic.client(), before);
+        CommitResult again = StoreUnderTest.commitWithRetries(topic.client(), before);
         assertThat(((CommitResult.Committed) again).outcomes()).isEqualTo(committed.outcomes());
         assertThat(topic.text("counter")).isEqualTo("1");
     }
 
-    /** A put by a sender who asks for the head first, as one has to whose knowledge may be of a lost history. */
-    private static Version insistentPut(TopicUnderTest topic, String key, String text) {
+    /** Puts a value with retries. Reads the head first, because the last known version may belong to a lost history. */
+    private static Version putWithRetries(TopicUnderTest topic, String key, String text) {
         Commit commit = Commit.of(
                 topic.name(), topic.request(List.of()).request(), topic.head(), List.of(), List.of(putText(key, text)));
-        CommitResult result = StoreUnderTest.insist(topic.client(), commit);
+        CommitResult result = StoreUnderTest.commitWithRetries(topic.client(), commit);
         assertThat(result).isInstanceOf(CommitResult.Committed.class);
         return result.head();
     }

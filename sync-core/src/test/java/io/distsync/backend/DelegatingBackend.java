@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
-/** Another backend; for tests that come between. */
+/** Forwards every call to another backend. Tests override the methods that they intercept. */
 public class DelegatingBackend implements SyncBackend {
 
     private final SyncBackend backend;

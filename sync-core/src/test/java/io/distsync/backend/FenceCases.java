@@ -19,7 +19,7 @@ abstract class FenceCases {
     private static final Version NEXT_EPOCH = new Version(101, 1, 3);
 
     @Test
-    @DisplayName("S31: an older token conflicts, with the highest one seen")
+    @DisplayName("S31: an older token causes a conflict that carries the highest token")
     void olderTokenConflicts(TopicUnderTest topic) {
         topic.committed(List.of(Check.fence("lock", SECOND)), put("a"));
         Check stale = Check.fence("lock", FIRST);
@@ -31,7 +31,7 @@ abstract class FenceCases {
     }
 
     @Test
-    @DisplayName("S31: the same token passes again, a newer one raises")
+    @DisplayName("S31: the same token passes again, and a newer token raises the fence")
     void sameAndNewerTokensPass(TopicUnderTest topic) {
         topic.committed(List.of(Check.fence("lock", FIRST)), put("a"));
         topic.committed(List.of(Check.fence("lock", FIRST)), put("a"));
@@ -42,7 +42,7 @@ abstract class FenceCases {
     }
 
     @Test
-    @DisplayName("S31: each name has a fence of its own")
+    @DisplayName("S31: each name has its own fence")
     void fencesAreKeptByName(TopicUnderTest topic) {
         topic.committed(List.of(Check.fence("one", SECOND)), put("a"));
         topic.committed(List.of(Check.fence("two", FIRST)), put("a"));
@@ -64,7 +64,7 @@ abstract class FenceCases {
     }
 
     @Test
-    @DisplayName("S31: a fence can be raised in a topic nobody wrote yet")
+    @DisplayName("S31: a commit can raise a fence in a topic that was never written")
     void fenceIsRaisedInAnEmptyTopic(TopicUnderTest topic) {
         topic.committed(List.of(Check.fence("lock", SECOND)));
 
@@ -95,13 +95,13 @@ abstract class FenceCases {
     }
 
     @Test
-    @DisplayName("S31: a fence outlives every entry and the log's retention")
+    @DisplayName("S31: a fence survives the deletion of entries and the trimming of the log")
     void fenceOutlivesEntriesAndLog(TopicUnderTest topic) {
-        TopicUnderTest kept = topic.keptShort();
-        kept.committed(List.of(Check.fence("lock", SECOND)), put("a"));
-        kept.delete("a");
-        kept.forget();
+        TopicUnderTest configured = topic.withMinimalRetention();
+        configured.committed(List.of(Check.fence("lock", SECOND)), put("a"));
+        configured.delete("a");
+        configured.fillPastRetention();
 
-        kept.conflict(List.of(Check.fence("lock", FIRST)), put("a"));
+        configured.conflict(List.of(Check.fence("lock", FIRST)), put("a"));
     }
 }

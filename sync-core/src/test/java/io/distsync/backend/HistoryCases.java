@@ -23,8 +23,8 @@ abstract class HistoryCases {
     private static final Duration IDLE = Duration.ofMinutes(10);
 
     @Test
-    @DisplayName("B35: history returns what happened after a position, oldest first")
-    void historyReturnsWhatFollows(TopicUnderTest topic) {
+    @DisplayName("B35: history returns the changes after a position, oldest first")
+    void historyReturnsLaterChanges(TopicUnderTest topic) {
         Version first = topic.put("a", "1");
         Version second = topic.put("b", "1");
         Version third = topic.put("a", "2");
@@ -35,7 +35,7 @@ abstract class HistoryCases {
     }
 
     @Test
-    @DisplayName("B36: a position that is not on the chain is gone: ahead, of another link, of another epoch")
+    @DisplayName("B36: history returns Gone for a position ahead of the log or with another link or epoch")
     void foreignPositionsAreGone(TopicUnderTest topic) {
         Version first = topic.put("a", "1");
         Version head = topic.put("a", "2");
@@ -53,28 +53,28 @@ abstract class HistoryCases {
     }
 
     @Test
-    @DisplayName("B36: the edge of a trimmed log is known by its link, not by its number")
-    void edgeOfATrimmedLogIsKnownByItsLink(TopicUnderTest topic) {
-        TopicUnderTest kept = topic.keptShort();
-        kept.forget();
-        Version oldest = kept.oldest();
+    @DisplayName("B36: a position at the trim boundary must match in link and epoch, not only in revision")
+    void trimBoundaryIsIdentifiedByItsFullVersion(TopicUnderTest topic) {
+        TopicUnderTest configured = topic.withMinimalRetention();
+        configured.fillPastRetention();
+        Version oldest = configured.oldest();
 
-        assertThat(kept.history(oldest, 1)).isInstanceOf(Changes.class);
+        assertThat(configured.history(oldest, 1)).isInstanceOf(Changes.class);
         for (Version foreign : List.of(
                 new Version(oldest.epoch(), oldest.revision(), oldest.link() + 1),
                 new Version(oldest.epoch() + 1, oldest.revision(), oldest.link()))) {
-            assertThat(kept.history(foreign, 1)).as("after %s", foreign).isInstanceOf(Gone.class);
+            assertThat(configured.history(foreign, 1)).as("after %s", foreign).isInstanceOf(Gone.class);
         }
     }
 
     @Test
-    @DisplayName("B36: nothing is known of a position in a topic nobody wrote")
+    @DisplayName("B36: history returns Gone for a position in a topic that was never written")
     void positionInAnUnwrittenTopicIsGone(TopicUnderTest topic) {
         assertThat(topic.history(new Version(1, 1, 1), 10)).isInstanceOf(Gone.class);
     }
 
     @Test
-    @DisplayName("B37: pages hold whole commits, and no more changes than asked unless one commit is larger")
+    @DisplayName("B37: a page holds complete commits and exceeds the limit only for a single larger commit")
     void pagesHoldWholeCommits(TopicUnderTest topic) {
         topic.apply(put("a"), put("b"));
         topic.apply(put("a"), put("b"), put("c"));
@@ -103,8 +103,8 @@ abstract class HistoryCases {
     }
 
     @Test
-    @DisplayName("B38: a position inside a commit is on the chain")
-    void positionInsideACommitIsKnown(TopicUnderTest topic) {
+    @DisplayName("B38: history accepts a position inside a commit")
+    void positionInsideACommitIsAccepted(TopicUnderTest topic) {
         Committed committed = topic.committed(List.of(), put("a"), put("b"), put("c"));
         Version inside = topic.log(Version.ABSENT).get(0).version();
 
@@ -115,97 +115,99 @@ abstract class HistoryCases {
     }
 
     @Test
-    @DisplayName("B39: retention by count keeps at least that many changes, and not much more")
-    void retentionByCountKeepsThatMany(TopicUnderTest topic) {
-        TopicUnderTest kept = topic.keptShort();
-        Version early = kept.put("a", "1");
-        Version head = kept.forget();
+    @DisplayName("B39: retention by count keeps at least the configured number of changes and trims old changes")
+    void retentionByCountKeepsTheLatestChanges(TopicUnderTest topic) {
+        TopicUnderTest configured = topic.withMinimalRetention();
+        Version early = configured.put("a", "1");
+        Version head = configured.fillPastRetention();
 
-        assertThat(kept.history(early, 1)).isInstanceOf(Gone.class);
-        List<Change> log = kept.log(kept.oldest());
+        assertThat(configured.history(early, 1)).isInstanceOf(Gone.class);
+        List<Change> log = configured.log(configured.oldest());
         assertThat(log).hasSizeGreaterThanOrEqualTo(Limits.MAX_MUTATIONS);
         assertThat(log.get(log.size() - 1).version()).isEqualTo(head);
         for (int i = 0; i < 300; i++) {
-            kept.put("b", "" + i);
+            configured.put("b", "" + i);
         }
-        assertThat(kept.log(kept.oldest())).hasSizeGreaterThanOrEqualTo(Limits.MAX_MUTATIONS);
+        assertThat(configured.log(configured.oldest())).hasSizeGreaterThanOrEqualTo(Limits.MAX_MUTATIONS);
     }
 
     @Test
-    @DisplayName("B40: trimming ends on a commit's boundary")
+    @DisplayName("B40: trimming stops at a commit boundary")
     void trimmingEndsOnACommit(TopicUnderTest topic) {
-        TopicUnderTest kept = topic.keptShort();
+        TopicUnderTest configured = topic.withMinimalRetention();
         Mutation[] seven = {put("a"), put("b"), put("c"), put("d"), put("e"), put("f"), put("g")};
         for (int i = 0; i < 200; i++) {
-            kept.apply(seven);
+            configured.apply(seven);
 
-            Version oldest = kept.oldest();
+            Version oldest = configured.oldest();
             assertThat(oldest.revision() % seven.length)
                     .as("oldest is %s", oldest)
                     .isZero();
         }
-        assertThat(kept.oldest()).isNotEqualTo(Version.ABSENT);
+        assertThat(configured.oldest()).isNotEqualTo(Version.ABSENT);
     }
 
     @Test
-    @DisplayName("B40: a commit as large as the retention is kept whole")
+    @DisplayName("B40: a commit as large as the retention is retained completely")
     void largestCommitIsKeptWhole(TopicUnderTest topic) {
-        TopicUnderTest kept = topic.keptShort();
-        kept.fill(1_000);
+        TopicUnderTest configured = topic.withMinimalRetention();
+        configured.fill(1_000);
         Mutation[] largest = new Mutation[Limits.MAX_MUTATIONS];
         for (int i = 0; i < largest.length; i++) {
             largest[i] = put("k" + i);
         }
-        Version before = kept.head();
-        kept.apply(largest);
+        Version before = configured.head();
+        configured.apply(largest);
 
-        assertThat(kept.log(before)).hasSize(Limits.MAX_MUTATIONS);
+        assertThat(configured.log(before)).hasSize(Limits.MAX_MUTATIONS);
     }
 
     @Test
-    @DisplayName("B41: retention of everything keeps everything")
-    void retentionOfEverythingKeepsEverything(TopicUnderTest topic) {
-        TopicUnderTest kept = topic.kept(TopicOptions.defaults().withRetention(Retention.everything()));
+    @DisplayName("B41: unlimited retention keeps every change")
+    void unlimitedRetentionKeepsEveryChange(TopicUnderTest topic) {
+        TopicUnderTest configured = topic.withOptions(TopicOptions.defaults().withRetention(Retention.everything()));
 
-        kept.fill(5_000);
+        configured.fill(5_000);
 
-        assertThat(kept.log(Version.ABSENT)).hasSize(5_000);
+        assertThat(configured.log(Version.ABSENT)).hasSize(5_000);
     }
 
     @Test
     @Needs(TIME)
-    @DisplayName("B42: retention by age keeps what is younger, and drops what is older")
-    void retentionByAgeKeepsTheYoung(StoreUnderTest store, TopicUnderTest topic) {
+    @DisplayName("B42: retention by age keeps younger changes and trims older changes")
+    void retentionByAgeKeepsYoungerChanges(StoreUnderTest store, TopicUnderTest topic) {
         Duration age = Duration.ofMinutes(10);
-        TopicUnderTest kept = topic.kept(TopicOptions.defaults().withRetention(Retention.age(age)));
-        Version old = kept.put("a", "old");
-        kept.fill(1_000);
+        TopicUnderTest configured = topic.withOptions(TopicOptions.defaults().withRetention(Retention.age(age)));
+        Version old = configured.put("a", "old");
+        configured.fill(1_000);
         store.advance(age.minusSeconds(1));
-        kept.fill(100);
-        assertThat(kept.oldest()).as("while nothing has reached the age").isEqualTo(Version.ABSENT);
+        configured.fill(100);
+        assertThat(configured.oldest())
+                .as("before any change has reached the retention age")
+                .isEqualTo(Version.ABSENT);
 
         store.advance(Duration.ofSeconds(2));
         for (int i = 0; i < 20; i++) {
-            kept.fill(100);
+            configured.fill(100);
             store.advance(store.fixture().sweep());
         }
 
-        assertThat(kept.history(old, 1)).isInstanceOf(Gone.class);
-        assertThat(kept.log(kept.oldest())).hasSizeGreaterThanOrEqualTo(2_000);
+        assertThat(configured.history(old, 1)).isInstanceOf(Gone.class);
+        assertThat(configured.log(configured.oldest())).hasSizeGreaterThanOrEqualTo(2_000);
     }
 
     @Test
-    @DisplayName("B43: a topic may log keys without payloads; the entries keep theirs")
+    @DisplayName("B43: a keys-only log omits payloads, but the entries keep them")
     void keysCanBeLoggedWithoutPayloads(TopicUnderTest topic) {
-        TopicUnderTest keys = topic.kept(TopicOptions.defaults().withLogPayloads(false));
+        TopicUnderTest keys = topic.withOptions(TopicOptions.defaults().withLogPayloads(false));
 
-        try (RecordingFollower follower = keys.follow(Version.ABSENT, Scope.log())) {
+        try (RecordingSubscriber subscriber = keys.follow(Version.ABSENT, Scope.log())) {
             keys.apply(putText("a", "1"), Mutation.add("counter", 2));
             Version head = keys.delete("a");
-            follower.awaitAt(head);
+            subscriber.awaitAt(head);
 
             assertThat(keys.log(Version.ABSENT)).hasSize(3).allMatch(change -> change.payload() == null);
-            assertThat(follower.changes()).isEqualTo(keys.log(Version.ABSENT));
+            assertThat(subscriber.changes()).isEqualTo(keys.log(Version.ABSENT));
             assertThat(keys.text("counter")).isEqualTo("2");
             assertThat(keys.log(Version.ABSENT)).extracting(Change::isTombstone).containsExactly(false, false, true);
         }
@@ -213,19 +215,19 @@ abstract class HistoryCases {
 
     @Test
     @Needs(TIME)
-    @DisplayName("B44: an idle topic is dropped, and its versions grow when it returns")
+    @DisplayName("B44: an idle topic is dropped and gets newer versions when it is written again")
     void idleTopicReturnsWithNewerVersions(StoreUnderTest store, TopicUnderTest topic) {
-        TopicUnderTest idle = topic.kept(TopicOptions.defaults().withIdleMillis(IDLE.toMillis()));
+        TopicUnderTest idle = topic.withOptions(TopicOptions.defaults().withIdleMillis(IDLE.toMillis()));
         Version before = idle.apply(put("a"), put("b"));
 
         store.advancePastIdle(IDLE);
 
         assertThat(idle.entries()).isEmpty();
-        // The first answer may be that the sender's knowledge is too old; it brings the head to go on from.
+        // The first reply may be TooOld. It carries the head that the next commit needs.
         assertThat(idle.commit(List.of(Check.versionIs("a", before)), put("a"))).isNotInstanceOf(Committed.class);
         idle.conflict(List.of(Check.versionIs("a", before)), put("a"));
-        Committed back = idle.committed(List.of(Check.absent("a")), putText("a", "back"));
-        assertThat(back.head().isNewerThan(before)).isTrue();
+        Committed recreated = idle.committed(List.of(Check.absent("a")), putText("a", "back"));
+        assertThat(recreated.head().isNewerThan(before)).isTrue();
         assertThat(idle.history(before, 10)).isInstanceOf(Gone.class);
         assertThat(idle.entries()).containsOnlyKeys("a");
     }
@@ -234,7 +236,7 @@ abstract class HistoryCases {
     @Needs(TIME)
     @DisplayName("B44: a commit from before the topic was dropped is not applied again")
     void commitFromBeforeTheDropIsNotRepeated(StoreUnderTest store, TopicUnderTest topic) {
-        TopicUnderTest idle = topic.kept(TopicOptions.defaults().withIdleMillis(IDLE.toMillis()));
+        TopicUnderTest idle = topic.withOptions(TopicOptions.defaults().withIdleMillis(IDLE.toMillis()));
         idle.put("a", "1");
         Commit commit = idle.request(List.of(), Mutation.add("counter", 1));
         idle.committed(commit);
@@ -247,25 +249,25 @@ abstract class HistoryCases {
 
     @Test
     @Needs(TIME)
-    @DisplayName("B45: a topic that is followed, fenced, leased or used is not idle")
+    @DisplayName("B45: a topic with a subscriber, a fence, a lease or recent writes is not dropped")
     void topicInUseIsNotIdle(StoreUnderTest store) {
         TopicOptions options = TopicOptions.defaults().withIdleMillis(IDLE.toMillis());
-        TopicUnderTest followed = store.topic("followed").kept(options);
-        TopicUnderTest fenced = store.topic("fenced").kept(options);
-        TopicUnderTest held = store.topic("leased").kept(options);
-        TopicUnderTest written = store.topic("written").kept(options);
-        followed.put("a", "1");
+        TopicUnderTest subscribed = store.topic("followed").withOptions(options);
+        TopicUnderTest fenced = store.topic("fenced").withOptions(options);
+        TopicUnderTest held = store.topic("leased").withOptions(options);
+        TopicUnderTest written = store.topic("written").withOptions(options);
+        subscribed.put("a", "1");
         fenced.committed(List.of(Check.fence("lock", new Version(1, 1, 1))), put("a"));
         held.apply(put("a"), leased("lease", "1", "id", IDLE.multipliedBy(10)));
 
-        try (RecordingFollower follower = followed.followEntries()) {
+        try (RecordingSubscriber subscriber = subscribed.followEntries()) {
             for (int i = 0; i < 4; i++) {
                 written.put("a", "" + i);
                 store.advance(IDLE.minusSeconds(10));
             }
-            follower.awaitState(FeedState.CURRENT);
-            assertThat(follower.resets()).isEmpty();
-            assertThat(List.of(followed, fenced, held, written))
+            subscriber.awaitState(FeedState.CURRENT);
+            assertThat(subscriber.resets()).isEmpty();
+            assertThat(List.of(subscribed, fenced, held, written))
                     .allSatisfy(topic -> assertThat(topic.text("a")).isNotNull());
         }
     }

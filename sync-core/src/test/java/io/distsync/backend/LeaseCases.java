@@ -27,8 +27,8 @@ abstract class LeaseCases {
 
     @Test
     @Needs(TIME)
-    @DisplayName("S10: keep keeps the lease with the time it has left")
-    void keptLeaseRunsOn(StoreUnderTest store, TopicUnderTest topic) {
+    @DisplayName("S10: LeaseRule.keep preserves the lease and its remaining time")
+    void keepPreservesTheRemainingTime(StoreUnderTest store, TopicUnderTest topic) {
         topic.put(KEY, "1", "lease", TTL);
         store.advance(TTL.dividedBy(2));
 
@@ -43,7 +43,7 @@ abstract class LeaseCases {
 
     @Test
     @Needs(TIME)
-    @DisplayName("S10: set replaces the lease: the new time counts, the old id is gone")
+    @DisplayName("S10: LeaseRule.set replaces the id and the time to live of the lease")
     void replacedLeaseIsGone(StoreUnderTest store, TopicUnderTest topic) {
         topic.put(KEY, "1", "old", TTL);
 
@@ -60,8 +60,8 @@ abstract class LeaseCases {
 
     @Test
     @Needs(TIME)
-    @DisplayName("S10: set with the same id gives the full time again")
-    void resetLeaseStartsOver(StoreUnderTest store, TopicUnderTest topic) {
+    @DisplayName("S10: LeaseRule.set with the same id restarts the time to live")
+    void setWithTheSameIdRestartsTheLease(StoreUnderTest store, TopicUnderTest topic) {
         topic.put(KEY, "1", "lease", TTL);
         store.advance(TTL.minus(SHORT));
         topic.put(KEY, "2", "lease", TTL);
@@ -74,7 +74,7 @@ abstract class LeaseCases {
 
     @Test
     @Needs(TIME)
-    @DisplayName("S10: none clears the lease")
+    @DisplayName("S10: LeaseRule.none removes the lease")
     void clearedLeaseIsGone(StoreUnderTest store, TopicUnderTest topic) {
         topic.put(KEY, "1", "lease", TTL);
 
@@ -88,8 +88,8 @@ abstract class LeaseCases {
 
     @Test
     @Needs(TIME)
-    @DisplayName("S10: keep gives no lease where there is none, nor one from before a deletion")
-    void keepInventsNoLease(StoreUnderTest store, TopicUnderTest topic) {
+    @DisplayName("S10: LeaseRule.keep neither creates a lease nor restores the lease of a deleted entry")
+    void keepCreatesNoLease(StoreUnderTest store, TopicUnderTest topic) {
         topic.put(KEY, "1", "lease", TTL);
         topic.delete(KEY);
 
@@ -103,8 +103,8 @@ abstract class LeaseCases {
 
     @Test
     @Needs(TIME)
-    @DisplayName("S10: add keeps, sets or clears like put")
-    void additionFollowsItsLeaseRule(StoreUnderTest store, TopicUnderTest topic) {
+    @DisplayName("S10: add applies its lease rule in the same way as put")
+    void additionAppliesItsLeaseRule(StoreUnderTest store, TopicUnderTest topic) {
         topic.apply(Mutation.add(KEY, 1, LeaseRule.set("lease", TTL)));
         topic.apply(Mutation.add(KEY, 1));
         assertThat(leaseId(topic)).isEqualTo("lease");
@@ -119,31 +119,31 @@ abstract class LeaseCases {
 
     @Test
     @Needs(TIME)
-    @DisplayName("S11: an expiry is one change with a revision of its own, in time, though nobody reads")
+    @DisplayName("S11: an expiry arrives on time as one change with its own revision, even without reads")
     void expiryIsOneChange(StoreUnderTest store, TopicUnderTest topic) {
         Version written = topic.put(KEY, "1", "lease", TTL);
 
-        try (RecordingFollower follower = topic.followEntries()) {
-            follower.awaitState(FeedState.CURRENT);
+        try (RecordingSubscriber subscriber = topic.followEntries()) {
+            subscriber.awaitState(FeedState.CURRENT);
             store.advancePast(TTL);
-            follower.await("an expiry", () -> !follower.changes().isEmpty());
+            subscriber.await("an expiry", () -> !subscriber.changes().isEmpty());
 
-            Change expiry = follower.changes().get(0);
+            Change expiry = subscriber.changes().get(0);
             assertThat(expiry)
                     .isEqualTo(new Change(
                             expiry.version(), written.link(), KEY, written, null, Cause.EXPIRED, RequestId.NONE, 0, 1));
             assertThat(expiry.version().revision()).isEqualTo(written.revision() + 1);
 
             store.advancePast(TTL);
-            follower.awaitAt(topic.put("marker", "1"));
-            assertThat(follower.changes()).hasSize(2);
-            assertThat(follower.texts()).containsOnlyKeys("marker");
+            subscriber.awaitAt(topic.put("marker", "1"));
+            assertThat(subscriber.changes()).hasSize(2);
+            assertThat(subscriber.texts()).containsOnlyKeys("marker");
         }
     }
 
     @Test
     @Needs(TIME)
-    @DisplayName("S11: an expiry is in the log though nobody followed either")
+    @DisplayName("S11: an expiry is logged even without subscribers")
     void expiryIsLoggedUnobserved(StoreUnderTest store, TopicUnderTest topic) {
         Version written = topic.put(KEY, "1", "lease", TTL);
 
@@ -154,7 +154,7 @@ abstract class LeaseCases {
 
     @Test
     @Needs(TIME)
-    @DisplayName("S11: an entry lives to the last moment of its lease, and not to the next")
+    @DisplayName("S11: an entry expires exactly at the end of its lease")
     void entryLivesUntilItIsDue(StoreUnderTest store, TopicUnderTest topic) {
         topic.put(KEY, "1", "lease", TTL);
 
@@ -168,7 +168,7 @@ abstract class LeaseCases {
 
     @Test
     @Needs(TIME)
-    @DisplayName("B23: whatever touches a due entry expires it first")
+    @DisplayName("B23: a mutation of an overdue entry expires the entry first")
     void touchingADueEntryExpiresItFirst(StoreUnderTest store, TopicUnderTest topic) {
         topic.apply(
                 leased("put", "1", "lease", SHORT),
@@ -194,7 +194,7 @@ abstract class LeaseCases {
 
     @Test
     @Needs(TIME)
-    @DisplayName("B23: neither a range nor a commit's selection shows a due entry; both expire it")
+    @DisplayName("B23: a range read and the selection of a commit expire overdue entries and omit them")
     void selectionsShowNoDueEntry(StoreUnderTest store, TopicUnderTest topic) {
         topic.apply(put("a"), leased("b", "1", "lease", SHORT), put("c"), leased("d", "1", "lease", SHORT));
         store.advance(SHORT);
@@ -215,7 +215,7 @@ abstract class LeaseCases {
 
     @Test
     @Needs(TIME)
-    @DisplayName("B24: keepAlive gives the full time again, without a change")
+    @DisplayName("B24: keepAlive restores the full time to live without producing a change")
     void keepAliveRenewsWithoutAChange(StoreUnderTest store, TopicUnderTest topic) {
         Version written = topic.put(KEY, "1", "lease", TTL);
 
@@ -232,7 +232,7 @@ abstract class LeaseCases {
 
     @Test
     @Needs(TIME)
-    @DisplayName("B25: keepAlive never revives a due lease, noticed or not")
+    @DisplayName("B25: keepAlive does not revive an overdue lease, before or after the sweep")
     void keepAliveRevivesNothing(StoreUnderTest store, TopicUnderTest topic) {
         Lease lease = topic.lease(KEY, "lease");
         topic.put(KEY, "1", "lease", SHORT);
@@ -247,8 +247,8 @@ abstract class LeaseCases {
     }
 
     @Test
-    @DisplayName("B26: keepAlive tells which of many leases are gone: deleted, replaced, cleared, never granted")
-    void keepAliveTellsWhatIsGone(StoreUnderTest store, TopicUnderTest topic) {
+    @DisplayName("B26: keepAlive returns the leases that were deleted, replaced, removed or never granted")
+    void keepAliveReturnsTheLostLeases(StoreUnderTest store, TopicUnderTest topic) {
         TopicUnderTest other = store.topic("other");
         topic.apply(
                 leased("held", "1", "id", LONG),
@@ -285,7 +285,7 @@ abstract class LeaseCases {
 
     @Test
     @Needs(TIME)
-    @DisplayName("B27: hundreds of entries due at once expire once each")
+    @DisplayName("B27: hundreds of entries with the same deadline each expire once")
     void manyDueEntriesExpireOnceEach(StoreUnderTest store, TopicUnderTest topic) {
         List<Mutation> mutations = new ArrayList<>();
         for (int i = 0; i < 250; i++) {
@@ -293,12 +293,12 @@ abstract class LeaseCases {
         }
         Version written = topic.apply(mutations.toArray(Mutation[]::new));
 
-        try (RecordingFollower follower = topic.followEntries()) {
-            follower.awaitState(FeedState.CURRENT);
+        try (RecordingSubscriber subscriber = topic.followEntries()) {
+            subscriber.awaitState(FeedState.CURRENT);
             for (int i = 0; i < 5; i++) {
                 store.advancePast(TTL);
             }
-            follower.await("250 expiries", () -> follower.changes().size() == 250);
+            subscriber.await("250 expiries", () -> subscriber.changes().size() == 250);
         }
 
         assertThat(topic.entries()).isEmpty();
@@ -307,8 +307,8 @@ abstract class LeaseCases {
 
     @Test
     @Needs(TIME)
-    @DisplayName("B27: a commit that meets many due entries of others is not held up by them")
-    void commitBesideManyDueEntriesWorks(StoreUnderTest store, TopicUnderTest topic) {
+    @DisplayName("B27: many overdue entries do not block a commit")
+    void overdueEntriesDoNotBlockACommit(StoreUnderTest store, TopicUnderTest topic) {
         List<Mutation> mutations = new ArrayList<>();
         for (int i = 0; i < 250; i++) {
             mutations.add(leased("k" + i, "1", "lease", SHORT));
@@ -324,7 +324,7 @@ abstract class LeaseCases {
 
     @Test
     @Needs(TIME)
-    @DisplayName("B28: sequential keys are leased like others")
+    @DisplayName("B28: an entry with a sequential key can have a lease")
     void sequentialKeysExpire(StoreUnderTest store, TopicUnderTest topic) {
         Committed committed =
                 topic.committed(List.of(), Mutation.putSequential("q/", payload("waiter"), LeaseRule.set("me", TTL)));
@@ -351,19 +351,19 @@ abstract class LeaseCases {
 
     @Test
     @Needs({TIME, Capability.WALL_CLOCK})
-    @DisplayName("F18: a jump of the wall clock neither ends nor prolongs a lease, and moves no revision back")
-    void wallClockJumpsDoNotCount(StoreUnderTest store, TopicUnderTest topic) {
+    @DisplayName("F18: a wall clock jump does not shorten or extend a lease, and revisions keep increasing")
+    void wallClockJumpsDoNotAffectLeases(StoreUnderTest store, TopicUnderTest topic) {
         topic.put(KEY, "1", "lease", TTL);
-        try (RecordingFollower follower = topic.followEntries()) {
+        try (RecordingSubscriber subscriber = topic.followEntries()) {
             store.fixture().jumpWallClock(LONG);
             assertThat(topic.text(KEY)).isEqualTo("1");
             topic.put("a", "1");
             store.fixture().jumpWallClock(LONG.multipliedBy(-2));
-            follower.awaitAt(topic.put("a", "2")).verifyHolds(topic);
+            subscriber.awaitAt(topic.put("a", "2")).assertMatches(topic);
 
             store.advancePast(TTL);
             assertThat(topic.entry(KEY)).isNull();
-            assertThat(follower.resets()).isEmpty();
+            assertThat(subscriber.resets()).isEmpty();
         }
     }
 

@@ -27,7 +27,7 @@ import org.junit.jupiter.api.Test;
 abstract class LimitCases {
 
     @Test
-    @DisplayName("S15: a payload over the limit is rejected with the limit named; one at the limit is written")
+    @DisplayName("S15: a payload at the limit is written, and a larger payload is rejected with the limit named")
     void payloadOverTheLimitIsRejected(TopicUnderTest topic) {
         int limit = topic.client().info().maxPayloadBytes();
 
@@ -38,7 +38,7 @@ abstract class LimitCases {
     }
 
     @Test
-    @DisplayName("S30: the limit holds for all payloads of a commit together")
+    @DisplayName("S30: the size limit applies to the sum of all payloads in a commit")
     void payloadsOfACommitAreCountedTogether(TopicUnderTest topic) {
         int limit = topic.client().info().maxPayloadBytes();
         Payload half = Payload.ofBytes(new byte[limit / 2 + 1]);
@@ -58,7 +58,7 @@ abstract class LimitCases {
     }
 
     @Test
-    @DisplayName("S30: a commit of 256 mutations is applied, one of 257 cannot be made")
+    @DisplayName("S30: a commit can have 256 mutations but not 257")
     void commitHasAtMost256Mutations(TopicUnderTest topic) {
         List<Mutation> most = Collections.nCopies(Limits.MAX_MUTATIONS, Mutation.add("counter", 1));
 
@@ -74,12 +74,12 @@ abstract class LimitCases {
     }
 
     @Test
-    @DisplayName("S20: after close every operation fails as not applied, and nothing more is told")
-    void closedClientRefuses(StoreUnderTest store, TopicUnderTest topic) {
+    @DisplayName("S20: after close, every operation fails as not applied")
+    void closedClientFailsEveryOperation(StoreUnderTest store, TopicUnderTest topic) {
         topic.put("a", "1");
-        RecordingFollower follower = topic.followEntries().awaitState(FeedState.CURRENT);
+        RecordingSubscriber subscriber = topic.followEntries().awaitState(FeedState.CURRENT);
         Commit commit = topic.request(List.of(), put("a"));
-        store.willNotAnswer();
+        store.skipTopicInvariants();
 
         store.client().close();
         store.client().close();
@@ -89,15 +89,15 @@ abstract class LimitCases {
         assertThatThrownBy(() -> topic.history(Version.ABSENT, 1)).isInstanceOf(NotAppliedException.class);
         assertThatThrownBy(() -> topic.keepAlive(topic.lease("a", "id"))).isInstanceOf(NotAppliedException.class);
         assertThatThrownBy(topic::followEntries).isInstanceOf(NotAppliedException.class);
-        follower.close();
-        follower.close();
+        subscriber.close();
+        subscriber.close();
     }
 
     @Test
-    @DisplayName("S20: close during full-speed writes: each commit is acknowledged or fails typed, none hangs")
-    void closeDuringWritesLeavesNothingOpen(StoreUnderTest store, TopicUnderTest topic) {
-        store.willNotAnswer();
-        RecordingFollower follower = topic.followEntries();
+    @DisplayName("S20: every commit that races with close either succeeds or fails with a SyncException")
+    void closeDuringWritesCompletesEveryCommit(StoreUnderTest store, TopicUnderTest topic) {
+        store.skipTopicInvariants();
+        RecordingSubscriber subscriber = topic.followEntries();
         try (Workers workers = Workers.start(3, worker -> {
             for (int i = 0; i < 200; i++) {
                 if (worker == 0 && i == 50) {
@@ -113,11 +113,11 @@ abstract class LimitCases {
             workers.join();
         }
         assertThatThrownBy(topic::head).isInstanceOf(NotAppliedException.class);
-        follower.close();
+        subscriber.close();
     }
 
     @Test
-    @DisplayName("B52: a bad topic name is an illegal argument of every operation, before any I/O")
+    @DisplayName("B52: every operation throws IllegalArgumentException for an invalid topic name, before any I/O")
     void badTopicNamesAreIllegal(StoreUnderTest store) {
         SyncBackend client = store.client();
         for (String name : List.of("", "a b", "ä", "a{b}", "a\n", "*", "x".repeat(Limits.MAX_TOPIC_LENGTH + 1))) {
@@ -128,7 +128,7 @@ abstract class LimitCases {
             assertThatIllegalArgumentException()
                     .isThrownBy(() -> client.keepAlive(List.of(new Lease(name, "a", "id"))));
             assertThatIllegalArgumentException().isThrownBy(() -> {
-                try (Subscription ignored = client.follow(name, Version.ABSENT, Scope.entries(), silent())) {
+                try (Subscription ignored = client.follow(name, Version.ABSENT, Scope.entries(), noOpListener())) {
                     assertThat(ignored).isNotNull();
                 }
             });
@@ -136,21 +136,21 @@ abstract class LimitCases {
     }
 
     @Test
-    @DisplayName("B52: every character a topic name may have, and the longest name, work")
+    @DisplayName("B52: a topic name of maximum length with every allowed character works")
     void longestTopicNameWorks(StoreUnderTest store) {
         String characters = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789._-:/";
         String start = store.topic("names/").name() + characters;
         String name = start + "x".repeat(Limits.MAX_TOPIC_LENGTH - start.length());
         TopicUnderTest topic = new TopicUnderTest(store, store.client(), name);
 
-        try (RecordingFollower follower = topic.followEntries()) {
-            follower.awaitAt(topic.put("a", "1")).verifyHolds(topic);
+        try (RecordingSubscriber subscriber = topic.followEntries()) {
+            subscriber.awaitAt(topic.put("a", "1")).assertMatches(topic);
         }
         TopicInvariants.verify(topic);
     }
 
     @Test
-    @DisplayName("B53: keys have at most 1,024 characters, prefixes of sequential keys 19 less")
+    @DisplayName("B53: a key has at most 1,024 characters, and the prefix of a sequential key has 19 fewer")
     void keysAreLimited(TopicUnderTest topic) {
         String longest = "k".repeat(Limits.MAX_KEY_LENGTH);
         String prefix = "p".repeat(Limits.MAX_KEY_LENGTH - Limits.SEQUENCE_DIGITS);
@@ -168,7 +168,7 @@ abstract class LimitCases {
     }
 
     @Test
-    @DisplayName("B59: headers have at most 1,024 characters, 16 names, and none that is the library's own")
+    @DisplayName("B59: headers are limited to 1,024 characters and 16 names, and must not use a reserved name")
     void headersAreLimited(TopicUnderTest topic) {
         Map<String, String> longest = Map.of("n", "v".repeat(Limits.MAX_HEADERS_LENGTH - 1));
         Committed committed = topic.committed(withHeaders(topic, longest));
@@ -185,16 +185,16 @@ abstract class LimitCases {
         }
         Commit without = topic.request(List.of(), put("a"), put("b"));
         assertThatIllegalArgumentException()
-                .as("headers for one mutation of two")
-                .isThrownBy(() -> TopicUnderTest.with(List.of(Map.of("n", "v")), without));
+                .as("one header map for two mutations")
+                .isThrownBy(() -> TopicUnderTest.withHeaders(List.of(Map.of("n", "v")), without));
     }
 
     private static Commit withHeaders(TopicUnderTest topic, Map<String, String> headers) {
-        return TopicUnderTest.with(List.of(headers), topic.request(List.of(), put("a")));
+        return TopicUnderTest.withHeaders(List.of(headers), topic.request(List.of(), put("a")));
     }
 
     @Test
-    @DisplayName("B54: pages, leases and history limits out of range cannot be asked for")
+    @DisplayName("B54: page sizes, lease durations and history limits outside their range are rejected")
     void rangesOfArgumentsAreChecked(TopicUnderTest topic) {
         assertThatIllegalArgumentException().isThrownBy(() -> Selection.first("", 0));
         assertThatIllegalArgumentException().isThrownBy(() -> Selection.first("", Limits.MAX_PAGE + 1));
@@ -208,51 +208,51 @@ abstract class LimitCases {
     }
 
     @Test
-    @DisplayName("B55: null is refused at once, and harms nothing")
-    void nullIsRefused(StoreUnderTest store, TopicUnderTest topic) {
+    @DisplayName("B55: a null argument is rejected immediately and has no effect")
+    void nullIsRejected(StoreUnderTest store, TopicUnderTest topic) {
         SyncBackend client = store.client();
         topic.put("a", "1");
 
-        assertThatNullPointerException().isThrownBy(() -> client.read(nothing(), Selection.none()));
-        assertThatNullPointerException().isThrownBy(() -> client.read(topic.name(), nothing()));
-        assertThatNullPointerException().isThrownBy(() -> client.commit(nothing()));
-        assertThatNullPointerException().isThrownBy(() -> client.history(nothing(), Version.ABSENT, 1));
-        assertThatNullPointerException().isThrownBy(() -> client.history(topic.name(), nothing(), 1));
-        assertThatNullPointerException().isThrownBy(() -> client.keepAlive(nothing()));
-        assertNotFollowed(client, nothing(), Version.ABSENT, Scope.entries(), silent());
-        assertNotFollowed(client, topic.name(), nothing(), Scope.entries(), silent());
-        assertNotFollowed(client, topic.name(), Version.ABSENT, nothing(), silent());
-        assertNotFollowed(client, topic.name(), Version.ABSENT, Scope.entries(), nothing());
+        assertThatNullPointerException().isThrownBy(() -> client.read(nullValue(), Selection.none()));
+        assertThatNullPointerException().isThrownBy(() -> client.read(topic.name(), nullValue()));
+        assertThatNullPointerException().isThrownBy(() -> client.commit(nullValue()));
+        assertThatNullPointerException().isThrownBy(() -> client.history(nullValue(), Version.ABSENT, 1));
+        assertThatNullPointerException().isThrownBy(() -> client.history(topic.name(), nullValue(), 1));
+        assertThatNullPointerException().isThrownBy(() -> client.keepAlive(nullValue()));
+        assertFollowRejectsNull(client, nullValue(), Version.ABSENT, Scope.entries(), noOpListener());
+        assertFollowRejectsNull(client, topic.name(), nullValue(), Scope.entries(), noOpListener());
+        assertFollowRejectsNull(client, topic.name(), Version.ABSENT, nullValue(), noOpListener());
+        assertFollowRejectsNull(client, topic.name(), Version.ABSENT, Scope.entries(), nullValue());
         assertThat(topic.put("a", "2").revision()).isEqualTo(2);
     }
 
-    private static void assertNotFollowed(
+    private static void assertFollowRejectsNull(
             SyncBackend client, String topic, Version after, Scope scope, ChangeListener listener) {
         assertThatNullPointerException()
                 .isThrownBy(() -> client.follow(topic, after, scope, listener).close());
     }
 
     @Test
-    @DisplayName("B56: what the backend says of itself is at hand without waiting")
-    void infoIsAtHand(StoreUnderTest store) {
+    @DisplayName("B56: info returns without waiting for the store")
+    void infoDoesNotBlock(StoreUnderTest store) {
         BackendInfo info = store.client().info();
 
         assertThat(info.name()).isNotBlank();
         assertThat(info.maxPayloadBytes()).isPositive();
         Awaitility.await()
                 .untilAsserted(
-                        () -> // it may have to connect first
+                        () -> // the client may still be connecting
                         assertThat(store.client().info().unreachableSince()).isNull());
         assertThatCode(() -> store.client().info()).doesNotThrowAnyException();
     }
 
-    @SuppressWarnings({"NullAway", "TypeParameterUnusedInFormals"}) // what a caller without null checks may pass
-    private static <T> T nothing() {
-        @Nullable T nothing = null;
-        return nothing;
+    @SuppressWarnings({"NullAway", "TypeParameterUnusedInFormals"}) // simulates a caller without null checks
+    private static <T> T nullValue() {
+        @Nullable T nullValue = null;
+        return nullValue;
     }
 
-    private static ChangeListener silent() {
+    private static ChangeListener noOpListener() {
         return new ChangeListener() {
             @Override
             public void onSnapshot(Page page) {}

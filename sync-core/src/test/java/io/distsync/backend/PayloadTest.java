@@ -13,7 +13,7 @@ class PayloadTest {
     private final CountingFormat format = new CountingFormat();
 
     @Test
-    void anObjectIsNeverEncodedUnlessItsBytesAreAskedFor() {
+    void anObjectIsEncodedLazily() {
         Payload payload = Payload.of("text", format);
         assertThat(payload.value(format)).isSameAs(payload.value(format));
         assertThat(payload.knownSize()).isEqualTo(-1);
@@ -46,7 +46,7 @@ class PayloadTest {
     }
 
     @Test
-    void undecodableBytesFailEveryTimeAndStay() {
+    void undecodableBytesFailEveryTimeAndAreRetained() {
         Payload payload = Payload.ofBytes(bytes("many"));
         NumberFormat numbers = new NumberFormat();
         for (int i = 0; i < 2; i++) {
@@ -65,7 +65,7 @@ class PayloadTest {
     }
 
     @Test
-    void equalContentIsEqualInWhateverForm() {
+    void equalityIgnoresTheForm() {
         Payload object = Payload.of("text", format);
         Payload bytes = Payload.ofBytes(bytes("text"));
         assertThat(object)
@@ -78,7 +78,7 @@ class PayloadTest {
     }
 
     @Test
-    void textDoesNotShowTheContent() {
+    void toStringOmitsTheContent() {
         Payload payload = Payload.of("secret", format);
         assertThat(payload.toString()).doesNotContain("secret");
         payload.bytes();

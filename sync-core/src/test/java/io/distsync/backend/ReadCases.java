@@ -21,20 +21,21 @@ import org.junit.jupiter.api.Test;
 abstract class ReadCases {
 
     @Test
-    @DisplayName("S32: pages of a large topic, read during writes, add up to a consistent state")
+    @DisplayName("S32: pages read during writes, combined with the later changes, form a consistent state")
     void pagesReadDuringWritesAddUp(TopicUnderTest topic) {
-        TopicUnderTest kept = topic.kept(TopicOptions.defaults().withRetention(TopicOptions.Retention.everything()));
-        fillWithKeys(kept, 2_000);
+        TopicUnderTest configured =
+                topic.withOptions(TopicOptions.defaults().withRetention(TopicOptions.Retention.everything()));
+        fillWithKeys(configured, 2_000);
         Random random = new Random(7);
         Map<String, Version> collected = new HashMap<>();
         Version first;
 
         try (Workers writer = Workers.repeat(i -> {
             String key = key(random.nextInt(2_200));
-            kept.apply(i % 3 == 0 ? Mutation.delete(key) : putText(key, "new " + i), putText("zz", "" + i));
+            configured.apply(i % 3 == 0 ? Mutation.delete(key) : putText(key, "new " + i), putText("zz", "" + i));
         })) {
             String after = null;
-            Page page = kept.read(new Range("", after, 100, Order.ASCENDING));
+            Page page = configured.read(new Range("", after, 100, Order.ASCENDING));
             first = page.head();
             while (true) {
                 for (Entry entry : page.entries()) {
@@ -44,11 +45,11 @@ abstract class ReadCases {
                 if (!page.more()) {
                     break;
                 }
-                page = kept.read(new Range("", after, 100, Order.ASCENDING));
+                page = configured.read(new Range("", after, 100, Order.ASCENDING));
             }
             writer.stop();
         }
-        for (Change change : kept.log(first)) {
+        for (Change change : configured.log(first)) {
             Version held = collected.getOrDefault(change.key(), Version.ABSENT);
             if (change.version().isNewerThan(held)) {
                 if (change.isTombstone()) {
@@ -60,13 +61,13 @@ abstract class ReadCases {
         }
 
         Map<String, Version> stored = new HashMap<>();
-        kept.entries().forEach((key, entry) -> stored.put(key, entry.version()));
+        configured.entries().forEach((key, entry) -> stored.put(key, entry.version()));
         assertThat(collected).isEqualTo(stored);
     }
 
     @Test
-    @DisplayName("B30: keys are read in the order asked, as far as they exist")
-    void keysAreReadInTheOrderAsked(TopicUnderTest topic) {
+    @DisplayName("B30: a read returns the existing keys in the requested order")
+    void keysAreReadInTheRequestedOrder(TopicUnderTest topic) {
         Version head = topic.apply(put("a"), put("b"), put("c"));
 
         Page page = topic.read(Selection.keys("c", "x", "a"));
@@ -77,7 +78,7 @@ abstract class ReadCases {
     }
 
     @Test
-    @DisplayName("B30: nothing but the head is a selection too")
+    @DisplayName("B30: an empty selection returns only the head")
     void headAloneCanBeRead(TopicUnderTest topic) {
         Version head = topic.put("a", "1");
 
@@ -85,8 +86,8 @@ abstract class ReadCases {
     }
 
     @Test
-    @DisplayName("B31: a range has a prefix, a beginning, a limit and a direction")
-    void rangesAreCutAsAsked(TopicUnderTest topic) {
+    @DisplayName("B31: a range applies its prefix, start key, limit and order")
+    void rangeAppliesItsBounds(TopicUnderTest topic) {
         topic.apply(put("a"), put("b/1"), put("b/2"), put("b/3"), put("b"), put("b0"), put("c"));
 
         assertRange(topic, new Range("b/", null, 10, Order.ASCENDING), false, "b/1", "b/2", "b/3");
@@ -104,8 +105,8 @@ abstract class ReadCases {
     }
 
     @Test
-    @DisplayName("B31: a beginning outside the prefix cuts nothing, or all")
-    void beginningOutsideThePrefixIsHarmless(TopicUnderTest topic) {
+    @DisplayName("B31: a start key outside the prefix selects either all entries or none")
+    void startKeyOutsideThePrefixSelectsAllOrNone(TopicUnderTest topic) {
         topic.apply(put("a"), put("b/1"), put("b/2"), put("c"));
 
         assertRange(topic, new Range("b/", "a", 5, Order.ASCENDING), false, "b/1", "b/2");
@@ -141,7 +142,7 @@ abstract class ReadCases {
     }
 
     @Test
-    @DisplayName("B33: paging in either direction shows every entry once")
+    @DisplayName("B33: paging in either direction returns every entry once")
     void pagingShowsEveryEntryOnce(TopicUnderTest topic) {
         fillWithKeys(topic, 230);
 
@@ -162,7 +163,7 @@ abstract class ReadCases {
     }
 
     @Test
-    @DisplayName("B34: a read is as new as every commit that was acknowledged before it")
+    @DisplayName("B34: a read reflects every commit that was acknowledged before the read")
     void readsSeeAcknowledgedCommits(TopicUnderTest topic) {
         try (Workers workers = Workers.start(4, worker -> {
             for (int i = 0; i < 100; i++) {
@@ -199,6 +200,6 @@ abstract class ReadCases {
     private static void assertRange(TopicUnderTest topic, Range range, boolean more, String... keys) {
         Page page = topic.read(range);
         assertThat(page.entries()).as("%s", range).extracting(Entry::key).containsExactly(keys);
-        assertThat(page.more()).as("more behind %s", range).isEqualTo(more);
+        assertThat(page.more()).as("more entries after %s", range).isEqualTo(more);
     }
 }

@@ -19,28 +19,28 @@ import org.junit.jupiter.api.Test;
 abstract class RequestMemoryCases {
 
     @Test
-    @DisplayName("S13: a repeated commit gets the first outcome, and there is one change")
-    void repeatGetsTheFirstOutcome(TopicUnderTest topic) {
+    @DisplayName("S13: a retry returns the original outcome and adds no changes")
+    void retryReturnsTheOriginalOutcome(TopicUnderTest topic) {
         Commit commit = topic.request(List.of(Check.absent("a")), put("a"), Mutation.delete("nothing"), put("b"));
 
         Committed first = topic.committed(commit);
-        Committed again = topic.committed(copy(commit));
+        Committed retried = topic.committed(copy(commit));
 
-        assertThat(again.head()).isEqualTo(first.head());
-        assertThat(again.outcomes()).isEqualTo(first.outcomes());
+        assertThat(retried.head()).isEqualTo(first.head());
+        assertThat(retried.outcomes()).isEqualTo(first.outcomes());
         assertThat(topic.log(Version.ABSENT)).hasSize(2);
     }
 
     @Test
     @Needs(Capability.LOST_REPLY)
-    @DisplayName("S13: the reply is lost after the commit: unknown, and the repeat returns the first result")
-    void lostReplyIsUnknownAndTheRepeatTells(StoreUnderTest store, TopicUnderTest topic) {
+    @DisplayName("S13: a lost reply makes the outcome unknown, and a retry returns the original outcome")
+    void retryResolvesALostReply(StoreUnderTest store, TopicUnderTest topic) {
         topic.put("a", "before");
         Commit commit = topic.request(List.of(), Mutation.add("counter", 1));
 
         store.loseNextReply(store.client());
         assertThatThrownBy(() -> topic.send(commit)).isInstanceOf(OutcomeUnknownException.class);
-        CommitResult repeated = StoreUnderTest.insist(store.client(), commit);
+        CommitResult repeated = StoreUnderTest.commitWithRetries(store.client(), commit);
 
         assertThat(repeated).isInstanceOf(Committed.class);
         assertThat(topic.text("counter")).isEqualTo("1");
@@ -48,7 +48,7 @@ abstract class RequestMemoryCases {
     }
 
     @Test
-    @DisplayName("S14: a request id with other content is rejected, and nothing changes")
+    @DisplayName("S14: reusing a request id for different content is rejected and changes nothing")
     void requestIdWithOtherContentIsRejected(TopicUnderTest topic) {
         Commit commit = topic.request(List.of(Check.absent("a")), putText("a", "first"));
         Committed first = topic.committed(commit);
@@ -77,8 +77,8 @@ abstract class RequestMemoryCases {
 
     @Test
     @Needs(Capability.REFUSAL)
-    @DisplayName("S23: a request the store refuses for a passing reason is not applied, and can be repeated")
-    void refusedRequestIsNotApplied(StoreUnderTest store, TopicUnderTest topic) {
+    @DisplayName("S23: a commit that fails with a transient error is not applied and can be retried")
+    void transientFailureIsNotApplied(StoreUnderTest store, TopicUnderTest topic) {
         Commit commit = topic.request(List.of(), Mutation.add("counter", 1));
 
         store.refuseNext(store.client());
@@ -90,16 +90,16 @@ abstract class RequestMemoryCases {
     }
 
     @Test
-    @DisplayName("S27: another commit of the key between a commit and its repeat: still the first outcome")
-    void repeatAfterAnotherCommitGetsTheFirstOutcome(TopicUnderTest topic) {
+    @DisplayName("S27: a retry returns the original outcome even after another commit changed the key")
+    void retryAfterAnotherCommitReturnsTheOriginalOutcome(TopicUnderTest topic) {
         Commit commit = topic.request(List.of(Check.absent("a")), putText("a", "mine"));
         Committed first = topic.committed(commit);
         Version later = topic.apply(putText("a", "theirs"), put("b"));
 
-        Committed again = topic.committed(copy(commit));
+        Committed retried = topic.committed(copy(commit));
 
-        assertThat(again.outcomes()).isEqualTo(first.outcomes());
-        assertThat(again.head()).isEqualTo(first.head());
+        assertThat(retried.outcomes()).isEqualTo(first.outcomes());
+        assertThat(retried.head()).isEqualTo(first.head());
         assertThat(topic.text("a")).isEqualTo("theirs");
         assertThat(topic.head()).isEqualTo(later);
     }
@@ -107,51 +107,51 @@ abstract class RequestMemoryCases {
     @Test
     @DisplayName("S27: the outcome is remembered for as many revisions as the topic retains")
     void outcomeIsRememberedThroughTheRetention(TopicUnderTest topic) {
-        TopicUnderTest kept = topic.keptShort();
-        kept.forget();
-        Commit commit = kept.request(List.of(), Mutation.add("counter", 1));
-        Committed first = kept.committed(commit);
+        TopicUnderTest configured = topic.withMinimalRetention();
+        configured.fillPastRetention();
+        Commit commit = configured.request(List.of(), Mutation.add("counter", 1));
+        Committed first = configured.committed(commit);
         for (int i = 0; i < Limits.MAX_MUTATIONS - 1; i++) {
-            kept.put("other", "" + i);
+            configured.put("other", "" + i);
         }
 
-        Committed again = kept.committed(copy(commit));
+        Committed retried = configured.committed(copy(commit));
 
-        assertThat(again.outcomes()).isEqualTo(first.outcomes());
-        assertThat(kept.text("counter")).isEqualTo("1");
+        assertThat(retried.outcomes()).isEqualTo(first.outcomes());
+        assertThat(configured.text("counter")).isEqualTo("1");
     }
 
     @Test
-    @DisplayName("S28: a repeat older than the request memory is too old, and never applied again")
-    void repeatBeyondTheMemoryIsNotApplied(TopicUnderTest topic) {
-        TopicUnderTest kept = topic.keptShort();
-        kept.put("a", "before");
-        Commit commit = kept.request(List.of(), Mutation.add("counter", 1));
-        kept.committed(commit);
-        Version head = kept.forget();
+    @DisplayName("S28: a retry older than the request memory returns TooOld and is not applied again")
+    void retryBeyondTheMemoryIsNotApplied(TopicUnderTest topic) {
+        TopicUnderTest configured = topic.withMinimalRetention();
+        configured.put("a", "before");
+        Commit commit = configured.request(List.of(), Mutation.add("counter", 1));
+        configured.committed(commit);
+        Version head = configured.fillPastRetention();
 
-        CommitResult again = kept.send(copy(commit));
+        CommitResult retried = configured.send(copy(commit));
 
-        assertThat(again).isEqualTo(new TooOld(head));
-        assertThat(kept.text("counter")).isEqualTo("1");
-        assertThat(kept.head()).isEqualTo(head);
+        assertThat(retried).isEqualTo(new TooOld(head));
+        assertThat(configured.text("counter")).isEqualTo("1");
+        assertThat(configured.head()).isEqualTo(head);
     }
 
     @Test
-    @DisplayName("S28: a first attempt by a sender who knows too little is too old, and not applied")
-    void firstAttemptOfAnUninformedSenderIsTooOld(TopicUnderTest topic) {
-        TopicUnderTest kept = topic.keptShort();
-        Commit late = kept.request(List.of(), Mutation.add("counter", 1));
-        Version head = kept.forget();
+    @DisplayName("S28: a first attempt whose known version was trimmed returns TooOld and is not applied")
+    void firstAttemptWithATrimmedKnownVersionIsTooOld(TopicUnderTest topic) {
+        TopicUnderTest configured = topic.withMinimalRetention();
+        Commit late = configured.request(List.of(), Mutation.add("counter", 1));
+        Version head = configured.fillPastRetention();
 
-        assertThat(kept.send(late)).isEqualTo(new TooOld(head));
-        assertThat(kept.entry("counter")).isNull();
-        kept.committed(List.of(), Mutation.add("counter", 1));
+        assertThat(configured.send(late)).isEqualTo(new TooOld(head));
+        assertThat(configured.entry("counter")).isNull();
+        configured.committed(List.of(), Mutation.add("counter", 1));
     }
 
     @Test
-    @DisplayName("S29: put, delete, sequential put and add take effect once, however often they are repeated")
-    void repeatsOfUncheckedMutationsApplyOnce(TopicUnderTest topic) {
+    @DisplayName("S29: put, delete, sequential put and add take effect once, regardless of retries")
+    void retriesOfUncheckedMutationsApplyOnce(TopicUnderTest topic) {
         topic.put("gone", "soon");
         Commit commit = topic.request(
                 List.of(),
@@ -173,8 +173,8 @@ abstract class RequestMemoryCases {
     }
 
     @Test
-    @DisplayName("S29: repeats that race with their first attempt apply once")
-    void racingRepeatsApplyOnce(TopicUnderTest topic) {
+    @DisplayName("S29: a commit whose retries race with the first attempt is applied once")
+    void racingRetriesApplyOnce(TopicUnderTest topic) {
         for (int round = 1; round <= 50; round++) {
             Commit commit = topic.request(List.of(), Mutation.add("counter", 1));
             try (Workers workers = Workers.start(3, worker -> topic.committed(copy(commit)))) {
@@ -185,7 +185,7 @@ abstract class RequestMemoryCases {
     }
 
     @Test
-    @DisplayName("B20: a conflict is not remembered: the same commit may succeed later")
+    @DisplayName("B20: a conflict is not remembered, so the same commit may succeed later")
     void conflictIsNotRemembered(TopicUnderTest topic) {
         topic.put("a", "in the way");
         Commit commit = topic.request(List.of(Check.absent("a")), putText("a", "mine"));
@@ -198,20 +198,20 @@ abstract class RequestMemoryCases {
     }
 
     @Test
-    @DisplayName("B21: a repeat carries its selection too")
-    void repeatCarriesItsSelection(TopicUnderTest topic) {
+    @DisplayName("B21: the reply to a retry includes the selection")
+    void retryReturnsItsSelection(TopicUnderTest topic) {
         Commit commit = topic.request(List.of(), Selection.first("", 10), put("a"));
         topic.committed(commit);
         topic.put("b", "later");
 
-        Committed again = topic.committed(copy(commit));
+        Committed retried = topic.committed(copy(commit));
 
-        assertThat(again.selected().entries()).extracting(Entry::key).contains("a");
+        assertThat(retried.selected().entries()).extracting(Entry::key).contains("a");
     }
 
     @Test
-    @DisplayName("B22: senders are told apart: one sequence number, two senders, two commits")
-    void sendersAreToldApart(TopicUnderTest topic) {
+    @DisplayName("B22: commits from different senders with the same sequence number are all applied")
+    void sendersAreDistinguished(TopicUnderTest topic) {
         for (long sender = 1; sender <= 3; sender++) {
             topic.committed(Commit.of(
                     topic.name(),
@@ -224,8 +224,8 @@ abstract class RequestMemoryCases {
         assertThat(topic.text("counter")).isEqualTo("3");
     }
 
-    /** What arrives over a wire a second time: equal, but not the same object. */
+    /** Returns an equal but distinct commit, like a retry that arrives over the network. */
     private static Commit copy(Commit commit) {
-        return TopicUnderTest.with(commit.headers(), commit);
+        return TopicUnderTest.withHeaders(commit.headers(), commit);
     }
 }

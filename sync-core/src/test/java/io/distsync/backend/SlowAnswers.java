@@ -7,7 +7,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 
-/** A store that does at once what it is asked, and answers later. */
+/** A backend that executes each request immediately and delays the reply. */
 public final class SlowAnswers extends DelegatingBackend {
 
     private volatile Duration delay = Duration.ZERO;
@@ -16,31 +16,32 @@ public final class SlowAnswers extends DelegatingBackend {
         super(backend);
     }
 
-    /** Delays answers from now on. */
+    /** Sets the delay of all later replies. */
     public void delay(Duration value) {
         delay = value;
     }
 
     @Override
     public CompletionStage<Page> read(String topic, Selection selection) {
-        return later(super.read(topic, selection));
+        return delayed(super.read(topic, selection));
     }
 
     @Override
     public CompletionStage<CommitResult> commit(Commit commit) {
-        return later(super.commit(commit));
+        return delayed(super.commit(commit));
     }
 
     @Override
     public CompletionStage<List<Lease>> keepAlive(Collection<Lease> leases) {
-        return later(super.keepAlive(leases));
+        return delayed(super.keepAlive(leases));
     }
 
-    private <A> CompletionStage<A> later(CompletionStage<A> answer) {
-        Duration now = delay;
-        return now.isZero()
-                ? answer
-                : answer.whenCompleteAsync(
-                        (value, failure) -> {}, CompletableFuture.delayedExecutor(now.toNanos(), TimeUnit.NANOSECONDS));
+    private <A> CompletionStage<A> delayed(CompletionStage<A> reply) {
+        Duration currentDelay = delay;
+        return currentDelay.isZero()
+                ? reply
+                : reply.whenCompleteAsync(
+                        (value, failure) -> {},
+                        CompletableFuture.delayedExecutor(currentDelay.toNanos(), TimeUnit.NANOSECONDS));
     }
 }

@@ -13,21 +13,21 @@ import java.util.Objects;
 import java.util.UUID;
 import org.awaitility.Awaitility;
 
-/** What one case works with: a store, its clients, the topics used, the followers opened. */
+/** The resources of one test case: the store, its clients, the topics in use and the open subscriptions. */
 final class StoreUnderTest {
 
-    static final Duration BOUND = Duration.ofSeconds(30);
+    static final Duration TIMEOUT = Duration.ofSeconds(30);
 
     private final BackendFixture fixture;
     private final NothingLeftBehind watch;
     private final String run = UUID.randomUUID().toString().substring(0, 8);
     private final List<SyncBackend> clients = new ArrayList<>();
-    /** The clients as the fixture knows them. */
-    private final IdentityHashMap<SyncBackend, SyncBackend> asOpened = new IdentityHashMap<>();
+    /** Maps each leak-checked client to the client that the fixture opened. */
+    private final IdentityHashMap<SyncBackend, SyncBackend> unwrapped = new IdentityHashMap<>();
 
-    private final List<RecordingFollower> followers = new ArrayList<>();
+    private final List<RecordingSubscriber> subscribers = new ArrayList<>();
     private final Map<String, TopicUnderTest> topics = new LinkedHashMap<>();
-    private boolean checkedByCase;
+    private boolean topicInvariantsSkipped;
 
     StoreUnderTest(BackendFixture fixture, NothingLeftBehind watch) {
         this.fixture = fixture;
@@ -39,21 +39,21 @@ final class StoreUnderTest {
         return fixture;
     }
 
-    /** The first client; the one topics use if not told otherwise. */
+    /** Returns the first client, which topics use by default. */
     SyncBackend client() {
         return clients.get(0);
     }
 
-    /** A further client of the same store. */
+    /** Opens another client of the same store. */
     SyncBackend open() {
         SyncBackend opened = fixture.open();
         SyncBackend client = watch.watch(opened);
         clients.add(client);
-        asOpened.put(client, opened);
+        unwrapped.put(client, opened);
         return client;
     }
 
-    /** A topic no other case uses. */
+    /** Returns a topic that no other test case uses. */
     TopicUnderTest topic(String suffix) {
         return topics.computeIfAbsent(
                 suffix, absent -> new TopicUnderTest(this, client(), "conformance:" + run + "/" + absent));
@@ -63,76 +63,76 @@ final class StoreUnderTest {
         fixture.advance(time);
     }
 
-    /** Long enough for what is due after the time to live to have become a change. */
+    /** Advances the clock until the store must have logged the expiry of a lease with this time to live. */
     void advancePast(Duration ttl) {
         fixture.advance(ttl.plus(fixture.sweep().multipliedBy(2)));
     }
 
-    /** Long enough for a topic that is idle to have been dropped. */
+    /** Advances the clock until the store must have dropped a topic with this idle time. */
     void advancePastIdle(Duration idle) {
         advancePast(idle);
         fixture.advance(fixture.secondLook());
     }
 
     void cut(SyncBackend client) {
-        fixture.cut(asOpened(client));
+        fixture.cut(unwrapped(client));
     }
 
     void silence(SyncBackend client) {
-        fixture.silence(asOpened(client));
+        fixture.silence(unwrapped(client));
     }
 
     void heal(SyncBackend client) {
-        fixture.heal(asOpened(client));
+        fixture.heal(unwrapped(client));
     }
 
     void loseNextReply(SyncBackend client) {
-        fixture.loseNextReply(asOpened(client));
+        fixture.loseNextReply(unwrapped(client));
     }
 
     void refuseNext(SyncBackend client) {
-        fixture.refuseNext(asOpened(client));
+        fixture.refuseNext(unwrapped(client));
     }
 
-    private SyncBackend asOpened(SyncBackend client) {
-        return Objects.requireNonNull(asOpened.get(client));
+    private SyncBackend unwrapped(SyncBackend client) {
+        return Objects.requireNonNull(unwrapped.get(client));
     }
 
-    void opened(RecordingFollower follower) {
-        synchronized (followers) {
-            followers.add(follower);
+    void opened(RecordingSubscriber subscriber) {
+        synchronized (subscribers) {
+            subscribers.add(subscriber);
         }
     }
 
-    /** Tells that the store cannot be asked any more after the case, which therefore checks what it has to itself. */
-    void willNotAnswer() {
-        checkedByCase = true;
+    /** Skips the topic invariants after a test case that leaves the store unreadable. */
+    void skipTopicInvariants() {
+        topicInvariantsSkipped = true;
     }
 
-    /** What must hold after each case. */
+    /** Verifies the invariants that must hold after every test case. */
     void verify() {
-        List<RecordingFollower> opened;
-        synchronized (followers) {
-            opened = List.copyOf(followers);
+        List<RecordingSubscriber> opened;
+        synchronized (subscribers) {
+            opened = List.copyOf(subscribers);
         }
-        opened.forEach(RecordingFollower::verify);
-        if (!checkedByCase) {
+        opened.forEach(RecordingSubscriber::verify);
+        if (!topicInvariantsSkipped) {
             topics.values().forEach(TopicInvariants::verify);
         }
     }
 
     void close() {
-        synchronized (followers) {
-            followers.forEach(RecordingFollower::close);
+        synchronized (subscribers) {
+            subscribers.forEach(RecordingSubscriber::close);
         }
         clients.forEach(SyncBackend::close);
         fixture.close();
     }
 
-    /** Sends a commit again until it is answered; what a caller does who may not give up. */
-    static CommitResult insist(SyncBackend client, Commit commit) {
+    /** Retries a commit until the store replies. */
+    static CommitResult commitWithRetries(SyncBackend client, Commit commit) {
         return Awaitility.await()
-                .atMost(BOUND)
+                .atMost(TIMEOUT)
                 .pollDelay(Duration.ZERO)
                 .pollInterval(Duration.ofMillis(2))
                 .ignoreExceptionsMatching(failure ->

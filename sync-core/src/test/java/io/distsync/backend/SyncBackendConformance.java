@@ -7,15 +7,16 @@ import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /**
- * What every backend has to pass. A backend extends this class and gives it a {@link BackendFixture}; the cases are run
- * by JUnit Jupiter.
+ * The JUnit Jupiter conformance suite for {@link SyncBackend}. To run it on a backend, extend this class and supply a
+ * {@link BackendFixture}.
  *
- * <p>Cases are numbered as in the semantics document: S for state and compare-and-set, F for the change feed. B stands
- * for what {@link SyncBackend} and its types promise without a number there. Cases about functions, handles, listeners
- * and pipelines belong to the suite of the service.
+ * <p>Each display name starts with a rule number from {@code docs/semantics.md}: S for state and compare-and-set, F for
+ * the change feed, and B for the other guarantees of the SPI. {@code SyncServiceConformance} covers update functions,
+ * handles, listeners and the pipeline.
  *
- * <p>After each case the chain of changes of each topic it used is unbroken, its log and its state agree, and nothing
- * is left behind. Cases that a backend cannot play are skipped, and listed with the reason when the suite ends.
+ * <p>After each case, the suite verifies that the log of every topic is an unbroken chain, that log and entries agree,
+ * and that no thread or subscription has leaked. The suite skips cases that need an unsupported {@link Capability} and
+ * lists them with the reason at the end.
  */
 public abstract class SyncBackendConformance {
 
@@ -27,7 +28,7 @@ public abstract class SyncBackendConformance {
     @RegisterExtension
     static final ConformanceLifecycle LIFECYCLE = new ConformanceLifecycle(NOTHING_LEFT_BEHIND);
 
-    /** A store for the next case. */
+    /** Returns the fixture for the next test case. */
     protected abstract BackendFixture fixture();
 
     @Nested
@@ -63,8 +64,8 @@ public abstract class SyncBackendConformance {
     class Log extends HistoryCases {}
 
     @Nested
-    @DisplayName("Followers")
-    class Followers extends FollowerCases {}
+    @DisplayName("Subscriptions")
+    class Subscriptions extends SubscriptionCases {}
 
     @Nested
     @DisplayName("Connections")
@@ -76,7 +77,7 @@ public abstract class SyncBackendConformance {
 
     @Nested
     @DisplayName("Limits and closing")
-    class Limiting extends LimitCases {}
+    class LimitsAndClosing extends LimitCases {}
 
     @Nested
     @DisplayName("Concurrent histories")

@@ -7,7 +7,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** What holds for every topic at every moment: one unbroken chain of changes, and a state that is their result. */
+/** Verifies the invariants of a topic: the log is an unbroken chain of changes, and the entries are their result. */
 final class TopicInvariants {
 
     private TopicInvariants() {}
@@ -18,7 +18,7 @@ final class TopicInvariants {
         Map<String, Entry> entries;
         List<Change> log;
         do {
-            // Reading expires what is due, so the first reads may move the head themselves.
+            // A read expires overdue entries, so these reads may advance the head.
             before = topic.head();
             entries = topic.entries();
             oldest = topic.oldest();
@@ -34,28 +34,30 @@ final class TopicInvariants {
         verifyState(topic.name(), oldest, log, entries);
     }
 
-    /** Revisions grow by one, each change links to the one before it, and commits are whole. */
+    /** Verifies that revisions increase by one, each change links to its predecessor, and commits are complete. */
     static void verifyChain(String topic, Version oldest, List<Change> log) {
         Version previous = oldest;
         int expectedIndex = 0;
         for (Change change : log) {
-            String what = topic + ": " + change;
+            String description = topic + ": " + change;
             Version version = change.version();
             if (version.epoch() == previous.epoch()) {
                 assertThat(version.revision())
-                        .as("revision grows by one, %s", what)
+                        .as("revision grows by one, %s", description)
                         .isEqualTo(previous.revision() + 1);
             } else {
                 assertThat(version.isNewerThan(previous))
-                        .as("epoch grows, %s", what)
+                        .as("epoch grows, %s", description)
                         .isTrue();
             }
             assertThat(change.previousLink())
-                    .as("link to the change before, %s", what)
+                    .as("link to the previous change, %s", description)
                     .isEqualTo(previous.link());
-            assertThat(change.index()).as("place in its commit, %s", what).isEqualTo(expectedIndex);
+            assertThat(change.index())
+                    .as("index in the commit, %s", description)
+                    .isEqualTo(expectedIndex);
             assertThat(change.previous())
-                    .as("previous version of the key, %s", what)
+                    .as("previous version of the key, %s", description)
                     .isNotEqualTo(version);
             expectedIndex = change.endsCommit() ? 0 : expectedIndex + 1;
             previous = version;
@@ -65,7 +67,7 @@ final class TopicInvariants {
                 .isZero();
     }
 
-    /** Replaying the log gives the entries it names; what it does not name is older than it. */
+    /** Verifies that the entries match a replay of the log, and that entries missing from the log predate the log. */
     static void verifyState(String topic, Version oldest, List<Change> log, Map<String, Entry> entries) {
         Map<String, Change> last = new HashMap<>();
         for (Change change : log) {
@@ -96,7 +98,7 @@ final class TopicInvariants {
         entries.forEach((key, entry) -> {
             if (!last.containsKey(key)) {
                 assertThat(entry.version().isNewerThan(oldest))
-                        .as("entry '%s' of %s is not in the log, yet newer than its beginning", key, topic)
+                        .as("entry '%s' of %s is missing from the log but newer than the start of the log", key, topic)
                         .isFalse();
             }
         });

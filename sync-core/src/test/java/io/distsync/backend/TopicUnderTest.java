@@ -16,7 +16,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
-/** One topic as a case sees it: short forms of the five operations, with texts for payloads. Safe to share. */
+/** Blocking shortcuts for the five operations on one topic, with strings as payloads. Thread-safe. */
 final class TopicUnderTest {
 
     private final StoreUnderTest store;
@@ -46,24 +46,24 @@ final class TopicUnderTest {
         return client;
     }
 
-    /** The same topic, kept in another way by the commits to come. */
-    TopicUnderTest kept(TopicOptions how) {
-        return new TopicUnderTest(store, client, name, how, requests);
+    /** Returns a copy whose commits carry the given options. */
+    TopicUnderTest withOptions(TopicOptions newOptions) {
+        return new TopicUnderTest(store, client, name, newOptions, requests);
     }
 
-    /** The same topic, retaining as little as can be. */
-    TopicUnderTest keptShort() {
-        return kept(options.withRetention(TopicOptions.Retention.changes(Limits.MAX_MUTATIONS)));
+    /** Returns a copy whose commits carry the smallest allowed retention. */
+    TopicUnderTest withMinimalRetention() {
+        return withOptions(options.withRetention(TopicOptions.Retention.changes(Limits.MAX_MUTATIONS)));
     }
 
-    /** The same topic through another client. */
+    /** Returns a copy that uses another client. */
     TopicUnderTest through(SyncBackend other) {
         return new TopicUnderTest(store, other, name, options, requests);
     }
 
     // --- commits ----------------------------------------------------------------------------------------------------
 
-    /** A commit not yet sent, by a sender who knows all that was answered so far. */
+    /** Builds a commit without sending it. Its known version is the newest head of all replies so far. */
     Commit request(List<Check> checks, Mutation... mutations) {
         return request(checks, Selection.none(), mutations);
     }
@@ -72,8 +72,8 @@ final class TopicUnderTest {
         return new Commit(name, requests.next(), requests.known(), checks, List.of(mutations), selection, options);
     }
 
-    /** The commit with headers, for each mutation. */
-    static Commit with(List<Map<String, String>> headers, Commit commit) {
+    /** Returns a copy of the commit with one header map per mutation. */
+    static Commit withHeaders(List<Map<String, String>> headers, Commit commit) {
         return new Commit(
                 commit.topic(),
                 commit.request(),
@@ -132,7 +132,7 @@ final class TopicUnderTest {
         return apply(Mutation.delete(key));
     }
 
-    /** Makes at least this many changes of keys no case looks at; returns the version of the last one. */
+    /** Writes at least the given number of changes to filler keys, and returns the version of the last change. */
     Version fill(long changes) {
         Version last = head();
         for (long left = changes; left > 0; left -= 100) {
@@ -145,8 +145,8 @@ final class TopicUnderTest {
         return last;
     }
 
-    /** Makes so many changes that everything up to now is forgotten. */
-    Version forget() {
+    /** Writes enough changes to push all earlier changes out of the log and the request memory. */
+    Version fillPastRetention() {
         return fill(store.fixture().forgottenAfter(options.retention().changes()));
     }
 
@@ -174,13 +174,13 @@ final class TopicUnderTest {
         return entry == null ? null : text(entry.payload());
     }
 
-    /** The version of the entry, absent if there is none. */
+    /** Returns the version of the entry, or {@link Version#ABSENT} if there is no entry. */
     Version version(String key) {
         Entry entry = entry(key);
         return entry == null ? Version.ABSENT : entry.version();
     }
 
-    /** All entries, read in pages. */
+    /** Reads all entries, page by page. */
     Map<String, Entry> entries() {
         Map<String, Entry> entries = new TreeMap<>();
         String after = null;
@@ -201,12 +201,12 @@ final class TopicUnderTest {
         return Answers.answer(client.history(name, after, limit));
     }
 
-    /** The position from which the log can be read. */
+    /** Returns the oldest position from which the log can be read. */
     Version oldest() {
         return history(Version.ABSENT, 1) instanceof History.Gone gone ? gone.oldest() : Version.ABSENT;
     }
 
-    /** All changes after a position; fails if they are gone. */
+    /** Returns all changes after a position. Fails if the log no longer has them. */
     List<Change> log(Version after) {
         List<Change> changes = new ArrayList<>();
         Version position = after;
@@ -224,19 +224,19 @@ final class TopicUnderTest {
 
     // --- feed -------------------------------------------------------------------------------------------------------
 
-    RecordingFollower follow(Version after, Scope scope) {
+    RecordingSubscriber follow(Version after, Scope scope) {
         return follow(after, scope, event -> {});
     }
 
-    /** Follows with a reaction to each event, run inside the callback. */
-    RecordingFollower follow(Version after, Scope scope, RecordingFollower.Reaction reaction) {
-        RecordingFollower follower = new RecordingFollower(name, after, scope, reaction);
-        store.opened(follower);
-        follower.subscribed(client.follow(name, after, scope, follower));
-        return follower;
+    /** Subscribes and runs the reaction inside each callback. */
+    RecordingSubscriber follow(Version after, Scope scope, RecordingSubscriber.Reaction reaction) {
+        RecordingSubscriber subscriber = new RecordingSubscriber(name, after, scope, reaction);
+        store.opened(subscriber);
+        subscriber.subscribed(client.follow(name, after, scope, subscriber));
+        return subscriber;
     }
 
-    RecordingFollower followEntries() {
+    RecordingSubscriber followEntries() {
         return follow(Version.ABSENT, Scope.entries());
     }
 
@@ -266,12 +266,12 @@ final class TopicUnderTest {
         return new Lease(name, key, id);
     }
 
-    /** Those of the leases that are gone. */
+    /** Renews the leases and returns the leases that no longer exist. */
     List<Lease> keepAlive(Lease... leases) {
         return Answers.answer(client.keepAlive(List.of(leases)));
     }
 
-    /** Request ids of one sender, and what that sender knows of the topic. */
+    /** Generates the request ids of one sender and tracks the newest head that the sender has seen. */
     private static final class Requests {
 
         private final long sender = ThreadLocalRandom.current().nextLong(1, Long.MAX_VALUE);

@@ -9,10 +9,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
 
-/** Threads of a case. They begin together, and what one of them throws fails the case. */
+/** The worker threads of a test case. They start together, and a failure in any worker fails the case. */
 final class Workers implements AutoCloseable {
 
-    /** What a worker does, told its number. */
+    /** The work to run. It receives the index of the worker or of the repetition. */
     @FunctionalInterface
     interface Task {
         void run(int worker) throws Exception;
@@ -22,14 +22,14 @@ final class Workers implements AutoCloseable {
     private final List<FutureTask<Void>> tasks = new ArrayList<>();
     private final List<Thread> threads = new ArrayList<>();
 
-    /** Starts so many workers on one task. */
+    /** Starts {@code count} workers that run the same task. */
     static Workers start(int count, Task task) {
         Workers workers = new Workers();
         CyclicBarrier together = new CyclicBarrier(count);
         for (int i = 0; i < count; i++) {
             int worker = i;
             FutureTask<Void> future = new FutureTask<>(() -> {
-                together.await(StoreUnderTest.BOUND.toMillis(), TimeUnit.MILLISECONDS);
+                together.await(StoreUnderTest.TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
                 task.run(worker);
                 return null;
             });
@@ -40,12 +40,12 @@ final class Workers implements AutoCloseable {
         return workers;
     }
 
-    /** Starts one worker that repeats the step, with a growing number, until the workers are stopped. */
+    /** Starts one worker that repeats the step with an increasing index until it is stopped. */
     static Workers repeat(Task step) {
         return repeat(Integer.MAX_VALUE, step);
     }
 
-    /** Starts one worker that repeats the step, with a growing number, at most so many times. */
+    /** Starts one worker that repeats the step with an increasing index, up to the given number of times. */
     static Workers repeat(int times, Task step) {
         Workers workers = new Workers();
         FutureTask<Void> future = new FutureTask<>(() -> {
@@ -61,29 +61,29 @@ final class Workers implements AutoCloseable {
         return workers;
     }
 
-    /** Waits until all are done. */
+    /** Waits until all workers have finished. */
     void join() {
         for (FutureTask<Void> task : tasks) {
             try {
-                task.get(2 * StoreUnderTest.BOUND.toMillis(), TimeUnit.MILLISECONDS);
+                task.get(2 * StoreUnderTest.TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
                 throw new AssertionError("interrupted", e);
             } catch (ExecutionException e) {
                 throw new AssertionError("a worker failed", e.getCause());
             } catch (TimeoutException e) {
-                throw new AssertionError("a worker does not end", e);
+                throw new AssertionError("a worker did not finish in time", e);
             }
         }
     }
 
-    /** Ends the repetition and waits for it. */
+    /** Stops the repetition and waits for the worker. */
     void stop() {
         stopped.set(true);
         join();
     }
 
-    /** Stops what still runs after a case that failed. */
+    /** Interrupts the workers that are still running after a failed test case. */
     @Override
     public void close() {
         stopped.set(true);

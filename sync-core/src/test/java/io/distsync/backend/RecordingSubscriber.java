@@ -13,12 +13,12 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A follower that records what it is told, keeps a replica as the contract says, and notes every breach of the
- * contract: overlapping calls, gaps, duplicates, cut commits, changes out of scope, calls after its end.
+ * A listener that records the events of one subscription and builds a replica from them. It also records every contract
+ * violation: overlapping callbacks, gaps, duplicates, partial commits, changes out of scope and callbacks after close.
  */
-final class RecordingFollower implements ChangeListener, AutoCloseable {
+final class RecordingSubscriber implements ChangeListener, AutoCloseable {
 
-    /** What a follower can be told. */
+    /** One recorded callback. */
     sealed interface Event {}
 
     record Snapshot(Page page) implements Event {}
@@ -29,10 +29,10 @@ final class RecordingFollower implements ChangeListener, AutoCloseable {
 
     record State(FeedState state) implements Event {}
 
-    /** What a follower does inside a callback. */
+    /** An action that runs inside each callback. */
     @FunctionalInterface
     interface Reaction {
-        void to(Event event);
+        void run(Event event);
     }
 
     private final String topic;
@@ -41,30 +41,30 @@ final class RecordingFollower implements ChangeListener, AutoCloseable {
 
     // Guarded by this.
     private final List<Event> events = new ArrayList<>();
-    private final List<String> breaches = new ArrayList<>();
-    private final Map<String, Held> replica = new TreeMap<>();
+    private final List<String> violations = new ArrayList<>();
+    private final Map<String, KeyState> replica = new TreeMap<>();
     private @Nullable Version position;
     private Version snapshotEnd = Version.ABSENT;
     private boolean replicaComplete;
-    private boolean snapshotDue;
+    private boolean snapshotExpected;
     private boolean inSnapshot;
-    private @Nullable Thread busy;
-    private boolean ended;
+    private @Nullable Thread callbackThread;
+    private boolean closed;
     private @Nullable Subscription subscription;
 
-    RecordingFollower(String topic, Version after, Scope scope, Reaction reaction) {
+    RecordingSubscriber(String topic, Version after, Scope scope, Reaction reaction) {
         this.topic = topic;
         this.scope = scope;
         this.reaction = reaction;
-        this.snapshotDue = after.isAbsent() && hasSnapshots();
-        this.position = snapshotDue ? null : after;
+        this.snapshotExpected = after.isAbsent() && hasSnapshots();
+        this.position = snapshotExpected ? null : after;
     }
 
     synchronized void subscribed(Subscription opened) {
         subscription = opened;
     }
 
-    /** Ends the subscription; whatever is told after this returned is a breach. */
+    /** Closes the subscription. Any callback after this method returns is a violation. */
     @Override
     public void close() {
         Subscription opened;
@@ -75,10 +75,11 @@ final class RecordingFollower implements ChangeListener, AutoCloseable {
             opened.close();
         }
         synchronized (this) {
-            if (busy != null && busy != Thread.currentThread()) {
-                breach("that it is closed while " + events.get(events.size() - 1) + " was still being told");
+            if (callbackThread != null && callbackThread != Thread.currentThread()) {
+                addViolation(
+                        "a return from close() while " + events.get(events.size() - 1) + " was still being delivered");
             }
-            ended = true;
+            closed = true;
         }
     }
 
@@ -86,13 +87,13 @@ final class RecordingFollower implements ChangeListener, AutoCloseable {
 
     @Override
     public void onSnapshot(Page page) {
-        told(new Snapshot(page), () -> {
+        onEvent(new Snapshot(page), () -> {
             if (!hasSnapshots()) {
-                breach("a snapshot in scope " + scope);
+                addViolation("a snapshot in scope " + scope);
             }
             if (!inSnapshot) {
-                if (!snapshotDue) {
-                    breach("a snapshot nobody asked for, head " + page.head());
+                if (!snapshotExpected) {
+                    addViolation("an unexpected snapshot with head " + page.head());
                 }
                 replica.clear();
                 position = page.head();
@@ -100,28 +101,28 @@ final class RecordingFollower implements ChangeListener, AutoCloseable {
             }
             for (Entry entry : page.entries()) {
                 if (!inScope(entry.key())) {
-                    breach("an entry out of scope: " + entry.key());
+                    addViolation("an entry out of scope: " + entry.key());
                 }
-                replica.put(entry.key(), new Held(entry.version(), entry.payload(), true));
+                replica.put(entry.key(), new KeyState(entry.version(), entry.payload(), true));
             }
             snapshotEnd = page.head();
             inSnapshot = page.more();
-            snapshotDue = false;
+            snapshotExpected = false;
         });
     }
 
     @Override
     public void onChanges(List<Change> changes) {
-        told(new Changes(List.copyOf(changes)), () -> {
-            if (snapshotDue || inSnapshot) {
-                breach("changes before the end of the snapshot: " + changes);
+        onEvent(new Changes(List.copyOf(changes)), () -> {
+            if (snapshotExpected || inSnapshot) {
+                addViolation("changes before the end of the snapshot: " + changes);
             }
             if (changes.isEmpty()) {
-                breach("a call without changes");
+                addViolation("a call without changes");
             } else if (scope instanceof Scope.Keys) {
                 changes.forEach(this::checkKeyed);
             } else {
-                checkWhole(changes);
+                checkCompleteCommit(changes);
                 changes.forEach(this::checkLinked);
             }
             changes.forEach(this::apply);
@@ -130,11 +131,11 @@ final class RecordingFollower implements ChangeListener, AutoCloseable {
 
     @Override
     public void onReset(Version from, Version to) {
-        told(new Reset(from, to), () -> {
+        onEvent(new Reset(from, to), () -> {
             if (inSnapshot) {
-                breach("a reset between the pages of a snapshot");
+                addViolation("a reset between the pages of a snapshot");
             }
-            snapshotDue = hasSnapshots();
+            snapshotExpected = hasSnapshots();
             position = to;
             replica.clear();
             replicaComplete = false;
@@ -143,40 +144,40 @@ final class RecordingFollower implements ChangeListener, AutoCloseable {
 
     @Override
     public void onState(FeedState state) {
-        told(new State(state), () -> {
-            if (state == FeedState.CURRENT && (snapshotDue || inSnapshot)) {
-                breach("current before the snapshot was complete");
+        onEvent(new State(state), () -> {
+            if (state == FeedState.CURRENT && (snapshotExpected || inSnapshot)) {
+                addViolation("CURRENT before the snapshot was complete");
             }
         });
     }
 
-    private void told(Event event, Runnable check) {
+    private void onEvent(Event event, Runnable check) {
         synchronized (this) {
-            if (busy != null) {
-                breach("a call while another was running: " + event);
+            if (callbackThread != null) {
+                addViolation("a call while another was running: " + event);
             }
-            if (ended) {
-                breach("a call after close() returned: " + event);
+            if (closed) {
+                addViolation("a call after close() returned: " + event);
             }
-            busy = Thread.currentThread();
+            callbackThread = Thread.currentThread();
             check.run();
             events.add(event);
             notifyAll();
         }
         try {
-            reaction.to(event);
+            reaction.run(event);
         } finally {
             synchronized (this) {
-                busy = null;
+                callbackThread = null;
             }
         }
     }
 
-    private void checkWhole(List<Change> changes) {
+    private void checkCompleteCommit(List<Change> changes) {
         for (int i = 0; i < changes.size(); i++) {
             Change change = changes.get(i);
             if (change.index() != i || change.count() != changes.size()) {
-                breach("not the whole of one commit: " + changes);
+                addViolation("a partial commit: " + changes);
             }
         }
     }
@@ -188,7 +189,7 @@ final class RecordingFollower implements ChangeListener, AutoCloseable {
                     ? change.version().revision() == before.revision() + 1
                     : change.version().isNewerThan(before);
             if (!next || change.previousLink() != before.link()) {
-                breach("a gap, a duplicate or another history: " + change + " after " + before);
+                addViolation("a gap, a duplicate or another history: " + change + " after " + before);
             }
         }
         position = change.version();
@@ -196,7 +197,7 @@ final class RecordingFollower implements ChangeListener, AutoCloseable {
 
     private void checkKeyed(Change change) {
         if (!inScope(change.key())) {
-            breach("a change out of scope: " + change);
+            addViolation("a change out of scope: " + change);
         }
         if (position == null || change.version().isNewerThan(position)) {
             position = change.version();
@@ -204,20 +205,22 @@ final class RecordingFollower implements ChangeListener, AutoCloseable {
     }
 
     private void apply(Change change) {
-        Held held = replica.get(change.key());
-        // A page may already hold what comes as a change now; only what is newer than every page is to be judged.
-        boolean judged = change.version().isNewerThan(snapshotEnd);
-        if (held != null && !change.version().isNewerThan(held.version())) {
-            if (judged) {
-                breach("a duplicate: " + change + " although " + held.version() + " was told");
+        KeyState current = replica.get(change.key());
+        // A snapshot page may already include this change, so only changes newer than every page are verified.
+        boolean afterSnapshot = change.version().isNewerThan(snapshotEnd);
+        if (current != null && !change.version().isNewerThan(current.version())) {
+            if (afterSnapshot) {
+                addViolation("a duplicate: " + change + " although " + current.version() + " was already delivered");
             }
             return;
         }
-        Version previous = held == null || !held.present() ? Version.ABSENT : held.version();
-        if (judged && (held != null || replicaComplete) && !change.previous().equals(previous)) {
-            breach("a hole: " + change + " although the key was at " + previous);
+        Version previous = current == null || !current.present() ? Version.ABSENT : current.version();
+        if (afterSnapshot
+                && (current != null || replicaComplete)
+                && !change.previous().equals(previous)) {
+            addViolation("a gap: " + change + " although the key was at " + previous);
         }
-        replica.put(change.key(), new Held(change.version(), change.payload(), !change.isTombstone()));
+        replica.put(change.key(), new KeyState(change.version(), change.payload(), !change.isTombstone()));
     }
 
     private boolean hasSnapshots() {
@@ -228,11 +231,11 @@ final class RecordingFollower implements ChangeListener, AutoCloseable {
         return !(scope instanceof Scope.Keys keys) || keys.keys().contains(key);
     }
 
-    private void breach(String what) {
-        breaches.add("follower of '" + topic + "' was told " + what);
+    private void addViolation(String description) {
+        violations.add("subscriber of '" + topic + "' observed " + description);
     }
 
-    // --- what it was told -------------------------------------------------------------------------------------------
+    // --- recorded events --------------------------------------------------------------------------------------------
 
     synchronized List<Event> events() {
         return List.copyOf(events);
@@ -240,32 +243,32 @@ final class RecordingFollower implements ChangeListener, AutoCloseable {
 
     synchronized List<Change> changes() {
         return events.stream()
-                .flatMap(event -> event instanceof Changes told ? told.changes().stream() : Stream.of())
+                .flatMap(event -> event instanceof Changes commit ? commit.changes().stream() : Stream.of())
                 .toList();
     }
 
     synchronized List<Reset> resets() {
-        return only(Reset.class);
+        return eventsOfType(Reset.class);
     }
 
     synchronized List<Snapshot> snapshots() {
-        return only(Snapshot.class);
+        return eventsOfType(Snapshot.class);
     }
 
     synchronized List<FeedState> states() {
-        return only(State.class).stream().map(State::state).toList();
+        return eventsOfType(State.class).stream().map(State::state).toList();
     }
 
-    private <E extends Event> List<E> only(Class<E> type) {
+    private <E extends Event> List<E> eventsOfType(Class<E> type) {
         return events.stream().filter(type::isInstance).map(type::cast).toList();
     }
 
-    /** The present entries of the replica, as texts; a payload that was not told is the empty text. */
+    /** Returns the entries of the replica as text. A change without a payload yields the empty string. */
     synchronized Map<String, String> texts() {
         Map<String, String> texts = new TreeMap<>();
-        replica.forEach((key, held) -> {
-            if (held.present()) {
-                texts.put(key, held.payload() == null ? "" : TopicUnderTest.text(held.payload()));
+        replica.forEach((key, current) -> {
+            if (current.present()) {
+                texts.put(key, current.payload() == null ? "" : TopicUnderTest.text(current.payload()));
             }
         });
         return texts;
@@ -282,22 +285,24 @@ final class RecordingFollower implements ChangeListener, AutoCloseable {
 
     // --- waiting ----------------------------------------------------------------------------------------------------
 
-    /** Waits until the follower was told of this version or a newer one. */
-    RecordingFollower awaitAt(Version version) {
-        return await("being told of " + version, () -> isAt(version) && !inSnapshot && !snapshotDue);
+    /** Waits until this version or a newer version has been delivered. */
+    RecordingSubscriber awaitAt(Version version) {
+        return await("delivery of " + version, () -> isAt(version) && !inSnapshot && !snapshotExpected);
     }
 
-    RecordingFollower awaitState(FeedState wanted) {
+    RecordingSubscriber awaitState(FeedState wanted) {
         return await("state " + wanted, () -> state() == wanted);
     }
 
-    /** Waits until the condition holds; it is asked after each event and may look at this follower. */
-    synchronized RecordingFollower await(String what, BooleanSupplier condition) {
-        long deadline = System.nanoTime() + StoreUnderTest.BOUND.toNanos();
+    /** Waits until the condition holds. Evaluates the condition after each event, under the lock of this subscriber. */
+    synchronized RecordingSubscriber await(String description, BooleanSupplier condition) {
+        long deadline = System.nanoTime() + StoreUnderTest.TIMEOUT.toNanos();
         while (!condition.getAsBoolean()) {
             long left = deadline - System.nanoTime();
             assertThat(left)
-                    .as("follower of '%s' waited in vain for %s; told at last: %s", topic, what, lastEvents())
+                    .as(
+                            "subscriber of '%s' timed out waiting for %s; last events: %s",
+                            topic, description, lastEvents())
                     .isPositive();
             try {
                 TimeUnit.NANOSECONDS.timedWait(this, left);
@@ -313,22 +318,22 @@ final class RecordingFollower implements ChangeListener, AutoCloseable {
         return events.subList(Math.max(0, events.size() - 5), events.size());
     }
 
-    /** Fails if the contract was broken. */
+    /** Fails if the backend violated the contract. */
     synchronized void verify() {
-        assertThat(breaches).isEmpty();
+        assertThat(violations).isEmpty();
     }
 
-    /** Fails if the replica is not what the store holds. */
-    void verifyHolds(TopicUnderTest held) {
+    /** Fails if the replica differs from the store. */
+    void assertMatches(TopicUnderTest source) {
         Map<String, String> stored = new TreeMap<>();
-        held.entries().forEach((key, entry) -> stored.put(key, TopicUnderTest.text(entry.payload())));
+        source.entries().forEach((key, entry) -> stored.put(key, TopicUnderTest.text(entry.payload())));
         assertThat(texts()).as("replica of '%s'", topic).isEqualTo(stored);
     }
 
     /**
-     * The last thing told about a key.
+     * The last delivered state of a key.
      *
-     * @param version of the change, be it a write or its removal
+     * @param version the version of the write or the removal
      */
-    private record Held(Version version, @Nullable Payload payload, boolean present) {}
+    private record KeyState(Version version, @Nullable Payload payload, boolean present) {}
 }
