@@ -113,12 +113,7 @@ final class Cluster implements Topology {
     }
 
     private void refreshNow() {
-        CompletionStage<Void> reading;
-        try {
-            reading = client.refreshPartitionsAsync();
-        } catch (RuntimeException e) {
-            reading = CompletableFuture.failedFuture(e);
-        }
+        CompletionStage<Void> reading = Failures.capture(client::refreshPartitionsAsync);
         reading.whenComplete((done, failure) -> scheduler.schedule(
                 () -> {
                     refreshing.set(false);
@@ -138,7 +133,7 @@ final class Cluster implements Topology {
         Throwable[] ofNodes = failure.getSuppressed(); // Lettuce reports one exception for all nodes
         Throwable cause = Failures.ofMap(ofNodes.length == 0 ? failure : ofNodes[0]);
         if (unreadable == null && servers.isEmpty()) {
-            Server.reportUnreachable(name(), cause);
+            SessionManager.logUnreachable(name(), cause);
         }
         unreadable = cause;
     }

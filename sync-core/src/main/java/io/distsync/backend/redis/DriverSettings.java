@@ -2,6 +2,7 @@ package io.distsync.backend.redis;
 
 import io.lettuce.core.ClientOptions;
 import io.lettuce.core.ClientOptions.DisconnectedBehavior;
+import io.lettuce.core.RedisClient;
 import io.lettuce.core.RedisURI;
 import io.lettuce.core.SocketOptions;
 import io.lettuce.core.TimeoutOptions;
@@ -45,8 +46,22 @@ final class DriverSettings {
                 .build();
     }
 
+    /**
+     * The given client, or one with its resources if its options do not suit a backend. That one is never closed: the
+     * backend closes its connections, and closing the client as well would end event loops while sockets are being opened.
+     */
+    static RedisClient suitableClient(RedisClient client, @Nullable Duration connectTimeout) {
+        ClientOptions options = client.getOptions();
+        if (areSuitable(options, connectTimeout)) {
+            return client;
+        }
+        RedisClient suitable = RedisClient.create(client.getResources());
+        suitable.setOptions(options(options, connectTimeout));
+        return suitable;
+    }
+
     /** Whether connections of a client with these options can be used as they are. */
-    static boolean areSuitable(ClientOptions given, @Nullable Duration connectTimeout) {
+    private static boolean areSuitable(ClientOptions given, @Nullable Duration connectTimeout) {
         return !given.isAutoReconnect()
                 && given.getDisconnectedBehavior() != DisconnectedBehavior.ACCEPT_COMMANDS
                 && given.getConfiguredProtocolVersion() == ProtocolVersion.RESP3

@@ -1,5 +1,8 @@
 package io.distsync.backend.redis;
 
+import io.distsync.backend.Commit;
+import io.distsync.backend.LeaseRule;
+import io.distsync.backend.Mutation;
 import io.distsync.backend.support.KeyText;
 import io.distsync.backend.support.MalformedDataException;
 import io.distsync.log.LogEvent;
@@ -77,6 +80,17 @@ final class DueSlots {
     /** Notes that something is due in the slot after this time, so that the round of then takes it. */
     void expect(int slot, long millis) {
         dueRounds.merge(slot, round + Math.max(1, millis / roundMillis), Math::min);
+    }
+
+    /** In how many ms something is due in the topic if nothing else happens there, or {@link Long#MAX_VALUE} for never. */
+    static long dueWithin(Commit commit) {
+        long due = commit.options().idleMillis();
+        for (Mutation mutation : commit.mutations()) {
+            if (mutation.lease() instanceof LeaseRule.Set lease) {
+                due = Math.min(due, lease.ttlMillis());
+            }
+        }
+        return due;
     }
 
     /** Begins a round, and returns the slots that it takes. */

@@ -5,10 +5,14 @@ import io.distsync.error.BackendUnavailableException;
 import io.distsync.error.NotAppliedException;
 import io.distsync.error.OutcomeUnknownException;
 import io.distsync.error.RejectedException;
+import io.distsync.error.ServiceClosedException;
 import io.distsync.error.SyncException;
 import io.lettuce.core.RedisCommandExecutionException;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Says of what went wrong whether it may have had an effect. */
@@ -48,6 +52,19 @@ final class Failures {
             cause = cause.getCause();
         }
         return cause;
+    }
+
+    /** Starts an asynchronous call. If the call throws, returns a stage that has failed with the exception. */
+    static <R> CompletionStage<R> capture(Supplier<CompletionStage<R>> call) {
+        try {
+            return call.get();
+        } catch (RuntimeException e) {
+            return CompletableFuture.failedFuture(e);
+        }
+    }
+
+    static ServiceClosedException backendClosed() {
+        return new ServiceClosedException("the backend is closed");
     }
 
     /** A commit that failed. */
@@ -96,7 +113,7 @@ final class Failures {
         String why = failure == null ? "the connection was lost" : reason(failure);
         for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
             boolean rejected = cause instanceof RejectedException;
-            if ((rejected || cause instanceof RedisCommandExecutionException) && isLasting(cause)) {
+            if ((rejected || isErrorReply(cause)) && isLasting(cause)) {
                 return new RejectedException("Redis at " + name + " refuses this client: " + cause.getMessage(), cause);
             }
             if (rejected) {
@@ -124,6 +141,11 @@ final class Failures {
                 : failure;
     }
 
+    /** Returns whether the server replied with an error. Other failures come from the driver or the network. */
+    static boolean isErrorReply(Throwable failure) {
+        return failure instanceof RedisCommandExecutionException;
+    }
+
     static boolean isOfAReplica(Throwable failure) {
         return code(failure).equals("READONLY");
     }
@@ -147,7 +169,7 @@ final class Failures {
     }
 
     private static @Nullable RuntimeException refusal(String topic, Throwable cause) {
-        if (!(cause instanceof RedisCommandExecutionException)) {
+        if (!isErrorReply(cause)) {
             return null;
         }
         String code = code(cause);

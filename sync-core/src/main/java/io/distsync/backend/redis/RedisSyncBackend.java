@@ -1,22 +1,16 @@
 package io.distsync.backend.redis;
 
-import static java.util.stream.Collectors.groupingBy;
-import static java.util.stream.Collectors.toList;
-
 import io.distsync.backend.BackendInfo;
 import io.distsync.backend.ChangeListener;
 import io.distsync.backend.Commit;
 import io.distsync.backend.CommitResult;
 import io.distsync.backend.History;
 import io.distsync.backend.Lease;
-import io.distsync.backend.LeaseRule;
-import io.distsync.backend.Mutation;
 import io.distsync.backend.Page;
 import io.distsync.backend.Scope;
 import io.distsync.backend.Selection;
 import io.distsync.backend.Subscription;
 import io.distsync.backend.SyncBackend;
-import io.distsync.backend.redis.Scripts.Kind;
 import io.distsync.backend.support.Follower;
 import io.distsync.error.ServiceClosedException;
 import io.distsync.log.Text;
@@ -29,18 +23,14 @@ import io.lettuce.core.RedisClient;
 import io.lettuce.core.RedisURI;
 import io.lettuce.core.cluster.RedisClusterClient;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.Collection;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
@@ -69,8 +59,6 @@ public final class RedisSyncBackend implements SyncBackend {
 
     private static final Logger log = LoggerFactory.getLogger(RedisSyncBackend.class);
 
-    private static final int LEASES_A_CALL = 100;
-
     /** A few milliseconds' work for a server. */
     private static final int READS_OF_FOLLOWERS = 128;
 
@@ -78,8 +66,10 @@ public final class RedisSyncBackend implements SyncBackend {
     private final Scheduler scheduler;
     private final int maxPayloadBytes;
     private final Feeds feeds;
-    private final Turns turns = new Turns(READS_OF_FOLLOWERS);
+    private final ConcurrencyLimit followerReads = new ConcurrencyLimit(READS_OF_FOLLOWERS);
     private final Topology topology;
+    private final TopicScripts scripts;
+    private final LeaseRenewals renewals;
     private final @Nullable Outbox outbox;
     private final DueSlots dueSlots;
     private final Runnable release;
@@ -90,55 +80,41 @@ public final class RedisSyncBackend implements SyncBackend {
                 builder.prefix, builder.cluster != null, builder.uri.getDatabase(), builder.broadcaster != null);
         scheduler = Scheduler.givenOrThreaded(builder.scheduler, "distsync-redis");
         maxPayloadBytes = builder.maxPayloadBytes;
-        RedisClient driver = builder.driver();
+        RedisClient driver = DriverSettings.suitableClient(builder.client, builder.connectTimeout);
         release = builder.release;
-        Server.Settings settings = builder.server(driver);
+        ServerSettings settings = builder.serverSettings(driver);
         feeds = new Feeds(names, builder.broadcaster, scheduler);
         topology = topology(builder, driver, settings);
         feeds.follow(topology);
+        TopicRouter router = new TopicRouter(topology, names, () -> closed);
+        scripts = new TopicScripts(router, names);
+        renewals = new LeaseRenewals(router, names);
         outbox =
                 builder.broadcaster == null ? null : new Outbox(topology, names, feeds, builder.broadcaster, scheduler);
         dueSlots = new DueSlots(topology, names, builder.sweep);
-        Sweeper sweeper = new Sweeper(
-                topology,
-                names,
-                feeds,
-                dueSlots,
-                builder.sweep,
-                builder.heartbeat,
-                settings.longestAbsence(),
-                outbox,
-                scheduler);
+        Sweeper sweeper = new Sweeper(topology, names, feeds, dueSlots, builder.sweep, settings, outbox, scheduler);
         topology.start();
         sweeper.start();
     }
 
-    private Topology topology(Builder builder, RedisClient driver, Server.Settings settings) {
+    private Topology topology(Builder builder, RedisClient driver, ServerSettings settings) {
         RedisClusterClient cluster = builder.cluster;
-        Scripts scripts = new Scripts(
-                builder.prefix, names.channelPrefix(), cluster != null, builder.broadcaster != null, builder.seam);
-        ServerCheck check = new ServerCheck(
-                builder.prefix,
-                names.channelPrefix(),
-                cluster != null,
-                builder.broadcaster != null,
-                builder.replicas > 0);
-        Function<RedisURI, Server> servers = uri -> new Server(
-                new Connector(driver, uri, check),
-                scripts,
-                settings,
-                scheduler,
-                builder.time,
-                feeds,
-                cluster != null,
-                this::misled);
+        boolean clustered = settings.clustered();
+        boolean broadcast = builder.broadcaster != null;
+        String channels = names.channelPrefix();
+        Scripts texts = new Scripts(builder.prefix, channels, clustered, broadcast, builder.seam);
+        ServerCheck check = new ServerCheck(builder.prefix, channels, clustered, broadcast, builder.replicas > 0);
+        Function<RedisURI, Server> servers = uri -> {
+            Sessions sessions = new Sessions(new Connector(driver, uri, check), texts, settings);
+            return new Server(sessions, settings, scheduler, builder.time, feeds, this::refreshTopology);
+        };
         RedisURI address = DriverSettings.address(builder.uri, settings.connectTimeout());
         return cluster == null
                 ? new Standalone(servers.apply(address))
                 : new Cluster(cluster, address, servers, feeds::settle, scheduler, builder.time);
     }
 
-    private void misled() {
+    private void refreshTopology() {
         topology.misled();
     }
 
@@ -197,19 +173,7 @@ public final class RedisSyncBackend implements SyncBackend {
     @Override
     public CompletionStage<Page> read(String topic, Selection selection) {
         Limits.checkTopic(topic);
-        if (!CommonCommit.isCommon(selection)) {
-            return readAny(topic, selection);
-        }
-        return reading(
-                topic,
-                server -> server.run(Kind.PAGE, names.pageKeys(topic), Arguments.page(topic, selection))
-                        .thenCompose(reply -> Replies.isLeft(reply)
-                                ? readAny(topic, selection)
-                                : CompletableFuture.completedFuture(Replies.read(topic, reply))));
-    }
-
-    private CompletionStage<Page> readAny(String topic, Selection selection) {
-        return run(Kind.READ, topic, Arguments.read(topic, selection), Replies::read);
+        return scripts.read(topic, selection);
     }
 
     @Override
@@ -224,59 +188,21 @@ public final class RedisSyncBackend implements SyncBackend {
         if (outbox != null) {
             var unused = dueSlots.announce(slot); // so that others look into the outbox of the slot
         }
-        long due = names.isCluster() ? dueWithin(commit) : Long.MAX_VALUE;
+        long due = names.isCluster() ? DueSlots.dueWithin(commit) : Long.MAX_VALUE;
         if (due == Long.MAX_VALUE) {
-            return send(commit);
+            return scripts.commit(commit);
         }
         dueSlots.expect(slot, due);
-        return told(commit.topic(), dueSlots.announce(slot), Failures::ofRead).thenCompose(done -> send(commit));
+        return dueSlots.announce(slot)
+                .exceptionally(failure -> {
+                    throw Failures.ofRead(commit.topic(), failure);
+                })
+                .thenCompose(done -> scripts.commit(commit));
     }
 
     @Override
     public @Nullable Version foresee(Version head, Commit commit, int mutation) {
         return head.isAbsent() ? null : Versions.following(head, commit.request(), mutation);
-    }
-
-    private CompletionStage<CommitResult> send(Commit commit) {
-        String topic = commit.topic();
-        CompletionStage<CommitResult> result = topology.on(names.slot(topic), server -> switch (CommonCommit.of(
-                commit)) {
-            case PUTS -> tried(server, Kind.PUT, names.putKeys(topic), Arguments.put(commit), commit, Replies::put);
-            case OF_A_QUEUE ->
-                tried(server, Kind.QUEUE, names.queueKeys(topic), Arguments.queue(commit), commit, Replies::queue);
-            case NONE -> send(server, commit);
-        });
-        return told(topic, result, Failures::ofCommit);
-    }
-
-    /** With a script for a common case, which may leave it to the general one. */
-    private CompletionStage<CommitResult> tried(
-            Server server,
-            Kind kind,
-            byte[][] keys,
-            byte[][] arguments,
-            Commit commit,
-            BiFunction<Commit, List<?>, CommitResult> reading) {
-        return server.run(kind, keys, arguments)
-                .thenCompose(reply -> Replies.isLeft(reply)
-                        ? send(server, commit)
-                        : CompletableFuture.completedFuture(reading.apply(commit, reply)));
-    }
-
-    private CompletionStage<CommitResult> send(Server server, Commit commit) {
-        return server.run(Kind.COMMIT, names.keys(commit.topic()), Arguments.commit(commit))
-                .thenApply(reply -> Replies.commit(commit, reply));
-    }
-
-    /** In how many ms something is due in the topic if nothing else happens there, or {@link Long#MAX_VALUE} for never. */
-    private static long dueWithin(Commit commit) {
-        long due = commit.options().idleMillis();
-        for (Mutation mutation : commit.mutations()) {
-            if (mutation.lease() instanceof LeaseRule.Set lease) {
-                due = Math.min(due, lease.ttlMillis());
-            }
-        }
-        return due;
     }
 
     /**
@@ -297,11 +223,7 @@ public final class RedisSyncBackend implements SyncBackend {
             throw new IllegalArgumentException("limit of a history page must be positive, but is " + limit);
         }
         Limits.checkTopic(topic);
-        return run(
-                Kind.HISTORY,
-                topic,
-                Arguments.history(topic, after, limit),
-                (name, reply) -> Replies.history(name, after, reply));
+        return scripts.history(topic, after, limit);
     }
 
     @Override
@@ -315,8 +237,8 @@ public final class RedisSyncBackend implements SyncBackend {
                 after,
                 scope,
                 listener,
-                selection -> turns.take(() -> read(topic, selection)),
-                (position, limit) -> turns.take(() -> history(topic, position, limit)),
+                selection -> followerReads.submit(() -> read(topic, selection)),
+                (position, limit) -> followerReads.submit(() -> history(topic, position, limit)),
                 scheduler);
         feeds.add(topic, scope, follower);
         if (closed) {
@@ -330,52 +252,7 @@ public final class RedisSyncBackend implements SyncBackend {
 
     @Override
     public CompletionStage<List<Lease>> keepAlive(Collection<Lease> leases) {
-        Map<Integer, List<Lease>> bySlot = new LinkedHashMap<>();
-        for (Lease lease : leases) {
-            bySlot.computeIfAbsent(names.slot(Limits.checkTopic(lease.topic())), absent -> new ArrayList<>())
-                    .add(lease);
-        }
-        return each(bySlot.values(), this::renew);
-    }
-
-    private static CompletionStage<List<Lease>> each(
-            Collection<List<Lease>> groups, Function<List<Lease>, CompletionStage<List<Lease>>> renewal) {
-        CompletableFuture<List<Lease>> gone = CompletableFuture.completedFuture(List.of());
-        for (List<Lease> group : groups) {
-            for (int from = 0; from < group.size(); from += LEASES_A_CALL) {
-                List<Lease> some = group.subList(from, Math.min(group.size(), from + LEASES_A_CALL));
-                gone = gone.thenCombine(renewal.apply(some), RedisSyncBackend::joined);
-            }
-        }
-        return gone;
-    }
-
-    /** Those of one slot; what is not in order is looked at topic by topic. */
-    private CompletionStage<List<Lease>> renew(List<Lease> leases) {
-        String topic = leases.get(0).topic();
-        return reading(
-                topic,
-                server -> server.run(Kind.RENEW, names.renewKeys(leases), Arguments.renew(leases))
-                        .thenCompose(reply -> {
-                            Map<String, List<Lease>> left = Replies.notRenewed(topic, leases, reply).stream()
-                                    .collect(groupingBy(Lease::topic, LinkedHashMap::new, toList()));
-                            return each(left.values(), this::renewInTopic);
-                        }));
-    }
-
-    private CompletionStage<List<Lease>> renewInTopic(List<Lease> leases) {
-        String topic = leases.get(0).topic();
-        return run(
-                Kind.KEEPALIVE,
-                topic,
-                Arguments.keepAlive(topic, leases),
-                (name, reply) -> Replies.notRenewed(name, leases, reply));
-    }
-
-    private static List<Lease> joined(List<Lease> some, List<Lease> others) {
-        List<Lease> all = new ArrayList<>(some);
-        all.addAll(others);
-        return all;
+        return renewals.renew(leases);
     }
 
     @Override
@@ -405,28 +282,6 @@ public final class RedisSyncBackend implements SyncBackend {
         } catch (ExecutionException | TimeoutException e) {
             log.debug("connections were not closed in time", e);
         }
-    }
-
-    /** Runs a script that makes no commit. */
-    private <R> CompletionStage<R> run(
-            Kind kind, String topic, byte[][] arguments, BiFunction<String, List<?>, R> reading) {
-        return reading(
-                topic,
-                server ->
-                        server.run(kind, names.keys(topic), arguments).thenApply(reply -> reading.apply(topic, reply)));
-    }
-
-    /** Has the server of a topic do what changes nothing if it fails. */
-    private <R> CompletionStage<R> reading(String topic, Function<Server, CompletionStage<R>> use) {
-        return closed
-                ? CompletableFuture.failedFuture(new ServiceClosedException("the backend is closed"))
-                : told(topic, topology.on(names.slot(topic), use), Failures::ofRead);
-    }
-
-    /** Whatever went wrong, as the interface of backends names it. */
-    private static <R> CompletionStage<R> told(
-            String topic, CompletionStage<R> result, BiFunction<String, Throwable, RuntimeException> failing) {
-        return result.exceptionallyCompose(failure -> CompletableFuture.failedFuture(failing.apply(topic, failure)));
     }
 
     /** Settings of a Redis backend. */
@@ -560,23 +415,10 @@ public final class RedisSyncBackend implements SyncBackend {
             return new RedisSyncBackend(this);
         }
 
-        /**
-         * The given client, or one with its resources if its options do not suit a backend. That one is never closed: the
-         * backend closes its connections, and closing the client as well would end event loops while sockets are being opened.
-         */
-        private RedisClient driver() {
-            ClientOptions options = client.getOptions();
-            if (DriverSettings.areSuitable(options, connectTimeout)) {
-                return client;
-            }
-            RedisClient suitable = RedisClient.create(client.getResources());
-            suitable.setOptions(DriverSettings.options(options, connectTimeout));
-            return suitable;
-        }
-
-        private Server.Settings server(RedisClient driver) {
+        private ServerSettings serverSettings(RedisClient driver) {
             Duration socket = driver.getOptions().getSocketOptions().getConnectTimeout();
-            return new Server.Settings(heartbeat, socket.plus(DriverSettings.HANDSHAKE), replicas, replicaTimeout);
+            return new ServerSettings(
+                    heartbeat, socket.plus(DriverSettings.HANDSHAKE), replicas, replicaTimeout, cluster != null);
         }
 
         private static Duration within(Duration value, String name, Duration least, Duration most) {

@@ -2,6 +2,8 @@ package io.distsync.backend.redis;
 
 import io.distsync.backend.redis.Scripts.Kind;
 import io.distsync.backend.redis.Scripts.Script;
+import io.lettuce.core.RedisChannelHandler;
+import io.lettuce.core.RedisConnectionStateListener;
 import io.lettuce.core.ScriptOutputType;
 import io.lettuce.core.api.StatefulConnection;
 import io.lettuce.core.api.StatefulRedisConnection;
@@ -68,6 +70,21 @@ record Session(
 
     boolean isOpen() {
         return commandConnection.isOpen() && otherConnections().stream().allMatch(StatefulConnection::isOpen);
+    }
+
+    /** Runs the action when a connection closes, or immediately if one is closed. The action may run several times. */
+    void onDisconnect(Runnable action) {
+        RedisConnectionStateListener listener = new RedisConnectionStateListener() {
+            @Override
+            public void onRedisDisconnected(RedisChannelHandler<?, ?> connection) {
+                action.run();
+            }
+        };
+        commandConnection.addListener(listener);
+        otherConnections().forEach(connection -> connection.addListener(listener));
+        if (!isOpen()) {
+            action.run();
+        }
     }
 
     boolean isOnConnectionsOf(Session other) {

@@ -28,15 +28,16 @@ final class Sessions {
 
     private final Connector connector;
     private final Scripts scripts;
-    private final Server.Settings settings;
-    private final boolean sharded;
+    private final ServerSettings settings;
 
-    /** @param sharded whether the server is one of a cluster */
-    Sessions(Connector connector, Scripts scripts, Server.Settings settings, boolean sharded) {
+    Sessions(Connector connector, Scripts scripts, ServerSettings settings) {
         this.connector = connector;
         this.scripts = scripts;
         this.settings = settings;
-        this.sharded = sharded;
+    }
+
+    String serverName() {
+        return connector.name();
     }
 
     /**
@@ -54,7 +55,7 @@ final class Sessions {
                         (first, second) -> connector
                                 .check()
                                 .passed(second)
-                                .thenCompose(passed -> led(introduce(first, second, null), second)))
+                                .thenCompose(passed -> led(introduce(first, second), second)))
                 .thenCompose(Function.identity());
         var unused = withConfirmations(opening, introduced).whenComplete((session, failure) -> {
             if (session == null) {
@@ -104,12 +105,7 @@ final class Sessions {
 
     private static <C extends StatefulConnection<byte[], byte[]>> CompletableFuture<C> closedIfLate(
             CompletableFuture<Session> opening, Supplier<CompletionStage<C>> connect) {
-        CompletableFuture<C> connection;
-        try {
-            connection = connect.get().toCompletableFuture();
-        } catch (RuntimeException e) {
-            return CompletableFuture.failedFuture(e);
-        }
+        CompletableFuture<C> connection = Failures.capture(connect).toCompletableFuture();
         var unused = opening.whenComplete((session, failure) -> {
             if (failure != null) {
                 var ignored = connection.whenComplete((opened, other) -> {
@@ -137,10 +133,8 @@ final class Sessions {
 
     /** Learns who the server is, and gives it the scripts for that. */
     private CompletionStage<Session> introduce(
-            StatefulRedisConnection<byte[], byte[]> commands,
-            StatefulRedisPubSubConnection<byte[], byte[]> channels,
-            @Nullable Confirmations confirmations) {
-        return identity(commands.async()).thenCompose(said -> begin(commands, channels, confirmations, said));
+            StatefulRedisConnection<byte[], byte[]> commands, StatefulRedisPubSubConnection<byte[], byte[]> channels) {
+        return identity(commands.async()).thenCompose(said -> begin(commands, channels, null, said));
     }
 
     private CompletionStage<Session> begin(
@@ -149,7 +143,7 @@ final class Sessions {
             @Nullable Confirmations confirmations,
             ServerInfo said) {
         return durability(commands.async(), said).thenCompose(info -> {
-            info.requireUsable(sharded);
+            info.requireUsable(settings.clustered());
             Map<Kind, Script> texts = scripts.forIncarnation(info.incarnation(), info.former());
             return load(commands.async(), info, texts)
                     .thenApply(loaded -> new Session(commands, channels, confirmations, info, texts));

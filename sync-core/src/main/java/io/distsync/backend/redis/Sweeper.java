@@ -61,7 +61,6 @@ final class Sweeper {
     private final AtomicLong malformed = new AtomicLong();
 
     /**
-     * @param absence within which a follower that was cut off is back; for so long an idle topic may have none
      * @param outbox looked into as often, or {@code null} if there is none
      */
     Sweeper(
@@ -70,8 +69,7 @@ final class Sweeper {
             Feeds feeds,
             DueSlots slots,
             Duration interval,
-            Duration heartbeat,
-            Duration absence,
+            ServerSettings settings,
             @Nullable Outbox outbox,
             Scheduler scheduler) {
         this.topology = topology;
@@ -79,8 +77,8 @@ final class Sweeper {
         this.feeds = feeds;
         this.slots = slots;
         this.interval = interval;
-        this.heartbeat = heartbeat;
-        this.absence = absence;
+        this.heartbeat = settings.heartbeat();
+        this.absence = settings.maxReconnectTime();
         this.outbox = outbox;
         this.scheduler = scheduler;
     }

@@ -9,9 +9,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.junit.jupiter.api.Test;
 
-class TurnsTest {
+class ConcurrencyLimitTest {
 
-    private final Turns turns = new Turns(2);
+    private final ConcurrencyLimit limit = new ConcurrencyLimit(2);
     private final List<CompletableFuture<Integer>> begun = new ArrayList<>();
 
     private CompletionStage<Integer> begin() {
@@ -23,7 +23,7 @@ class TurnsTest {
     void soManyAreUnderWayAndTheOthersFollowInOrder() {
         List<CompletableFuture<Integer>> results = new ArrayList<>();
         for (int i = 0; i < 4; i++) {
-            results.add(turns.take(this::begin).toCompletableFuture());
+            results.add(limit.submit(this::begin).toCompletableFuture());
         }
         assertThat(begun).hasSize(2);
         begun.get(1).complete(1);
@@ -41,23 +41,23 @@ class TurnsTest {
     @Test
     void callThatThrowsGivesItsTurnBack() {
         for (int i = 0; i < 3; i++) {
-            CompletableFuture<Integer> failed = turns.<Integer>take(() -> {
+            CompletableFuture<Integer> failed = limit.<Integer>submit(() -> {
                         throw new IllegalStateException("closed");
                     })
                     .toCompletableFuture();
             assertThatThrownBy(failed::join).hasRootCauseMessage("closed");
         }
-        assertThat(turns.take(this::begin).toCompletableFuture()).isNotDone();
+        assertThat(limit.submit(this::begin).toCompletableFuture()).isNotDone();
         assertThat(begun).hasSize(1);
     }
 
     @Test
     void manyThatEndAtOnceMakeNoDeepStack() {
-        CompletableFuture<Integer> first = turns.take(this::begin).toCompletableFuture();
-        CompletableFuture<Integer> second = turns.take(this::begin).toCompletableFuture();
+        CompletableFuture<Integer> first = limit.submit(this::begin).toCompletableFuture();
+        CompletableFuture<Integer> second = limit.submit(this::begin).toCompletableFuture();
         List<CompletableFuture<Integer>> waiting = new ArrayList<>();
         for (int i = 0; i < 100_000; i++) {
-            waiting.add(turns.take(() -> CompletableFuture.completedFuture(7)).toCompletableFuture());
+            waiting.add(limit.submit(() -> CompletableFuture.completedFuture(7)).toCompletableFuture());
         }
         begun.get(0).complete(1);
         begun.get(1).complete(2);

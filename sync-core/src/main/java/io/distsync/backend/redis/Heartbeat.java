@@ -1,0 +1,97 @@
+package io.distsync.backend.redis;
+
+import io.distsync.error.BackendUnavailableException;
+import io.distsync.time.Scheduler;
+import io.distsync.time.TimeSource;
+import io.lettuce.core.api.StatefulRedisConnection;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Probes the connections of a session at a fixed interval. The command connection receives {@code INFO replication},
+ * which also reports the role and the replication id. The other connections receive {@code PING}.
+ */
+final class Heartbeat {
+
+    /* Threads. Heartbeats and the listener run on the scheduler thread. Driver threads pass replies to that thread. */
+
+    interface Listener {
+
+        /** Reports that all connections replied. */
+        void onHeartbeat(Session session, ServerInfo reported, long sentAtNanos);
+
+        /** Reports a failed heartbeat, or too many missed ones. */
+        void onHeartbeatFailure(Session session, Throwable cause);
+    }
+
+    private final Supplier<@Nullable Session> currentSession;
+    private final Duration interval;
+    private final Scheduler scheduler;
+    private final TimeSource time;
+    private final Listener listener;
+    private int missed;
+
+    /** @param currentSession returns the session to probe, or {@code null} to stop the heartbeat */
+    Heartbeat(
+            Supplier<@Nullable Session> currentSession,
+            Duration interval,
+            Scheduler scheduler,
+            TimeSource time,
+            Listener listener) {
+        this.currentSession = currentSession;
+        this.interval = interval;
+        this.scheduler = scheduler;
+        this.time = time;
+        this.listener = listener;
+    }
+
+    /** Sends a heartbeat and schedules the next one. */
+    void beat() {
+        Session session = currentSession.get();
+        if (session == null) {
+            return;
+        }
+        if (missed >= ServerSettings.MAX_MISSED_HEARTBEATS) {
+            listener.onHeartbeatFailure(
+                    session, new BackendUnavailableException("no answer to " + missed + " heartbeats"));
+            return;
+        }
+        missed++;
+        long sentAtNanos = time.nanos();
+        probe(session)
+                .whenComplete((reported, failure) -> post(() -> {
+                    if (failure == null) {
+                        missed = 0;
+                        listener.onHeartbeat(session, reported, sentAtNanos);
+                    } else {
+                        listener.onHeartbeatFailure(session, Failures.unwrap(failure));
+                    }
+                }));
+        scheduler.schedule(this::beat, interval);
+    }
+
+    private static CompletionStage<ServerInfo> probe(Session session) {
+        CompletionStage<ServerInfo> reported =
+                session.commands().info("replication").thenApply(ServerInfo::parse);
+        for (StatefulRedisConnection<byte[], byte[]> connection : session.otherConnections()) {
+            reported = reported.thenCombine(ping(connection), (info, pong) -> info);
+        }
+        return reported;
+    }
+
+    private static CompletionStage<String> ping(StatefulRedisConnection<byte[], byte[]> connection) {
+        return connection
+                .async()
+                .ping()
+                .exceptionallyCompose(failure -> SessionRule.dropsAfterPing(Failures.unwrap(failure))
+                        ? CompletableFuture.failedFuture(failure)
+                        : CompletableFuture.completedFuture("rejected"));
+    }
+
+    private void post(Runnable task) {
+        scheduler.schedule(task, Duration.ZERO);
+    }
+}

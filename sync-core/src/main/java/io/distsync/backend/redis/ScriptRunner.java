@@ -1,0 +1,80 @@
+package io.distsync.backend.redis;
+
+import io.distsync.backend.redis.Scripts.Kind;
+import io.distsync.error.OutcomeUnknownException;
+import io.lettuce.core.RedisNoScriptException;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+
+/** Runs scripts on one server. It reloads scripts that the server has lost, and waits for Redis replicas if configured. */
+final class ScriptRunner {
+
+    /** After this many reloads a call sends the script text, because another client keeps flushing the scripts. */
+    private static final int MAX_RELOADS = 2;
+
+    private final String serverName;
+    private final SessionManager sessions;
+    private final ServerSettings settings;
+
+    ScriptRunner(String serverName, SessionManager sessions, ServerSettings settings) {
+        this.serverName = serverName;
+        this.sessions = sessions;
+        this.settings = settings;
+    }
+
+    CompletionStage<List<?>> run(Kind kind, byte[][] keys, byte[][] arguments) {
+        return sessions.withSession(session -> run(session, kind, keys, arguments, MAX_RELOADS));
+    }
+
+    private CompletionStage<List<?>> run(
+            Session session, Kind kind, byte[][] keys, byte[][] arguments, int reloadsLeft) {
+        CompletionStage<List<?>> call =
+                reloadsLeft > 0 ? session.evalsha(kind, keys, arguments) : session.eval(kind, keys, arguments);
+        return call.handle((reply, failure) -> {
+                    if (failure == null) {
+                        return awaitReplicas(session, kind, keys, reply);
+                    }
+                    Throwable cause = Failures.unwrap(failure);
+                    if (cause instanceof RedisNoScriptException) {
+                        return sessions.refresh(session)
+                                .thenCompose(refreshed -> run(refreshed, kind, keys, arguments, reloadsLeft - 1));
+                    }
+                    sessions.onCommandFailure(session, cause);
+                    return CompletableFuture.<List<?>>failedFuture(cause);
+                })
+                .thenCompose(Function.identity());
+    }
+
+    /** Delays the reply to an applied commit, or to its retry, until enough Redis replicas have the commit. */
+    private CompletionStage<List<?>> awaitReplicas(Session session, Kind kind, byte[][] keys, List<?> reply) {
+        Confirmations confirmations = session.confirmations();
+        if (confirmations == null || !kind.commits() || !Replies.isCommitted(reply)) {
+            return CompletableFuture.completedFuture(reply);
+        }
+        return confirmations.confirm(keys[0]).handle((count, failure) -> {
+            if (failure != null) {
+                throw onConfirmationFailure(session, Failures.unwrap(failure));
+            }
+            if (count < settings.replicas()) {
+                throw new OutcomeUnknownException(appliedBut("only " + count + " of " + settings.replicas()
+                        + " replicas confirmed it within " + settings.replicaTimeout()));
+            }
+            return reply;
+        });
+    }
+
+    private OutcomeUnknownException onConfirmationFailure(Session session, Throwable cause) {
+        sessions.onCommandFailure(session, cause);
+        if (Failures.isMissingRight(cause)) {
+            // The next handshake reports the missing permission before another commit is applied.
+            sessions.dropSoon(session, cause);
+        }
+        return new OutcomeUnknownException(appliedBut("waiting for its replicas failed: " + cause.getMessage()), cause);
+    }
+
+    private String appliedBut(String problem) {
+        return "Redis at " + serverName + " applied the commit, but " + problem;
+    }
+}

@@ -1,0 +1,35 @@
+package io.distsync.backend.redis;
+
+import io.distsync.concurrent.Backoff;
+import java.time.Duration;
+
+/**
+ * The connection settings that all servers of a backend share.
+ *
+ * @param connectTimeout the limit for a whole connection attempt, including the handshake
+ * @param replicas the number of Redis replicas that must confirm a commit, or 0
+ * @param clustered whether the servers belong to a Redis Cluster
+ */
+record ServerSettings(
+        Duration heartbeat, Duration connectTimeout, int replicas, Duration replicaTimeout, boolean clustered) {
+
+    /** The number of missed heartbeats that ends a session. A single miss may only mean that this process is slow. */
+    static final int MAX_MISSED_HEARTBEATS = 2;
+
+    static final Backoff RECONNECT_BACKOFF = new Backoff(Duration.ofMillis(20), Duration.ofSeconds(2));
+
+    /** Returns the time within which heartbeats detect a silent connection. */
+    Duration detectionTime() {
+        return heartbeat.multipliedBy(MAX_MISSED_HEARTBEATS + 1);
+    }
+
+    /** Returns the longest time that a node needs to replace a broken connection to a running server. */
+    Duration maxReconnectTime() {
+        return detectionTime().plus(RECONNECT_BACKOFF.max()).plus(connectTimeout);
+    }
+
+    /** Returns the time that other nodes get to detect a new replication id before this node stores it (ADR 0024). */
+    Duration adoptionDelay() {
+        return heartbeat.multipliedBy(MAX_MISSED_HEARTBEATS);
+    }
+}

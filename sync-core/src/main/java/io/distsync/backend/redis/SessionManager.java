@@ -1,0 +1,362 @@
+package io.distsync.backend.redis;
+
+import io.distsync.error.BackendUnavailableException;
+import io.distsync.error.NotAppliedException;
+import io.distsync.log.LogEvent;
+import io.distsync.log.Text;
+import io.distsync.time.Scheduler;
+import io.distsync.time.TimeSource;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Keeps a {@link Session} with one server. It connects, drops a session that fails, and reconnects with back-off until
+ * it is closed. {@link SessionRule} decides which replies end a session.
+ *
+ * <p>The driver neither reconnects nor retries. Dropping a session closes its connections, which fails all commands in
+ * flight.
+ */
+final class SessionManager implements Heartbeat.Listener {
+
+    /*
+     * Threads. The scheduler thread makes all state changes except close(). Driver threads post their events to it.
+     * Callers read the volatile fields. A caller that finds no session waits for `attempt`, or fails immediately if the
+     * last attempt has failed.
+     */
+
+    /** Operators configure this logger name for all connection events. */
+    private static final Logger log = LoggerFactory.getLogger(Server.class);
+
+    /** Receives the life cycle of sessions on the scheduler thread. */
+    interface Listener {
+
+        /** Reports new connections before any caller uses them. */
+        void opened(Session session);
+
+        /** Reports a usable session. Also reports a new incarnation on the same connections. */
+        void connected();
+
+        void disconnected();
+    }
+
+    private final String name;
+    private final Sessions factory;
+    private final ServerSettings settings;
+    private final Scheduler scheduler;
+    private final TimeSource time;
+    private final Listener listener;
+    private final Runnable refreshTopology;
+
+    private volatile @Nullable Session session;
+
+    /** The connection attempt as callers see it. It completes after the session is installed. */
+    private volatile @Nullable CompletableFuture<Session> attempt;
+
+    /** The handshake of the last attempt. It owns the connections that {@link #close()} must close. */
+    private volatile @Nullable CompletableFuture<Session> handshake;
+
+    private volatile @Nullable Instant unreachableSince;
+    private volatile @Nullable Throwable lastFailure;
+    private volatile boolean closed;
+
+    /** The server had the replication id of the session at this time or later. */
+    private volatile long idConfirmedAtNanos;
+
+    private int failedAttempts;
+
+    /** The number of consecutive sessions that ended with an error reply. They lengthen the back-off too. */
+    private int rejectedSessions;
+
+    private Scheduler.Cancellable adoptionTimer = () -> {};
+
+    /** @param refreshTopology runs on any thread when another server may have taken over */
+    SessionManager(
+            Sessions factory,
+            ServerSettings settings,
+            Scheduler scheduler,
+            TimeSource time,
+            Listener listener,
+            Runnable refreshTopology) {
+        this.name = factory.serverName();
+        this.factory = factory;
+        this.settings = settings;
+        this.scheduler = scheduler;
+        this.time = time;
+        this.listener = listener;
+        this.refreshTopology = refreshTopology;
+        unreachableSince = time.instant();
+    }
+
+    void start() {
+        attempt = new CompletableFuture<>();
+        post(this::connect);
+    }
+
+    @Nullable
+    Session current() {
+        return session;
+    }
+
+    @Nullable
+    Instant unreachableSince() {
+        return unreachableSince;
+    }
+
+    /** Returns an exception that explains why there is no session. */
+    NotAppliedException unavailable() {
+        return Failures.ofServer(name, lastFailure);
+    }
+
+    /** Applies the action to the current session, or to the result of the pending connection attempt. */
+    <R> CompletionStage<R> withSession(Function<Session, CompletionStage<R>> action) {
+        Session current = session;
+        if (current != null) {
+            return current.commandConnection().isOpen()
+                    ? Failures.capture(() -> action.apply(current))
+                    : CompletableFuture.failedFuture(unavailable());
+        }
+        CompletableFuture<Session> pending = attempt;
+        if (closed) {
+            return CompletableFuture.failedFuture(Failures.backendClosed());
+        }
+        return pending == null ? CompletableFuture.failedFuture(unavailable()) : pending.thenCompose(action);
+    }
+
+    /** Runs the task on the scheduler thread, unless the connections of the session were dropped by then. */
+    void postIfCurrent(Session source, Runnable task) {
+        post(() -> {
+            if (isCurrent(source)) {
+                task.run();
+            }
+        });
+    }
+
+    /** Stops reconnecting and closes the connections. The result completes when they are closed. */
+    CompletableFuture<Void> close() {
+        closed = true;
+        session = null;
+        CompletableFuture<Session> last = handshake;
+        CompletableFuture<Void> closing = last == null ? CompletableFuture.completedFuture(null) : abort(last);
+        CompletableFuture<Session> pending = attempt;
+        if (pending != null) {
+            pending.completeExceptionally(Failures.backendClosed());
+        }
+        return closing;
+    }
+
+    /** Closes the connections of a handshake. The result does not wait for connections that are still being opened. */
+    private static CompletableFuture<Void> abort(CompletableFuture<Session> handshake) {
+        handshake.completeExceptionally(Failures.backendClosed());
+        return handshake.thenCompose(Session::close).exceptionally(neverOpened -> null);
+    }
+
+    // --- connecting -------------------------------------------------------------------------------------------------
+
+    private void connect() {
+        if (closed) {
+            return;
+        }
+        CompletableFuture<Session> pending = attempt;
+        CompletableFuture<Session> result = pending == null || pending.isDone() ? new CompletableFuture<>() : pending;
+        attempt = result;
+        idConfirmedAtNanos = time.nanos();
+        CompletableFuture<Session> opening = factory.open();
+        handshake = opening;
+        if (closed) {
+            var unused = abort(opening); // close() may have missed this handshake
+            return;
+        }
+        Duration timeout = settings.connectTimeout();
+        Scheduler.Cancellable timer = scheduler.schedule(
+                () -> opening.completeExceptionally(
+                        new BackendUnavailableException("no answer within " + Text.of(timeout))),
+                timeout);
+        var unused = opening.whenComplete((opened, failure) -> post(() -> {
+            timer.cancel();
+            if (opened == null) {
+                onConnectFailure(result, Failures.unwrap(failure));
+            } else {
+                onConnected(result, opened);
+            }
+        }));
+    }
+
+    private void onConnected(CompletableFuture<Session> result, Session opened) {
+        if (closed || !opened.isOpen()) {
+            var unused = opened.close();
+            onConnectFailure(result, connectionClosed());
+            return;
+        }
+        opened.onDisconnect(() -> dropSoon(opened, connectionClosed()));
+        listener.opened(opened);
+        failedAttempts = 0;
+        unreachableSince = null;
+        lastFailure = null;
+        session = opened;
+        attempt = null;
+        logConnected(opened.info());
+        listener.connected();
+        result.complete(opened);
+        new Heartbeat(() -> isCurrent(opened) ? session : null, settings.heartbeat(), scheduler, time, this).beat();
+    }
+
+    private void onConnectFailure(CompletableFuture<Session> result, Throwable cause) {
+        attempt = null;
+        if (closed) {
+            result.completeExceptionally(Failures.backendClosed());
+            return;
+        }
+        if (failedAttempts == 0) {
+            logUnreachable(name, cause);
+        }
+        lastFailure = cause;
+        failedAttempts++;
+        result.completeExceptionally(unavailable());
+        reconnectLater();
+    }
+
+    private void reconnectLater() {
+        refreshTopology.run();
+        scheduler.schedule(this::connect, ServerSettings.RECONNECT_BACKOFF.delay(failedAttempts + rejectedSessions));
+    }
+
+    private void logConnected(ServerInfo info) {
+        LogEvent.STORE_CONNECTED.on(log).log("connected to Redis at {}, {}", name, info);
+        if (info.evictsState()) {
+            LogEvent.STORE_EVICTS
+                    .on(log)
+                    .log(
+                            "Redis at {} may throw shared state away when its memory is full (maxmemory-policy {});"
+                                    + " noeviction keeps it",
+                            name,
+                            info.details().get("eviction"));
+        }
+    }
+
+    static void logUnreachable(String name, Throwable cause) {
+        LogEvent.STORE_UNREACHABLE.on(log).log("Redis at {} cannot be reached: {}", name, Failures.reason(cause));
+    }
+
+    // --- refreshing -------------------------------------------------------------------------------------------------
+
+    @Override
+    public void onHeartbeat(Session source, ServerInfo reported, long sentAtNanos) {
+        if (!isCurrent(source)) {
+            return;
+        }
+        switch (SessionRule.afterHeartbeat(source.info(), reported)) {
+            case CONFIRM -> idConfirmedAtNanos = sentAtNanos;
+            case REFRESH -> refresh(source);
+            case DROP -> drop(source, new BackendUnavailableException("the server is a replica now"));
+        }
+    }
+
+    /**
+     * Returns the next session on the same connections, after the server has lost the scripts or changed its id. All
+     * callers share one refresh. If the refresh fails, their requests were not applied.
+     */
+    CompletionStage<Session> refresh(Session previous) {
+        CompletableFuture<Session> successor = new CompletableFuture<>();
+        CompletableFuture<Session> existing = previous.successor().compareAndExchange(null, successor);
+        if (existing != null) {
+            return existing;
+        }
+        factory.introduceAgain(previous, this::isIdRecentlyConfirmed).whenComplete((refreshed, failure) -> {
+            if (refreshed == null) {
+                Throwable cause = Failures.unwrap(failure);
+                successor.completeExceptionally(Failures.ofServer(name, cause));
+                dropSoon(previous, cause);
+            } else {
+                successor.complete(refreshed);
+                postIfCurrent(previous, () -> onRefreshed(previous, refreshed));
+            }
+        });
+        return successor;
+    }
+
+    /** Returns whether the last confirmation is so recent that a promotion since then would still be visible. */
+    private boolean isIdRecentlyConfirmed() {
+        return time.nanos() - idConfirmedAtNanos <= settings.detectionTime().toNanos();
+    }
+
+    private void onRefreshed(Session previous, Session refreshed) {
+        adoptionTimer.cancel();
+        switch (SessionRule.afterRefresh(previous.info(), refreshed.info())) {
+            case CONTINUE -> session = refreshed;
+            case ADOPT_LATER -> {
+                log.debug("Redis at {} has a new replication id and the same data", name);
+                session = refreshed.with(previous.scripts());
+                adoptionTimer = scheduler.schedule(() -> adopt(refreshed), settings.adoptionDelay());
+            }
+            case RESYNC -> {
+                session = refreshed;
+                String incarnation = refreshed.info().incarnation();
+                LogEvent.STORE_REPLACED.on(log).log("Redis at {} is another incarnation now: {}", name, incarnation);
+                listener.connected();
+            }
+        }
+    }
+
+    private void adopt(Session refreshed) {
+        if (isCurrent(refreshed)) {
+            session = refreshed;
+        }
+    }
+
+    // --- dropping ---------------------------------------------------------------------------------------------------
+
+    @Override
+    public void onHeartbeatFailure(Session source, Throwable cause) {
+        drop(source, cause);
+    }
+
+    /** Drops the session or refreshes the topology if the failure requires it. Any thread may call this method. */
+    void onCommandFailure(Session source, Throwable cause) {
+        if (SessionRule.dropsAfterCommand(cause)) {
+            dropSoon(source, cause);
+        }
+        if (Failures.isErrorReply(cause) && Failures.isElsewhere(cause)) {
+            refreshTopology.run();
+        }
+    }
+
+    /** Drops the session on the scheduler thread. */
+    void dropSoon(Session failed, Throwable cause) {
+        post(() -> drop(failed, cause));
+    }
+
+    private void drop(Session failed, Throwable cause) {
+        if (!isCurrent(failed)) {
+            return;
+        }
+        LogEvent.STORE_LOST.on(log).log("lost Redis at {}: {}", name, cause.getMessage());
+        lastFailure = cause;
+        rejectedSessions = Failures.isErrorReply(cause) ? rejectedSessions + 1 : 0;
+        unreachableSince = time.instant();
+        attempt = new CompletableFuture<>();
+        session = null;
+        handshake = null;
+        var unused = failed.close();
+        listener.disconnected();
+        reconnectLater();
+    }
+
+    private boolean isCurrent(Session candidate) {
+        Session current = session;
+        return !closed && current != null && current.isOnConnectionsOf(candidate);
+    }
+
+    private static BackendUnavailableException connectionClosed() {
+        return new BackendUnavailableException("the connection was closed");
+    }
+
+    private void post(Runnable task) {
+        scheduler.schedule(task, Duration.ZERO);
+    }
+}

@@ -1,0 +1,66 @@
+package io.distsync.backend.redis;
+
+/** Decides how the replies of a server affect its {@link Session}. All methods are pure functions. */
+final class SessionRule {
+
+    /** The step after a heartbeat reply. */
+    enum HeartbeatStep {
+        /** The server still has the replication id of the session. */
+        CONFIRM,
+        /** The server has a new replication id, so the session needs new scripts. */
+        REFRESH,
+        /** The server cannot serve requests. */
+        DROP
+    }
+
+    /** The step after a session was refreshed on the same connections. */
+    enum RefreshStep {
+        /** The incarnation is unchanged. The server had only lost the scripts. */
+        CONTINUE,
+        /**
+         * The server has a new id and the same data, so the session keeps its previous scripts for a while. A node of
+         * release 0.1.0 treats the new id as a restart. If that node found the id in a topic before its next
+         * heartbeat, it would open an epoch after each commit of this node.
+         */
+        ADOPT_LATER,
+        /** The server may have lost data, so subscriptions must verify their positions. */
+        RESYNC
+    }
+
+    private SessionRule() {}
+
+    static HeartbeatStep afterHeartbeat(ServerInfo session, ServerInfo reported) {
+        if (!reported.isPrimary()) {
+            return HeartbeatStep.DROP;
+        }
+        return reported.replicationId().equals(session.replicationId()) ? HeartbeatStep.CONFIRM : HeartbeatStep.REFRESH;
+    }
+
+    static RefreshStep afterRefresh(ServerInfo previous, ServerInfo refreshed) {
+        if (refreshed.former().contains(previous.incarnation())) {
+            return RefreshStep.ADOPT_LATER;
+        }
+        return refreshed.incarnation().equals(previous.incarnation()) ? RefreshStep.CONTINUE : RefreshStep.RESYNC;
+    }
+
+    /** Returns whether a failed command ends the session. The driver reports broken connections separately. */
+    static boolean dropsAfterCommand(Throwable failure) {
+        return Failures.isErrorReply(failure) && Failures.isOfAReplica(failure);
+    }
+
+    /**
+     * Returns whether a failed PING ends the session. An error reply proves that the connection works. For example, a
+     * server that cannot write to its disk rejects PING but still serves reads.
+     */
+    static boolean dropsAfterPing(Throwable failure) {
+        return !Failures.isErrorReply(failure);
+    }
+
+    /**
+     * Returns whether a failed subscription ends the session. A rejection by the responsible server does, because the
+     * missing feed would otherwise go unnoticed.
+     */
+    static boolean dropsAfterSubscribe(Throwable failure) {
+        return Failures.isErrorReply(failure) && !Failures.isElsewhere(failure);
+    }
+}

@@ -1,0 +1,43 @@
+package io.distsync.backend.redis;
+
+import io.distsync.backend.redis.Scripts.Kind;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.BooleanSupplier;
+import java.util.function.Function;
+
+/** Sends a request to the server of its topic, and translates failures to the exceptions of the SPI. */
+final class TopicRouter {
+
+    private final Topology topology;
+    private final Names names;
+    private final BooleanSupplier closed;
+
+    TopicRouter(Topology topology, Names names, BooleanSupplier closed) {
+        this.topology = topology;
+        this.names = names;
+        this.closed = closed;
+    }
+
+    /** Sends a commit. Without a reply, its outcome is unknown. */
+    <R> CompletionStage<R> sendCommit(String topic, Function<Server, CompletionStage<R>> request) {
+        return topology.on(names.slot(topic), request)
+                .exceptionallyCompose(failure -> CompletableFuture.failedFuture(Failures.ofCommit(topic, failure)));
+    }
+
+    /** Sends a read or a renewal. Every failure counts as not applied. */
+    <R> CompletionStage<R> sendIdempotent(String topic, Function<Server, CompletionStage<R>> request) {
+        if (closed.getAsBoolean()) {
+            return CompletableFuture.failedFuture(Failures.backendClosed());
+        }
+        return topology.on(names.slot(topic), request)
+                .exceptionallyCompose(failure -> CompletableFuture.failedFuture(Failures.ofRead(topic, failure)));
+    }
+
+    /** Runs a general script that applies no commit, and parses its reply. */
+    <R> CompletionStage<R> runIdempotent(Kind kind, String topic, byte[][] arguments, Function<List<?>, R> parser) {
+        return sendIdempotent(
+                topic, server -> server.run(kind, names.keys(topic), arguments).thenApply(parser));
+    }
+}

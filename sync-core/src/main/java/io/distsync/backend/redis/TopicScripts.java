@@ -1,0 +1,76 @@
+package io.distsync.backend.redis;
+
+import io.distsync.backend.Commit;
+import io.distsync.backend.CommitResult;
+import io.distsync.backend.History;
+import io.distsync.backend.Page;
+import io.distsync.backend.Selection;
+import io.distsync.backend.redis.Scripts.Kind;
+import io.distsync.version.Version;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+
+/**
+ * Runs the right script for a commit or a read. {@link CommonCommit} selects a fast script by the shape of the request.
+ * If the state of the topic does not suit that script, the request falls back to the general script (ADR 0013).
+ */
+final class TopicScripts {
+
+    private final TopicRouter router;
+    private final Names names;
+
+    TopicScripts(TopicRouter router, Names names) {
+        this.router = router;
+        this.names = names;
+    }
+
+    CompletionStage<CommitResult> commit(Commit commit) {
+        return router.sendCommit(commit.topic(), server -> switch (CommonCommit.of(commit)) {
+            case PUTS -> commitPuts(server, commit);
+            case OF_A_QUEUE -> commitToQueue(server, commit);
+            case NONE -> commitGeneral(server, commit);
+        });
+    }
+
+    private CompletionStage<CommitResult> commitPuts(Server server, Commit commit) {
+        return server.run(Kind.PUT, names.putKeys(commit.topic()), Arguments.put(commit))
+                .thenCompose(reply -> Replies.isLeft(reply)
+                        ? commitGeneral(server, commit)
+                        : CompletableFuture.completedFuture(Replies.put(commit, reply)));
+    }
+
+    private CompletionStage<CommitResult> commitToQueue(Server server, Commit commit) {
+        return server.run(Kind.QUEUE, names.queueKeys(commit.topic()), Arguments.queue(commit))
+                .thenCompose(reply -> Replies.isLeft(reply)
+                        ? commitGeneral(server, commit)
+                        : CompletableFuture.completedFuture(Replies.queue(commit, reply)));
+    }
+
+    private CompletionStage<CommitResult> commitGeneral(Server server, Commit commit) {
+        return server.run(Kind.COMMIT, names.keys(commit.topic()), Arguments.commit(commit))
+                .thenApply(reply -> Replies.commit(commit, reply));
+    }
+
+    CompletionStage<Page> read(String topic, Selection selection) {
+        return CommonCommit.isCommon(selection)
+                ? router.sendIdempotent(topic, server -> readFast(server, topic, selection))
+                : readGeneral(topic, selection);
+    }
+
+    private CompletionStage<Page> readFast(Server server, String topic, Selection selection) {
+        return server.run(Kind.PAGE, names.pageKeys(topic), Arguments.page(topic, selection))
+                .thenCompose(reply -> Replies.isLeft(reply)
+                        ? readGeneral(topic, selection)
+                        : CompletableFuture.completedFuture(Replies.read(topic, reply)));
+    }
+
+    private CompletionStage<Page> readGeneral(String topic, Selection selection) {
+        return router.runIdempotent(
+                Kind.READ, topic, Arguments.read(topic, selection), reply -> Replies.read(topic, reply));
+    }
+
+    CompletionStage<History> history(String topic, Version after, int limit) {
+        byte[][] arguments = Arguments.history(topic, after, limit);
+        return router.runIdempotent(Kind.HISTORY, topic, arguments, reply -> Replies.history(topic, after, reply));
+    }
+}
