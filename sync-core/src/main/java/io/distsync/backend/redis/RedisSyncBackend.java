@@ -200,6 +200,12 @@ public final class RedisSyncBackend implements SyncBackend {
                 .thenCompose(done -> scripts.commit(commit));
     }
 
+    /**
+     * {@inheritDoc}
+     *
+     * @deprecated The service does not call this method. There is no replacement.
+     */
+    @Deprecated
     @Override
     public @Nullable Version foresee(Version head, Commit commit, int mutation) {
         return head.isAbsent() ? null : Versions.following(head, commit.request(), mutation);
