@@ -11,7 +11,6 @@ import io.distsync.error.BackendUnavailableException;
 import io.distsync.error.ConflictException;
 import io.distsync.error.NotAppliedException;
 import io.distsync.error.OutcomeUnknownException;
-import io.distsync.version.Version;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -28,9 +27,6 @@ final class Batch<T> {
      * A commit keeps its request id until its fate is known. An attempt whose outcome is unknown makes the batch
      * `uncertain`: from then on it is repeated as it is, and callers who give up report "unknown". Once the store has said
      * that nothing was applied, `commit` is given up and the operations are applied anew.
-     *
-     * The first commit may be built on one that is under way (`foresight`). Its answer is taken in only when that one is
-     * finished; the next commit of the same batch stands on what is known, as any other.
      */
 
     private static final int CONFLICTS_BEFORE_BACKOFF = 3;
@@ -55,24 +51,6 @@ final class Batch<T> {
 
     /** Whether an attempt of the commit may have been applied. */
     private boolean uncertain;
-
-    /** What the commit before this one was foreseen to leave, if that was under way when this one was built on it. */
-    private @Nullable Foresight foresight;
-
-    /** The answer to that commit. */
-    private @Nullable CompletableFuture<?> predecessor;
-
-    /** The head of the topic that the commit is expected to follow. */
-    private Version basis = Version.ABSENT;
-
-    /** Whether the store confirmed it. */
-    private boolean confirmed;
-
-    /** Whether it was given up because the store will not have it: certainly not applied. */
-    private boolean refused;
-
-    /** Whether the commit that this one was built on may still be applied, although nobody waits for it any more. */
-    private boolean groundless;
 
     /** What the last step waits for; {@code null} if the next one is to be made. */
     @Nullable
@@ -146,53 +124,6 @@ final class Batch<T> {
     void sending(Commit next, @Nullable Draft<T> applied) {
         commit = next;
         draft = applied;
-        basis = foresight == null ? next.known() : foresight.head();
-    }
-
-    // --- one commit on another --------------------------------------------------------------------------------------
-
-    /** Whether its commit is under way for the first time. */
-    boolean isFirstAttempt() {
-        return commit != null && draft != null && setbacks == 0;
-    }
-
-    /** What its commit is going to leave; {@code null} if that cannot be told. */
-    @Nullable
-    Foresight foresee() {
-        Commit sent = commit;
-        Draft<T> applied = draft;
-        return sent == null || applied == null ? null : applied.foresee(basis, sent);
-    }
-
-    /** Builds its first commit on that of a batch which is under way. */
-    void follow(Batch<T> first, Foresight foreseen) {
-        predecessor = first.awaited;
-        foresight = foreseen;
-    }
-
-    /** Whether the batch before it has its answer by now, and waits to be taken in. */
-    boolean holdsUpAnother() {
-        return foresight != null && predecessor != null && predecessor.isDone();
-    }
-
-    @Nullable
-    Foresight foresight() {
-        return foresight;
-    }
-
-    /** Whether it was committed at the first attempt. */
-    boolean wentWell() {
-        return confirmed && setbacks == 0;
-    }
-
-    /** Whether, now that it is finished, its commit is known to be applied or never to be. */
-    boolean isDecided() {
-        return confirmed || refused;
-    }
-
-    /** The commit it was built on may come to be applied yet, or never. */
-    void loseGround() {
-        groundless = true;
     }
 
     /** Marks all operations as sent, or none: if a caller has given up, the others must be applied anew without. */
@@ -220,7 +151,7 @@ final class Batch<T> {
     }
 
     private void settle(Committed committed) {
-        confirmed = true;
+
         CommitOperation<T> alone = alone();
         if (alone != null) {
             alone.touchedKeys(committed).forEach(knowledge::forget);
@@ -242,10 +173,8 @@ final class Batch<T> {
     }
 
     private boolean absorb(Conflict conflict) {
-        if (foresight == null) { // or the answer may be older than that of the commit before
-            knowledge.learnHead(conflict.head());
-        }
-        if (uncertain && (groundless || !isFinal(conflict))) {
+        knowledge.learnHead(conflict.head());
+        if (uncertain && !isFinal(conflict)) {
             knowledge.forgetAll();
             failAll(new OutcomeUnknownException(
                     "an earlier attempt got no answer and may still be on its way to topic '" + name()
@@ -257,10 +186,7 @@ final class Batch<T> {
             alone.settle(conflict);
             return true;
         }
-        if (foresight != null) {
-            wasMisled(conflict);
-            return false;
-        }
+
         for (FailedCheck failed : conflict.failed()) {
             Check.VersionIs check = (Check.VersionIs) failed.check();
             Known held = Known.of(failed.entry());
@@ -287,22 +213,6 @@ final class Batch<T> {
             }
         }
         return false;
-    }
-
-    /**
-     * Things did not go as foreseen, which is no race that was lost. The answer may be from before the commit that this one
-     * was built on, or from after it, so it tells only what is newer than what is known.
-     */
-    private void wasMisled(Conflict conflict) {
-        for (FailedCheck failed : conflict.failed()) {
-            String key = ((Check.VersionIs) failed.check()).key();
-            Known held = Known.of(failed.entry());
-            Known known = knowledge.of(key);
-            if (known == null || held.version().isNewerThan(known.version())) {
-                knowledge.learn(key, held);
-            }
-        }
-        again();
     }
 
     /**
@@ -356,7 +266,7 @@ final class Batch<T> {
             failAll(new OutcomeUnknownException(
                     "an earlier attempt may have been applied, and the store now refuses to tell", reason));
         } else if (!sent || reason instanceof NotAppliedException || reason instanceof IllegalArgumentException) {
-            refused = true;
+
             failAll(reason);
         } else {
             failAll(new OutcomeUnknownException("the backend failed in a way it does not declare", reason));
@@ -380,8 +290,7 @@ final class Batch<T> {
     /** Prepares to apply the operations once more; the store has said that nothing of them was applied. */
     private void again() {
         commit = null;
-        foresight = null;
-        groundless = false;
+
         uncertain = false;
         setbacks++;
         operations.forEach(Operation::unsend);

@@ -54,11 +54,6 @@ final class UpdatePipeline<T> {
      * queue once more, so no operation is left behind: it was either seen by the owner's last look, or its caller finds the
      * pipeline free after queueing it.
      *
-     * Two commits. While one is under way, a caller may take ownership for as long as it takes to send a second one, which is
-     * built on what the first is going to leave (`sendFollower`). What became of the second is looked at only when the first
-     * is finished, and it takes the first one's place then. So answers are taken in, and repeats sent, in the order of the
-     * commits.
-     *
      * Outcomes. Functions run on what the service believes to be the state. Every batch therefore carries a check of each
      * entry it read, and no outcome (value, no-op, exception, conflict) is released before the store has confirmed the
      * checks, if need be by a commit that has nothing else.
@@ -79,14 +74,8 @@ final class UpdatePipeline<T> {
     private static final int FREE = 0;
     private static final int RUNNING = 1;
 
-    /** The store is being waited for; who has a second commit may take ownership and send it. */
+    /** The store is being waited for. */
     private static final int PENDING = 2;
-
-    /** The store is being waited for, and nothing more is sent to it. */
-    private static final int FULL = 3;
-
-    /** The store has answered, and a thread is on its way to become the owner. */
-    private static final int ANSWERED = 4;
 
     /** How often a caller that waits anyway looks whether the pipeline is free, before it queues its operation. */
     private static final int LOOKS = 64;
@@ -96,12 +85,6 @@ final class UpdatePipeline<T> {
 
     private static final long NOBODY = -1;
     private static final int MAX_BATCH = Limits.MAX_MUTATIONS;
-
-    /** How many batches in a row have to be committed at once before one is built on another that is under way. */
-    private static final int QUIET = 8;
-
-    /** After how many operations of a second commit it is looked whether the first one was answered. */
-    private static final int HURRY = 16;
 
     /** How many operations a caller carries for others before it leaves the rest to the dispatcher. */
     private static final int MAX_CARRIED = 4_096;
@@ -123,16 +106,12 @@ final class UpdatePipeline<T> {
     private volatile boolean refusing;
     private volatile boolean aborted;
     private volatile @Nullable Batch<T> current;
-    private volatile @Nullable Batch<T> follower; // sent while the current one was under way
-    private volatile @Nullable Replica<T> replica;
 
-    /** How many operations have to wait before a second commit is worth its costs. */
-    private int worthwhile; // by the owner, read after `owned`
+    private volatile @Nullable Replica<T> replica;
 
     // The owner's.
     private int carried;
-    private int undisturbed; // commits since the last batch that was not committed at once
-    private @Nullable CompletableFuture<?> watched; // tells when it is complete
+
     private List<Operation<T, ?>> settled = List.of();
     private long sequence; // others look at it to see whether the owner makes progress; any value will do
     private final long sender = ThreadLocalRandom.current().nextLong();
@@ -207,8 +186,6 @@ final class UpdatePipeline<T> {
         int now = (int) OWNED.getVolatile(this);
         if (now == FREE && OWNED.compareAndSet(this, FREE, RUNNING)) {
             drive(null);
-        } else if (now == PENDING && backlog.holds(worthwhile) && OWNED.compareAndSet(this, PENDING, RUNNING)) {
-            drive(current);
         }
     }
 
@@ -322,7 +299,7 @@ final class UpdatePipeline<T> {
         if (committed == null) {
             Operations.Update<T> update = new Operations.Update<>(this, key, function, lease);
             update.attend();
-            Draft<T> draft = new Draft<>(this, 1, null);
+            Draft<T> draft = new Draft<>(this, 1);
             update.adopt(draft, after, payload, failure);
             goOn(update, draft, commit, answer, startedNanos);
             return update.await();
@@ -383,14 +360,14 @@ final class UpdatePipeline<T> {
                 batch.awaited = stage;
             }
             if (stage == null) {
-                batch = after(batch);
+                batch = next();
             } else if (stage.isDone()) {
                 batch.awaited = null;
-                watched = null;
-                batch = finishes(batch, stage) ? after(batch) : batch;
+
+                batch = finishes(batch, stage) ? next() : batch;
             } else {
-                sendFollower(batch);
-                batch = leave(batch, stage);
+                leave(batch, stage);
+                return;
             }
         }
     }
@@ -405,110 +382,17 @@ final class UpdatePipeline<T> {
         }
     }
 
-    /** What comes after a batch that is finished. */
-    private @Nullable Batch<T> after(Batch<T> finished) {
-        undisturbed = finished.wentWell() ? undisturbed + 1 : 0;
-        Batch<T> following = follower;
-        if (following == null) {
-            return next();
-        }
-        if (!finished.isDecided()) {
-            following.loseGround();
-        }
-        current = following;
-        follower = null;
-        knowledge.limit();
-        return following;
-    }
-
-    /**
-     * Sends a second commit, built on what the one under way is going to leave, if enough operations wait for it: the store
-     * and the threads here need not wait for each other. Not where other nodes have interfered lately, since it would come
-     * to nothing each time they do.
-     */
-    private void sendFollower(Batch<T> first) {
-        worthwhile = first.operations.size();
-        if (!isOpen(first) || !backlog.holds(worthwhile) || backlog.peek() instanceof CommitOperation) {
-            return;
-        }
-        Foresight foresight = foresee(first);
-        if (foresight == null) {
-            undisturbed = 0; // not to be tried again at once
-            return;
-        }
-        Batch<T> batch = new Batch<>(this, poll(), context.startNanos());
-        batch.follow(first, foresight);
-        carried += batch.operations.size();
-        CompletableFuture<?> stage = step(batch);
-        if (stage != null) {
-            batch.awaited = stage;
-            follower = batch;
-        }
-    }
-
-    /** Gives the operations back that followed a commit which will never be applied: theirs cannot be applied either. */
-    private void recallFollower() {
-        Batch<T> following = follower;
-        if (following != null) {
-            follower = null;
-            following.operations.forEach(Operation::unsend);
-            backlog.defer(following.operations);
-        }
-    }
-
-    private @Nullable Foresight foresee(Batch<T> first) {
-        try {
-            return first.foresee();
-        } catch (Throwable e) {
-            LogEvent.PIPELINE_FORESIGHT_FAILED
-                    .on(log)
-                    .setCause(e)
-                    .log(
-                            "topic '{}': the backend failed to foresee a version; no second commit is sent",
-                            topic().givenName());
-            return null;
-        }
-    }
-
-    /** Whether a second commit may follow. */
-    private boolean isOpen(Batch<T> first) {
-        return follower == null
-                && undisturbed >= QUIET
-                && carried < MAX_CARRIED
-                && first.isFirstAttempt()
-                && topic().options().retention().changes() > MAX_BATCH; // or the second may trim the first one's memory
-    }
-
-    /** Leaves ownership with the stage, whose completion goes on; returns what to go on with if it is complete already. */
-    private @Nullable Batch<T> leave(Batch<T> batch, CompletableFuture<?> stage) {
+    /** Leaves ownership with the stage, whose completion goes on. */
+    private void leave(Batch<T> batch, CompletableFuture<?> stage) {
         batch.share();
         current = batch;
         if (aborted) {
             abortAll(); // close() may have looked before
         }
-        int left = isOpen(batch) ? PENDING : FULL;
-        boolean isNew = watched != stage;
-        watched = stage;
         List<Operation<T, ?>> settled = takeSettled();
-        OWNED.setVolatile(this, left);
-        if (isNew) {
-            CompletableFuture<?> unused = stage.whenComplete((result, error) -> answered(batch));
-        }
-        boolean again = !isNew && stage.isDone() && OWNED.compareAndSet(this, left, RUNNING);
+        OWNED.setVolatile(this, PENDING);
+        CompletableFuture<?> unused = stage.whenComplete((result, error) -> handOver(batch, this::resume));
         wake(settled);
-        return again ? current : null; // others may have gone on meanwhile
-    }
-
-    /** Has the pipeline go on with what was left pending, unless somebody has it who looks at the stage on leaving. */
-    private void answered(Batch<T> batch) {
-        int now = (int) OWNED.getVolatile(this);
-        while (now == PENDING || now == FULL) {
-            if (OWNED.compareAndSet(this, now, ANSWERED)) {
-                handOver(batch, this::resume);
-                return;
-            }
-            now = (int) OWNED.getVolatile(this);
-        }
     }
 
     /** Has the task run by a caller of the batch that waits, or else by the dispatcher. */
@@ -611,9 +495,7 @@ final class UpdatePipeline<T> {
             return null;
         }
         if (batch.hadSetbacks()) {
-            if (batch.commit() == null) {
-                recallFollower();
-            }
+
             if (batch.isAbandoned()) {
                 knowledge.forgetAll();
                 return null;
@@ -627,11 +509,7 @@ final class UpdatePipeline<T> {
         if (commit == null) {
             Set<String> missing = missing(batch);
             if (!missing.isEmpty()) {
-                if (batch.foresight() != null) {
-                    backlog.defer(batch.operations); // reading has to wait for the commit under way
-                    undisturbed = 0;
-                    return null;
-                }
+
                 return read(missing);
             }
             commit = prepare(batch);
@@ -729,12 +607,12 @@ final class UpdatePipeline<T> {
     /** The keys some operation reads and nothing is known of. */
     private Set<String> missing(Batch<T> batch) {
         catchUp();
-        Foresight foresight = batch.foresight();
+
         Set<String> missing = Set.of();
         List<Operation<T, ?>> operations = batch.operations;
         for (int i = 0; i < operations.size(); i++) {
             String key = operations.get(i).reads();
-            if (key != null && knowledge.of(key) == null && (foresight == null || foresight.of(key) == null)) {
+            if (key != null && knowledge.of(key) == null) {
                 missing = missing.isEmpty() ? new LinkedHashSet<>() : missing;
                 missing.add(key);
             }
@@ -754,7 +632,7 @@ final class UpdatePipeline<T> {
             if (alone != null) {
                 return alone.send() ? sending(batch, alone.commit(nextRequest(), knowledge.head()), null) : null;
             }
-            Draft<T> draft = new Draft<>(this, operations.size(), batch.foresight());
+            Draft<T> draft = new Draft<>(this, operations.size());
             int applied = apply(batch, draft);
             if (applied < operations.size()) {
                 backlog.defer(operations.subList(applied, operations.size()));
@@ -782,7 +660,7 @@ final class UpdatePipeline<T> {
     private int apply(Batch<T> batch, Draft<T> draft) {
         List<Operation<T, ?>> operations = batch.operations;
         for (int i = 0; i < operations.size(); i++) {
-            if (i > 0 && (draft.isFull() || (i % HURRY == 0 && batch.holdsUpAnother()))) {
+            if (i > 0 && draft.isFull()) {
                 return i;
             }
             draft.take(operations.get(i).headers());
@@ -850,7 +728,7 @@ final class UpdatePipeline<T> {
 
     /** Calls that wait for their outcome; an estimate. */
     int pending() {
-        int underWay = size(current) + size(follower);
+        int underWay = size(current);
         return backlog.size() + (underWay == 0 && (int) OWNED.getVolatile(this) != FREE ? 1 : underWay);
     }
 
@@ -880,11 +758,9 @@ final class UpdatePipeline<T> {
     }
 
     private void abortAll() {
-        Batch<T> second = follower; // looked at first: it may become the current one meanwhile
+
         Batch<T> first = current;
-        if (second != null) {
-            second.abort();
-        }
+
         if (first != null) {
             first.abort();
         }

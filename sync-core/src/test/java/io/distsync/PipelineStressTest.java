@@ -18,7 +18,7 @@ class PipelineStressTest {
     private static final int UPDATES = 400;
 
     @RepeatedTest(5)
-    @DisplayName("S33: every update of 50 threads is applied once, with two commits under way")
+    @DisplayName("S33: every update of 50 threads is applied once, with one commit in flight at a time")
     void everyUpdateOnce() {
         AtomicInteger underWay = new AtomicInteger();
         AtomicInteger most = new AtomicInteger();
@@ -43,7 +43,7 @@ class PipelineStressTest {
 
             assertThat(node.fetchLatest(topic).orElseThrow().value()).isEqualTo(Counter.of(CALLERS * UPDATES));
             assertThat(nodes.head(topic).revision()).isEqualTo(CALLERS * UPDATES);
-            assertThat(most).hasValue(2);
+            assertThat(most).hasValue(1);
         } finally {
             wire.shutdown();
         }

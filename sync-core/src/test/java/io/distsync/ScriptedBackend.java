@@ -262,6 +262,7 @@ final class ScriptedBackend implements SyncBackend {
     }
 
     @Override
+    @SuppressWarnings("deprecation")
     public @Nullable Version foresee(Version head, Commit commit, int mutation) {
         return store.foresee(head, commit, mutation);
     }
