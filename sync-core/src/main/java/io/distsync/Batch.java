@@ -38,7 +38,7 @@ final class Batch<T> {
     private static final long MAX_BACKOFF_NANOS = Duration.ofMillis(250).toNanos();
 
     private final UpdatePipeline<T> pipeline;
-    private final Knowledge knowledge;
+    private final EntryCache knowledge;
     private final long startedNanos;
 
     List<Operation<T, ?>> operations;
@@ -168,7 +168,7 @@ final class Batch<T> {
             int succeeded = (int) operations.stream()
                     .filter(operation -> !operation.isFailed())
                     .count();
-            pipeline.context().committed(pipeline.topic(), succeeded, startedNanos);
+            pipeline.context().recordCommit(pipeline.topic(), succeeded, startedNanos);
         }
     }
 
@@ -245,14 +245,14 @@ final class Batch<T> {
     boolean absorb(Throwable reason) {
         boolean sent = commit != null;
         if (reason instanceof OutcomeUnknownException) {
-            pipeline.outage().goOn(reason);
+            pipeline.outage().recordFailure(reason);
             uncertain = sent;
             setbacks++;
             pauseNanos = pause(setbacks);
             return false;
         }
         if (reason instanceof BackendUnavailableException) {
-            pipeline.outage().goOn(reason);
+            pipeline.outage().recordFailure(reason);
             if (uncertain) {
                 setbacks++;
             } else {

@@ -186,7 +186,7 @@ final class DefaultSyncMap<V> implements SyncMap<V> {
     Operation<V, MapPage<V>> readOperation(Selection selection) {
         requireOpen();
         Objects.requireNonNull(selection, "selection");
-        return new Inquiry<V, Page, MapPage<V>>(
+        return new ReadOperation<V, Page, MapPage<V>>(
                 pipeline, () -> runtime.context().backend().read(topic().name(), selection), pipeline.format()::page);
     }
 
@@ -208,7 +208,7 @@ final class DefaultSyncMap<V> implements SyncMap<V> {
     Operation<V, List<Lease>> renewOperation(Collection<Lease> leases) {
         requireOpen();
         List<Lease> all = List.copyOf(leases);
-        return new Inquiry<V, List<Lease>, List<Lease>>(
+        return new ReadOperation<V, List<Lease>, List<Lease>>(
                 pipeline, () -> runtime.context().backend().keepAlive(all), gone -> gone);
     }
 

@@ -25,8 +25,8 @@ final class Draft<T> {
     private final UpdatePipeline<T> pipeline;
     private final int expectedSize;
 
-    private @Nullable Cell first;
-    private @Nullable Map<String, Cell> others;
+    private @Nullable DraftEntry first;
+    private @Nullable Map<String, DraftEntry> others;
     private List<Check> checks = List.of();
     private List<Mutation> mutations = List.of();
     private List<Map<String, String>> headers = List.of();
@@ -65,26 +65,26 @@ final class Draft<T> {
         return pipeline.topic();
     }
 
-    Cell cell(String key) {
-        Cell only = first;
+    DraftEntry cell(String key) {
+        DraftEntry only = first;
         if (only == null) {
-            only = new Cell(key);
+            only = new DraftEntry(key);
             first = only;
             return only;
         }
         if (only.key.equals(key)) {
             return only;
         }
-        Map<String, Cell> more = others;
+        Map<String, DraftEntry> more = others;
         if (more == null) {
             more = new HashMap<>();
             others = more;
         }
-        return more.computeIfAbsent(key, Cell::new);
+        return more.computeIfAbsent(key, DraftEntry::new);
     }
 
     /** Makes sure that the commit fails if the store holds something else than assumed. */
-    void check(Cell cell) {
+    void check(DraftEntry cell) {
         if (!cell.checked && !cell.isWritten()) {
             cell.checked = true;
             Known assumed = cell.assumed;
@@ -101,7 +101,7 @@ final class Draft<T> {
      * Whether the entry is taken to have this version; either way the commit confirms it. Of an entry nothing is known
      * of, it is simply assumed: its payload need not be known for that.
      */
-    boolean assumes(Cell cell, Version version) {
+    boolean assumes(DraftEntry cell, Version version) {
         if (cell.assumed == null) {
             Known known = pipeline.knowledge().of(cell.key);
             cell.assumed = known == null ? new Known(version, null) : known;
@@ -116,7 +116,7 @@ final class Draft<T> {
      * @throws io.distsync.error.AbsentStateException if there is none, and no initial one
      * @throws io.distsync.error.UndecodableStateException if it cannot be decoded
      */
-    T value(Cell cell) {
+    T value(DraftEntry cell) {
         return pipeline.format().startingValue(cell.key, cell.payload());
     }
 
@@ -131,7 +131,7 @@ final class Draft<T> {
         return pipeline.call(update, before);
     }
 
-    void put(Cell cell, Payload payload, LeaseRule lease) {
+    void put(DraftEntry cell, Payload payload, LeaseRule lease) {
         int index = mutations.size();
         if (topic().conflated() && cell.isWritten() && mutations.get(cell.mutation) instanceof Mutation.Put) {
             index = cell.mutation;
@@ -143,7 +143,7 @@ final class Draft<T> {
         cell.write(index, payload);
     }
 
-    void delete(Cell cell) {
+    void delete(DraftEntry cell) {
         int index = mutations.size();
         mutations = plus(mutations, Mutation.delete(cell.key));
         label(index);
@@ -186,7 +186,7 @@ final class Draft<T> {
     }
 
     /** The state after a mutation: the version it was given and what it wrote; for -1, what was assumed. */
-    Versioned<T> versioned(Cell cell, int mutation, T value, Committed committed) {
+    Versioned<T> versioned(DraftEntry cell, int mutation, T value, Committed committed) {
         if (mutation < 0) {
             Known assumed = cell.assumed == null ? Known.ABSENT : cell.assumed;
             return new Versioned<>(value, assumed.version(), assumed.payload() != null);
@@ -199,7 +199,7 @@ final class Draft<T> {
     }
 
     /** Keeps in mind what the commit left under the keys it wrote. */
-    void learn(Knowledge knowledge, Committed committed) {
+    void learn(EntryCache knowledge, Committed committed) {
         if (first != null) {
             learn(knowledge, first, committed);
         }
@@ -208,7 +208,7 @@ final class Draft<T> {
         }
     }
 
-    private static void learn(Knowledge knowledge, Cell cell, Committed committed) {
+    private static void learn(EntryCache knowledge, DraftEntry cell, Committed committed) {
         if (cell.isWritten()) {
             Change change = committed.outcome(cell.mutation);
             Payload payload = cell.payload();

@@ -65,7 +65,7 @@ final class FencedUpdate<T> {
     }
 
     private Operation<T, Page> reading() {
-        return new Inquiry<>(
+        return new ReadOperation<>(
                 pipeline, () -> runtime.context().backend().read(topic(), Selection.keys(KEY)), page -> page);
     }
 

@@ -34,7 +34,7 @@ final class MapScan<V> {
 
     private CompletableFuture<MapPage<V>> readAfter(@Nullable String last) {
         Selection next = new Selection.Range(prefix, last, Limits.MAX_PAGE, Selection.Order.ASCENDING);
-        return new Inquiry<V, Page, Page>(
+        return new ReadOperation<V, Page, Page>(
                         runtime.pipeline(),
                         () -> runtime.context().backend().read(runtime.topic().name(), next),
                         Function.identity())

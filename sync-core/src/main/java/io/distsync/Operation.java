@@ -124,7 +124,7 @@ abstract class Operation<T, R> {
 
     private void take(SyncTracing.Span begun) {
         span = begun;
-        headers = TravellingHeaders.of(begun.headers());
+        headers = PropagatedHeaders.of(begun.headers());
     }
 
     final SyncTracing.Span span() {
@@ -287,7 +287,7 @@ abstract class Operation<T, R> {
         }
         String after = pipeline.outage().describe(pipeline.topic(), pipeline.context());
         String notSent = after + "; it was not sent";
-        Throwable why = pipeline.outage().reason();
+        Throwable why = pipeline.outage().lastFailure();
         giveUp(
                 why == null ? new DeadlineExceededException(notSent) : new DeadlineExceededException(notSent, why),
                 after + "; it was sent, and may be applied");

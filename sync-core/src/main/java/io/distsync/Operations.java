@@ -21,7 +21,7 @@ final class Operations {
         private final UnaryOperator<T> function;
         private final LeaseRule lease;
 
-        private @Nullable Cell cell;
+        private @Nullable DraftEntry cell;
         private @Nullable T value;
         private int mutation;
         private @Nullable Throwable thrown;
@@ -45,7 +45,7 @@ final class Operations {
 
         @Override
         void apply(Draft<T> draft) {
-            Cell seen = draft.cell(key);
+            DraftEntry seen = draft.cell(key);
             draft.check(seen);
             T after = null;
             Payload payload = null;
@@ -64,13 +64,13 @@ final class Operations {
 
         /** Takes part in a draft that is made up for an application which went without one. */
         void adopt(Draft<T> draft, @Nullable T after, @Nullable Payload payload, @Nullable Throwable failure) {
-            Cell seen = draft.cell(key);
+            DraftEntry seen = draft.cell(key);
             draft.check(seen);
             note(draft, seen, after, payload, failure);
         }
 
         private void note(
-                Draft<T> draft, Cell seen, @Nullable T after, @Nullable Payload payload, @Nullable Throwable failure) {
+                Draft<T> draft, DraftEntry seen, @Nullable T after, @Nullable Payload payload, @Nullable Throwable failure) {
             cell = seen;
             value = after;
             thrown = failure;
@@ -86,7 +86,7 @@ final class Operations {
                 fail(thrown);
                 return;
             }
-            Cell seen = Objects.requireNonNull(cell);
+            DraftEntry seen = Objects.requireNonNull(cell);
             T after = draft.topic().conflated() ? draft.value(seen) : Objects.requireNonNull(value);
             succeed(draft.versioned(seen, mutation, after, committed));
         }
@@ -98,7 +98,7 @@ final class Operations {
         private final String key;
         private final T value;
         private final LeaseRule lease;
-        private @Nullable Cell cell;
+        private @Nullable DraftEntry cell;
         private int mutation;
         private @Nullable Throwable thrown;
 
@@ -116,7 +116,7 @@ final class Operations {
 
         @Override
         void apply(Draft<T> draft) {
-            Cell target = draft.cell(key);
+            DraftEntry target = draft.cell(key);
             cell = target;
             thrown = null;
             try {
@@ -133,7 +133,7 @@ final class Operations {
                 fail(thrown);
                 return;
             }
-            Cell target = Objects.requireNonNull(cell);
+            DraftEntry target = Objects.requireNonNull(cell);
             T stored = draft.topic().conflated() ? draft.value(target) : value;
             succeed(draft.versioned(target, mutation, stored, committed));
         }
@@ -157,7 +157,7 @@ final class Operations {
 
         @Override
         void apply(Draft<T> draft) {
-            Cell target = draft.cell(key);
+            DraftEntry target = draft.cell(key);
             draft.delete(target);
             mutation = target.mutation;
         }
@@ -176,7 +176,7 @@ final class Operations {
         private final Version expected;
         private final T value;
         private final LeaseRule lease;
-        private @Nullable Cell cell;
+        private @Nullable DraftEntry cell;
         private int mutation;
         private boolean matched;
         private @Nullable Payload met;
@@ -205,7 +205,7 @@ final class Operations {
 
         @Override
         void apply(Draft<T> draft) {
-            Cell target = draft.cell(key);
+            DraftEntry target = draft.cell(key);
             cell = target;
             thrown = null;
             try {
@@ -221,13 +221,13 @@ final class Operations {
         }
 
         /** What the draft has written has no version yet that anybody could expect; what it has deleted is absent. */
-        private boolean isJustDeleted(Cell target) {
+        private boolean isJustDeleted(DraftEntry target) {
             return target.payload() == null && expected.isAbsent();
         }
 
         @Override
         void settle(Draft<T> draft, Committed committed) {
-            Cell target = Objects.requireNonNull(cell);
+            DraftEntry target = Objects.requireNonNull(cell);
             if (thrown != null) {
                 fail(thrown);
             } else if (matched) {
@@ -237,7 +237,7 @@ final class Operations {
             }
         }
 
-        private void settleConflict(Draft<T> draft, Cell target, Committed committed) {
+        private void settleConflict(Draft<T> draft, DraftEntry target, Committed committed) {
             try {
                 T current = draft.valueOrInitial(met);
                 succeed(new CasResult.Conflict<>(draft.versioned(target, mutation, current, committed)));

@@ -14,24 +14,24 @@ final class Outage {
      * Threads. Any thread that gets an answer of the store, or none. Each call writes only if something has changed.
      */
 
-    private volatile @Nullable Throwable reason;
+    private volatile @Nullable Throwable lastFailure;
 
     /** The store has answered. */
     void end() {
-        if (reason != null) {
-            reason = null;
+        if (lastFailure != null) {
+            lastFailure = null;
         }
     }
 
     /** An attempt got no answer, and is going to be repeated. */
-    void goOn(Throwable why) {
-        reason = why;
+    void recordFailure(Throwable failure) {
+        lastFailure = failure;
     }
 
     /** Why the last attempt failed; {@code null} if it did not. */
     @Nullable
-    Throwable reason() {
-        return reason;
+    Throwable lastFailure() {
+        return lastFailure;
     }
 
     /** Which topic of which store gave no outcome in time, since when the store has been unreachable, and why. */
@@ -47,9 +47,9 @@ final class Outage {
                 text.append(" (").append(Text.of(length)).append(')');
             }
         }
-        Throwable why = reason;
-        if (why != null) {
-            text.append(": ").append(Text.printable(String.valueOf(why.getMessage())));
+        Throwable failure = lastFailure;
+        if (failure != null) {
+            text.append(": ").append(Text.printable(String.valueOf(failure.getMessage())));
         }
         return text.toString();
     }

@@ -64,13 +64,13 @@ record ServiceContext(
         return time.nanos() + settings.timeout().toNanos();
     }
 
-    /** When something begins whose time {@link #committed} tells, if anybody wants to know. */
+    /** When something begins whose time {@link #recordCommit} tells, if anybody wants to know. */
     long startNanos() {
         return metrics.isEnabled() ? time.nanos() : 0;
     }
 
     /** Tells what commit brought how many calls to a good end. */
-    void committed(Topic<?> topic, int updates, long startedNanos) {
+    void recordCommit(Topic<?> topic, int updates, long startedNanos) {
         metrics.committed(topic.givenName(), updates, Duration.ofNanos(time.nanos() - startedNanos));
     }
 

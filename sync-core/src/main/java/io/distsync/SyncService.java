@@ -253,7 +253,7 @@ public final class SyncService implements AutoCloseable {
         }
         long end = context.time().nanos() + context.shutdownGrace().toNanos();
         List<TopicRuntime<?>> last = runtimes.all();
-        last.forEach(TopicRuntime::refuseNew);
+        last.forEach(TopicRuntime::rejectNewOperations);
         last.forEach(runtime -> runtime.awaitIdle(end));
         last.forEach(TopicRuntime::close);
         context.close(end);

@@ -108,7 +108,7 @@ final class TopicRuntime<T> {
 
     /** Reads one entry from the store. */
     Operation<T, Optional<Versioned<T>>> fetching(String key) {
-        return new Inquiry<T, Page, Optional<Versioned<T>>>(
+        return new ReadOperation<T, Page, Optional<Versioned<T>>>(
                 pipeline,
                 () -> context().backend().read(topic().name(), Selection.keys(key)),
                 page -> page.entries().stream().findFirst().map(pipeline.format()::versioned));
@@ -236,8 +236,8 @@ final class TopicRuntime<T> {
                 listeners);
     }
 
-    void refuseNew() {
-        pipeline.refuseNew();
+    void rejectNewOperations() {
+        pipeline.rejectNewOperations();
     }
 
     void awaitIdle(long endNanos) {

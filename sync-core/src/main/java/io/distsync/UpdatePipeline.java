@@ -97,7 +97,7 @@ final class UpdatePipeline<T> {
     private final Object owner;
 
     private final Backlog<T> backlog = new Backlog<>();
-    private final Knowledge knowledge = new Knowledge();
+    private final EntryCache knowledge = new EntryCache();
     private final Outage outage = new Outage();
 
     @SuppressWarnings("UnusedVariable") // by VarHandle
@@ -144,7 +144,7 @@ final class UpdatePipeline<T> {
         replica = value;
     }
 
-    Knowledge knowledge() {
+    EntryCache knowledge() {
         return knowledge;
     }
 
@@ -313,7 +313,7 @@ final class UpdatePipeline<T> {
             }
             acknowledge(committed);
             if (context.metrics().isEnabled()) {
-                context.committed(topic(), failure == null ? 1 : 0, startedNanos);
+                context.recordCommit(topic(), failure == null ? 1 : 0, startedNanos);
             }
         } catch (Throwable e) {
             brokeDown(e);
@@ -722,7 +722,7 @@ final class UpdatePipeline<T> {
         }
     }
 
-    void refuseNew() {
+    void rejectNewOperations() {
         refusing = true;
     }
 

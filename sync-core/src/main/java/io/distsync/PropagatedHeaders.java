@@ -5,9 +5,9 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 
 /** Chooses which headers of a call travel with its changes. */
-final class TravellingHeaders {
+final class PropagatedHeaders {
 
-    private TravellingHeaders() {}
+    private PropagatedHeaders() {}
 
     /**
      * Takes headers in the order of the map, and leaves out each one that would break a limit. A trace continues without its

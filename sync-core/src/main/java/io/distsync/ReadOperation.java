@@ -19,7 +19,7 @@ import java.util.function.Supplier;
  * @param <A> what the store answers
  * @param <R> what the caller is told
  */
-final class Inquiry<T, A, R> extends Operation<T, R> {
+final class ReadOperation<T, A, R> extends Operation<T, R> {
 
     private static final long MIN_PAUSE_NANOS = Duration.ofMillis(2).toNanos();
     private static final int MAX_DOUBLINGS = 7;
@@ -30,7 +30,7 @@ final class Inquiry<T, A, R> extends Operation<T, R> {
     private final Function<A, R> reader;
     private int attempts; // one attempt at a time
 
-    Inquiry(UpdatePipeline<T> pipeline, Supplier<CompletionStage<A>> question, Function<A, R> reader) {
+    ReadOperation(UpdatePipeline<T> pipeline, Supplier<CompletionStage<A>> question, Function<A, R> reader) {
         super(pipeline);
         this.context = pipeline.context();
         this.outage = pipeline.outage();
@@ -77,7 +77,7 @@ final class Inquiry<T, A, R> extends Operation<T, R> {
 
     private void failed(Throwable reason) {
         if (reason instanceof BackendUnavailableException || reason instanceof OutcomeUnknownException) {
-            outage.goOn(reason);
+            outage.recordFailure(reason);
             long ceiling = MIN_PAUSE_NANOS << Math.min(MAX_DOUBLINGS, attempts);
             Duration pause = Duration.ofNanos(ThreadLocalRandom.current().nextLong(ceiling / 2, ceiling));
             context.timer().schedule(() -> context.dispatcher().execute(this::attempt), pause);

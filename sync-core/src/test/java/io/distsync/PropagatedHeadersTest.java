@@ -7,7 +7,7 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
-class TravellingHeadersTest {
+class PropagatedHeadersTest {
 
     private static final String TRACE = "00-0af7651916cd43dd8448eb211c80319c-b7ad6b7169203331-01";
 
@@ -17,8 +17,8 @@ class TravellingHeadersTest {
     void headersWithinTheLimitsTravel() {
         headers.put("traceparent", TRACE);
         headers.put("tracestate", "vendor=value");
-        assertThat(TravellingHeaders.of(headers)).isEqualTo(headers);
-        assertThat(TravellingHeaders.of(Map.of())).isEmpty();
+        assertThat(PropagatedHeaders.of(headers)).isEqualTo(headers);
+        assertThat(PropagatedHeaders.of(Map.of())).isEmpty();
     }
 
     @Test
@@ -26,7 +26,7 @@ class TravellingHeadersTest {
         headers.put("traceparent", TRACE);
         headers.put("tracestate", "x".repeat(Limits.MAX_HEADERS_LENGTH));
         headers.put("baggage", "user=ada");
-        assertThat(TravellingHeaders.of(headers)).containsOnlyKeys("traceparent", "baggage");
+        assertThat(PropagatedHeaders.of(headers)).containsOnlyKeys("traceparent", "baggage");
     }
 
     @Test
@@ -35,7 +35,7 @@ class TravellingHeadersTest {
         for (int i = 0; i < Limits.MAX_HEADERS; i++) {
             headers.put("field-" + i, "");
         }
-        assertThat(TravellingHeaders.of(headers))
+        assertThat(PropagatedHeaders.of(headers))
                 .hasSize(Limits.MAX_HEADERS)
                 .containsEntry("traceparent", TRACE)
                 .satisfies(Limits::checkHeaders);
@@ -46,6 +46,6 @@ class TravellingHeadersTest {
         headers.put("", "no name");
         headers.put(Limits.RESERVED_HEADERS + "version", "of the library");
         headers.put("traceparent", TRACE);
-        assertThat(TravellingHeaders.of(headers)).containsOnlyKeys("traceparent");
+        assertThat(PropagatedHeaders.of(headers)).containsOnlyKeys("traceparent");
     }
 }

@@ -6,7 +6,7 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /** What a service believes a topic to hold; each commit lets the store confirm what it was based on. */
-final class Knowledge {
+final class EntryCache {
 
     /*
      * Threads. The owner of the pipeline alone writes. Anybody may read `single` and `head`: a thread whose operation has

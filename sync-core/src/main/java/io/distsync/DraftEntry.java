@@ -4,7 +4,7 @@ import io.distsync.backend.Payload;
 import org.jspecify.annotations.Nullable;
 
 /** One entry as it stands within a draft: as the store had it, or as the draft has written it by now. */
-final class Cell {
+final class DraftEntry {
 
     final String key;
 
@@ -21,7 +21,7 @@ final class Cell {
     /** Whether the commit checks what was assumed. */
     boolean checked;
 
-    Cell(String key) {
+    DraftEntry(String key) {
         this.key = key;
     }
 
