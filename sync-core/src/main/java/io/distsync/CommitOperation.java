@@ -17,16 +17,11 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** A commit the user has put together; travels alone, and a conflict is its result. */
-final class CommitOperation<V> extends Operation<V, CommitOutcome<V>> {
+final class CommitOperation<V> extends WriteOperation<V, CommitOutcome<V>> {
 
-    private static final String NO_DRAFT = "a commit of its own takes no part in a draft";
-
-    private final UpdatePipeline<V> pipeline;
     private final List<Check> checks;
     private final List<Mutation> mutations;
     private final Selection selection;
@@ -34,36 +29,26 @@ final class CommitOperation<V> extends Operation<V, CommitOutcome<V>> {
 
     CommitOperation(UpdatePipeline<V> pipeline, CommitBuilder<V> builder) {
         super(pipeline);
-        this.pipeline = pipeline;
         this.checks = List.copyOf(builder.checks());
         this.mutations = List.copyOf(builder.mutations());
         this.selection = builder.selection();
         pipeline.format().requireSmall(mutations);
     }
 
-    Commit commit(RequestId request, Version known) {
-        Topic<V> topic = pipeline.topic();
+    Commit toCommit(RequestId request, Version known) {
+        Topic<V> topic = pipeline().topic();
         List<Map<String, String>> headers =
                 headers().isEmpty() ? List.of() : Collections.nCopies(mutations.size(), headers());
         return new Commit(topic.name(), request, known, checks, mutations, selection, topic.options(), headers);
     }
 
     @Override
-    String kind() {
+    String spanName() {
         return "commit";
     }
 
     @Override
-    void apply(Draft<V> draft) {
-        throw new IllegalStateException(NO_DRAFT);
-    }
-
-    @Override
-    void settle(Draft<V> draft, Committed committed) {
-        throw new IllegalStateException(NO_DRAFT);
-    }
-
-    void settle(Committed committed) {
+    void complete(Committed committed) {
         selected = committed.selected();
         try {
             List<CommitOutcome.Written<V>> written = new ArrayList<>(mutations.size());
@@ -76,7 +61,7 @@ final class CommitOperation<V> extends Operation<V, CommitOutcome<V>> {
         }
     }
 
-    void settle(Conflict conflict) {
+    void complete(Conflict conflict) {
         selected = conflict.selected();
         try {
             List<CommitOutcome.Failed<V>> failed =
@@ -92,20 +77,12 @@ final class CommitOperation<V> extends Operation<V, CommitOutcome<V>> {
         return Objects.requireNonNull(selected, "the commit has no outcome yet");
     }
 
-    /** The keys of which nothing is known any more after this commit. */
-    Set<String> touchedKeys(Committed committed) {
-        return committed.outcomes().stream()
-                .filter(Objects::nonNull)
-                .map(Change::key)
-                .collect(Collectors.toSet());
-    }
-
     private CommitOutcome.Written<V> written(Mutation mutation, @Nullable Change change) {
         if (change == null) {
             String key = ((Mutation.Delete) mutation).key();
-            return new CommitOutcome.Written<>(key, pipeline.format().absent(Version.ABSENT), false);
+            return new CommitOutcome.Written<>(key, pipeline().format().absent(Version.ABSENT), false);
         }
-        Versioned<V> versioned = pipeline.format().versioned(change);
+        Versioned<V> versioned = pipeline().format().versioned(change);
         return new CommitOutcome.Written<>(change.key(), versioned, true);
     }
 
@@ -114,12 +91,12 @@ final class CommitOperation<V> extends Operation<V, CommitOutcome<V>> {
             return new CommitOutcome.Failed<>(failed.check(), null, failed.fence());
         }
         Versioned<V> current = failed.entry() == null
-                ? pipeline.format().absent(Version.ABSENT)
-                : pipeline.format().versioned(failed.entry());
+                ? pipeline().format().absent(Version.ABSENT)
+                : pipeline().format().versioned(failed.entry());
         return new CommitOutcome.Failed<>(failed.check(), current, null);
     }
 
     private MapPage<V> page(Page page) {
-        return pipeline.format().page(page);
+        return pipeline().format().page(page);
     }
 }

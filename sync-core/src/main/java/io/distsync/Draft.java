@@ -13,32 +13,42 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What operations make of the state, one after another, on the way to one commit: its checks and mutations, and what each
- * entry looks like by now. Used by the owner of the pipeline only.
+ * A commit under construction. Operations add their checks and mutations in turn, and each operation sees the writes of the
+ * operations before it. Only the combiner uses a draft.
  */
 final class Draft<T> {
 
-    private final UpdatePipeline<T> pipeline;
+    private final CommitPlanner<T> planner;
     private final int expectedSize;
 
-    private @Nullable DraftEntry first;
-    private @Nullable Map<String, DraftEntry> others;
+    // Most drafts touch one key and never allocate the map.
+    private @Nullable DraftEntry firstEntry;
+    private @Nullable Map<String, DraftEntry> otherEntries;
+
     private List<Check> checks = List.of();
     private List<Mutation> mutations = List.of();
     private List<Map<String, String>> headers = List.of();
-    private Map<String, String> taking = Map.of();
+    private Map<String, String> currentHeaders = Map.of();
     private long payloadBytes;
+    private int operationCount;
 
-    /**
-     * @param expectedSize how many operations are going to take part
-     */
-    Draft(UpdatePipeline<T> pipeline, int expectedSize) {
-        this.pipeline = pipeline;
+    Draft(CommitPlanner<T> planner, int expectedSize) {
+        this.planner = planner;
         this.expectedSize = expectedSize;
+    }
+
+    void add(BatchableOperation<T, ?> operation) {
+        currentHeaders = operation.headers();
+        DraftEntry entry = entry(operation.key());
+        operation.recordApplied(entry, operation.apply(this, entry));
+        operationCount++;
+    }
+
+    int operationCount() {
+        return operationCount;
     }
 
     List<Check> checks() {
@@ -49,189 +59,136 @@ final class Draft<T> {
         return mutations;
     }
 
-    /** What travels with the change of each mutation; empty if nothing does. */
+    /** Returns the headers of each mutation, or an empty list if no mutation has headers. */
     List<Map<String, String>> headers() {
         return headers;
     }
 
-    /** From now on mutations are those of an operation with these headers. */
-    void take(Map<String, String> ofOperation) {
-        taking = ofOperation;
+    /** Returns whether another operation could exceed a limit of the commit. */
+    boolean isFull() {
+        return mutations.size() >= Limits.MAX_MUTATIONS || checks.size() >= Limits.MAX_MUTATIONS || isTooLarge();
+    }
+
+    /** Returns whether the payloads exceed the size limit of a commit. */
+    boolean isTooLarge() {
+        return payloadBytes > planner.format().limits().maxPayloadBytes();
+    }
+
+    /** Caches the written entries with the versions that the store assigned. */
+    void updateCache(Committed committed) {
+        if (firstEntry != null) {
+            updateCache(firstEntry, committed);
+        }
+        if (otherEntries != null) {
+            otherEntries.values().forEach(entry -> updateCache(entry, committed));
+        }
+    }
+
+    private void updateCache(DraftEntry entry, Committed committed) {
+        if (entry.isWritten()) {
+            Change change = committed.outcome(entry.mutationIndex);
+            Payload payload = entry.payload();
+            Known stored = change == null || payload == null ? Known.ABSENT : new Known(change.version(), payload);
+            planner.cache().put(entry.key, stored);
+        }
     }
 
     // --- for operations ---------------------------------------------------------------------------------------------
 
-    Topic<T> topic() {
-        return pipeline.topic();
+    DraftEntry entry(String key) {
+        if (firstEntry == null) {
+            firstEntry = new DraftEntry(key);
+        }
+        if (firstEntry.key.equals(key)) {
+            return firstEntry;
+        }
+        if (otherEntries == null) {
+            otherEntries = new HashMap<>();
+        }
+        return otherEntries.computeIfAbsent(key, DraftEntry::new);
     }
 
-    DraftEntry cell(String key) {
-        DraftEntry only = first;
-        if (only == null) {
-            only = new DraftEntry(key);
-            first = only;
-            return only;
-        }
-        if (only.key.equals(key)) {
-            return only;
-        }
-        Map<String, DraftEntry> more = others;
-        if (more == null) {
-            more = new HashMap<>();
-            others = more;
-        }
-        return more.computeIfAbsent(key, DraftEntry::new);
-    }
-
-    /** Makes sure that the commit fails if the store holds something else than assumed. */
-    void check(DraftEntry cell) {
-        if (!cell.checked && !cell.isWritten()) {
-            cell.checked = true;
-            Known assumed = cell.assumed;
-            if (assumed == null) {
-                assumed = Objects.requireNonNull(
-                        pipeline.knowledge().of(cell.key), "the pipeline reads what is not known");
-                cell.assumed = assumed;
-            }
-            checks = plus(checks, Check.versionIs(cell.key, assumed.version()));
+    /** Makes the commit conditional on the cached version of the entry, unless the draft has already written the entry. */
+    void check(DraftEntry entry) {
+        if (entry.assumed == null && !entry.isWritten()) {
+            assume(entry, Objects.requireNonNull(planner.cache().get(entry.key), "a required key is not cached"));
         }
     }
 
     /**
-     * Whether the entry is taken to have this version; either way the commit confirms it. Of an entry nothing is known
-     * of, it is simply assumed: its payload need not be known for that.
+     * Returns whether the entry has the version, and adds the check that confirms this result. An uncached entry is assumed to
+     * match, which saves a read.
      */
-    boolean assumes(DraftEntry cell, Version version) {
-        if (cell.assumed == null) {
-            Known known = pipeline.knowledge().of(cell.key);
-            cell.assumed = known == null ? new Known(version, null) : known;
+    boolean hasVersion(DraftEntry entry, Version version) {
+        if (entry.isWritten()) {
+            // A write in this draft has no version yet, so only a delete can match.
+            return entry.payload() == null && version.isAbsent();
         }
-        check(cell);
-        return cell.assumed.version().equals(version);
+        Known assumed = entry.assumed;
+        if (assumed == null) {
+            Known cached = planner.cache().get(entry.key);
+            assumed = cached == null ? new Known(version, null) : cached;
+            assume(entry, assumed);
+        }
+        return assumed.version().equals(version);
     }
 
-    /**
-     * The value an update starts from; the caller has checked the cell.
-     *
-     * @throws io.distsync.error.AbsentStateException if there is none, and no initial one
-     * @throws io.distsync.error.UndecodableStateException if it cannot be decoded
-     */
-    T value(DraftEntry cell) {
-        return pipeline.format().startingValue(cell.key, cell.payload());
+    private void assume(DraftEntry entry, Known stored) {
+        entry.assumed = stored;
+        checks = append(checks, Check.versionIs(entry.key, stored.version()));
     }
 
-    /** A payload's value; of none, the initial value or {@code null}. */
-    @SuppressWarnings("NullAway") // a Versioned that is not present may hold no value
-    T valueOrInitial(@Nullable Payload payload) {
-        return payload == null ? topic().initial() : payload.value(pipeline.format());
-    }
-
-    /** Calls a function of a user, which must not come back into this pipeline. */
-    T call(UnaryOperator<T> update, T before) {
-        return pipeline.call(update, before);
-    }
-
-    void put(DraftEntry cell, Payload payload, LeaseRule lease) {
+    /** Adds a put. In a conflated topic, the put replaces the entry's latest mutation if that is also a put. */
+    void put(DraftEntry entry, Payload payload, LeaseRule lease) {
+        payloadBytes += Math.max(0, payload.knownSize());
+        Mutation put = Mutation.put(entry.key, payload, lease);
         int index = mutations.size();
-        if (topic().conflated() && cell.isWritten() && mutations.get(cell.mutation) instanceof Mutation.Put) {
-            index = cell.mutation;
-            mutations = replaced(mutations, index, Mutation.put(cell.key, payload, lease));
+        boolean conflated = planner.format().topic().conflated();
+        if (conflated && entry.isWritten() && mutations.get(entry.mutationIndex) instanceof Mutation.Put) {
+            index = entry.mutationIndex;
+            mutations = replace(mutations, index, put);
         } else {
-            mutations = plus(mutations, Mutation.put(cell.key, payload, lease));
+            mutations = append(mutations, put);
         }
-        label(index);
-        cell.write(index, payload);
+        attachHeaders(index);
+        entry.write(index, payload);
     }
 
-    void delete(DraftEntry cell) {
+    void delete(DraftEntry entry) {
         int index = mutations.size();
-        mutations = plus(mutations, Mutation.delete(cell.key));
-        label(index);
-        cell.write(index, null);
+        mutations = append(mutations, Mutation.delete(entry.key));
+        attachHeaders(index);
+        entry.write(index, null);
     }
 
-    private void label(int mutation) {
-        if (headers.isEmpty() && taking.isEmpty()) {
+    private void attachHeaders(int mutationIndex) {
+        if (headers.isEmpty() && currentHeaders.isEmpty()) {
             return;
         }
         if (headers.isEmpty()) {
             headers = new ArrayList<>(expectedSize);
         }
-        while (headers.size() <= mutation) {
+        while (headers.size() <= mutationIndex) {
             headers.add(Map.of());
         }
-        headers.set(mutation, taking);
+        headers.set(mutationIndex, currentHeaders);
     }
 
-    /**
-     * The payload of a value this draft is going to write.
-     *
-     * @param replaced see {@link TopicFormat#payload}
-     * @throws IllegalArgumentException if it alone is over the limit, or cannot be encoded
-     */
-    Payload payload(T value, @Nullable Payload replaced) {
-        Payload payload = pipeline.format().payload(value, replaced);
-        payloadBytes += Math.max(0, payload.knownSize());
-        return payload;
-    }
-
-    /** Whether one more operation might not fit. */
-    boolean isFull() {
-        return mutations.size() >= Limits.MAX_MUTATIONS || checks.size() >= Limits.MAX_MUTATIONS || isOverweight();
-    }
-
-    /** Whether what was applied so far is more than one commit may carry. */
-    boolean isOverweight() {
-        return payloadBytes > pipeline.format().limits().maxPayloadBytes();
-    }
-
-    /** The state after a mutation: the version it was given and what it wrote; for -1, what was assumed. */
-    Versioned<T> versioned(DraftEntry cell, int mutation, T value, Committed committed) {
-        if (mutation < 0) {
-            Known assumed = cell.assumed == null ? Known.ABSENT : cell.assumed;
-            return new Versioned<>(value, assumed.version(), assumed.payload() != null);
-        }
-        Change change = committed.outcome(mutation);
-        if (change == null) {
-            return new Versioned<>(value, Version.ABSENT, false);
-        }
-        return new Versioned<>(value, change.version(), !change.isTombstone());
-    }
-
-    /** Keeps in mind what the commit left under the keys it wrote. */
-    void learn(EntryCache knowledge, Committed committed) {
-        if (first != null) {
-            learn(knowledge, first, committed);
-        }
-        if (others != null) {
-            others.values().forEach(cell -> learn(knowledge, cell, committed));
-        }
-    }
-
-    private static void learn(EntryCache knowledge, DraftEntry cell, Committed committed) {
-        if (cell.isWritten()) {
-            Change change = committed.outcome(cell.mutation);
-            Payload payload = cell.payload();
-            Known left = change == null || payload == null ? Known.ABSENT : new Known(change.version(), payload);
-            knowledge.learn(cell.key, left);
-        }
-    }
-
-    /** Most drafts have one of each: such a list is immutable already, and not copied again by the commit. */
-    private <E> List<E> plus(List<E> list, E element) {
+    /** Keeps a list of one element immutable, so the commit does not have to copy it. */
+    private <E> List<E> append(List<E> list, E element) {
         if (list.isEmpty()) {
             return List.of(element);
         }
-        List<E> growing = list;
+        List<E> mutable = list;
         if (list.size() == 1) {
-            growing = new ArrayList<>(expectedSize);
-            growing.add(list.get(0));
+            mutable = new ArrayList<>(expectedSize);
+            mutable.add(list.get(0));
         }
-        growing.add(element);
-        return growing;
+        mutable.add(element);
+        return mutable;
     }
 
-    private static <E> List<E> replaced(List<E> list, int index, E element) {
+    private static <E> List<E> replace(List<E> list, int index, E element) {
         if (list.size() == 1) {
             return List.of(element);
         }

@@ -3,38 +3,37 @@ package io.distsync;
 import io.distsync.backend.Payload;
 import org.jspecify.annotations.Nullable;
 
-/** One entry as it stands within a draft: as the store had it, or as the draft has written it by now. */
+/** The state of one entry within a {@link Draft}: the assumed stored state, overlaid with the draft's latest write. */
 final class DraftEntry {
+
+    static final int NOT_WRITTEN = -1;
 
     final String key;
 
-    /** What the draft assumes the store to hold, or {@code null} while nothing needed to be assumed. */
+    /** The stored state that the commit checks, or {@code null} if no operation depends on the stored state. */
     @Nullable
     Known assumed;
 
-    /** The draft's last write of this entry, counted among its mutations; -1 if it has not written it. */
-    int mutation = -1;
+    /** The index of the draft's latest mutation of this entry. */
+    int mutationIndex = NOT_WRITTEN;
 
-    /** What the entry holds after that write; {@code null} if it was deleted. */
     private @Nullable Payload written;
-
-    /** Whether the commit checks what was assumed. */
-    boolean checked;
 
     DraftEntry(String key) {
         this.key = key;
     }
 
     boolean isWritten() {
-        return mutation >= 0;
+        return mutationIndex != NOT_WRITTEN;
     }
 
+    /** Records a put, or a delete if the payload is {@code null}. */
     void write(int index, @Nullable Payload payload) {
-        mutation = index;
+        mutationIndex = index;
         written = payload;
     }
 
-    /** What the entry holds by now; {@code null} if it is absent. Something must have been assumed or written. */
+    /** Returns the current payload of a checked or written entry, or {@code null} if the entry is absent. */
     @Nullable
     Payload payload() {
         if (isWritten()) {

@@ -1,106 +1,133 @@
 package io.distsync;
 
+import io.distsync.backend.Change;
+import io.distsync.backend.Check;
+import io.distsync.backend.CommitResult.Committed;
+import io.distsync.backend.CommitResult.Conflict;
+import io.distsync.backend.CommitResult.FailedCheck;
+import io.distsync.backend.Page;
 import io.distsync.version.Version;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** What a service believes a topic to hold; each commit lets the store confirm what it was based on. */
+/**
+ * The entries and the head of a topic as this node last saw them. The cache may be stale, because each commit checks the entries
+ * that it depends on. The single state, which is the entry with the empty key, has its own field.
+ */
 final class EntryCache {
 
     /*
-     * Threads. The owner of the pipeline alone writes. Anybody may read `single` and `head`: a thread whose operation has
-     * ended sees at least what that operation left, because its outcome was published after it.
+     * Threads. Only the combiner writes. Any thread may call singleState() and head(). A caller sees at least the effect of its
+     * own finished operations, because the combiner updates the cache before it publishes an outcome.
      */
 
     private static final int MAX_KEYS = 256;
 
-    private @Nullable Known single;
-    private @Nullable Map<String, Known> others;
+    private @Nullable Known singleState;
+    private @Nullable Map<String, Known> keyedEntries;
     private Version head = Version.ABSENT;
 
-    /** What the store has denied last to be the version of the single state: who still tells it is behind, not ahead. */
-    private Version denied = Version.ABSENT;
+    /** A version of the single state that the store has deleted or lost. A replica that still has it only appears newer. */
+    private Version vanishedVersion = Version.ABSENT;
 
-    /** What is believed of an entry, or {@code null} if nothing is. */
+    /** Returns the entry, or {@code null} if it is not cached. */
     @Nullable
-    Known of(String key) {
+    Known get(String key) {
         if (key.isEmpty()) {
-            return single;
+            return singleState;
         }
-        return others == null ? null : others.get(key);
+        return keyedEntries == null ? null : keyedEntries.get(key);
     }
 
-    /** The newest single state heard of, if any. */
     @Nullable
-    Known single() {
-        return single;
+    Known singleState() {
+        return singleState;
     }
 
-    /** The newest version of the topic heard of. */
     Version head() {
-        Known latest = single;
-        return latest != null && latest.version().isNewerThan(head) ? latest.version() : head;
+        Known state = singleState;
+        return state != null && state.version().isNewerThan(head) ? state.version() : head;
     }
 
-    void learn(String key, Known known) {
+    void put(String key, Known entry) {
         if (key.isEmpty()) {
-            single = known;
+            singleState = entry;
             return;
         }
-        Map<String, Known> map = others;
-        if (map == null) {
-            map = new HashMap<>();
-            others = map;
+        if (keyedEntries == null) {
+            keyedEntries = new HashMap<>();
         }
-        map.put(key, known);
+        keyedEntries.put(key, entry);
     }
 
-    /** Whether somebody who has seen this version of the single state knows more. */
-    boolean isBehind(Version seen) {
-        Known latest = single;
-        return latest == null || seen.isNewerThan(latest.version());
+    /** Returns whether the single state is uncached or older than the version. */
+    boolean isBehind(Version version) {
+        Known state = singleState;
+        return state == null || version.isNewerThan(state.version());
     }
 
-    /** Takes over what somebody else has heard of the single state, if it is newer and was not denied. */
-    void learnIfNewer(@Nullable Known seen) {
-        if (seen != null && isBehind(seen.version()) && !seen.version().equals(denied)) {
-            single = seen;
+    /** Caches a replica's copy of the single state if the copy is newer and has not vanished from the store. */
+    void putIfNewer(@Nullable Known state) {
+        if (state != null && isBehind(state.version()) && !state.version().equals(vanishedVersion)) {
+            singleState = state;
         }
     }
 
-    /** The store does not hold this version of the entry, and what it holds is not newer. */
-    void deny(String key, Version version) {
-        if (key.isEmpty()) {
-            denied = version;
-        }
-    }
-
-    /** Remembers the newest version heard of; most often it is the single entry's, and needs no second place. */
-    void learnHead(Version version) {
-        Known latest = single;
-        if (latest == null || !latest.version().equals(version)) {
+    /** Records the head. Skips the write in the common case that the single state has the same version. */
+    void recordHead(Version version) {
+        Known state = singleState;
+        if (state == null || !state.version().equals(version)) {
             head = version;
         }
     }
 
-    void forget(String key) {
-        if (key.isEmpty()) {
-            single = null;
-        } else if (others != null) {
-            others.remove(key);
+    /** Caches the result of reading the keys. Keys that the page lacks are cached as absent. */
+    void recordRead(Set<String> keys, Page page) {
+        keys.forEach(key -> put(key, Known.ABSENT));
+        page.entries().forEach(entry -> put(entry.key(), Known.of(entry)));
+        recordHead(page.head());
+    }
+
+    /** Caches the entries that failed a draft's version checks, so the retry needs no read. */
+    void recordConflict(Conflict conflict) {
+        for (FailedCheck failed : conflict.failed()) {
+            Check.VersionIs check = (Check.VersionIs) failed.check();
+            Known stored = Known.of(failed.entry());
+            if (check.key().isEmpty() && check.version().isNewerThan(stored.version())) {
+                vanishedVersion = check.version();
+            }
+            put(check.key(), stored);
         }
     }
 
-    void forgetAll() {
-        single = null;
-        others = null;
+    /** Drops the entries that the commit changed. */
+    void invalidateChanged(Committed committed) {
+        for (Change change : committed.outcomes()) {
+            if (change != null) {
+                invalidate(change.key());
+            }
+        }
     }
 
-    /** Forgets what takes too much room. */
-    void limit() {
-        if (others != null && others.size() > MAX_KEYS) {
-            others = null;
+    private void invalidate(String key) {
+        if (key.isEmpty()) {
+            singleState = null;
+        } else if (keyedEntries != null) {
+            keyedEntries.remove(key);
+        }
+    }
+
+    void invalidateAll() {
+        singleState = null;
+        keyedEntries = null;
+    }
+
+    /** Drops all keyed entries if there are too many. Called between attempts, because an attempt relies on its reads. */
+    void trim() {
+        if (keyedEntries != null && keyedEntries.size() > MAX_KEYS) {
+            keyedEntries = null;
         }
     }
 }

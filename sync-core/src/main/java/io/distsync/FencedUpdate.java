@@ -10,7 +10,6 @@ import io.distsync.log.Text;
 import io.distsync.version.Version;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
@@ -61,7 +60,7 @@ final class FencedUpdate<T> {
     }
 
     private void end(@Nullable Throwable failure) {
-        span.end(failure == null ? "applied" : Operation.badEnd(failure), failure);
+        span.end(SpanOutcomes.ofCall(null, failure), failure);
     }
 
     private Operation<T, Page> reading() {
@@ -87,9 +86,7 @@ final class FencedUpdate<T> {
         var unused = begin(reading().start())
                 .thenCompose(met -> attemptAsync(met, 0))
                 .whenComplete((written, failure) -> {
-                    Throwable reason = failure instanceof CompletionException wrapper && wrapper.getCause() != null
-                            ? wrapper.getCause()
-                            : failure;
+                    Throwable reason = failure == null ? null : Operation.unwrap(failure);
                     end(reason);
                     if (reason == null) {
                         result.complete(written);
@@ -162,7 +159,7 @@ final class FencedUpdate<T> {
                 builder.update(KEY, next, entry == null ? null : entry.payload());
             }
             commit = new CommitOperation<>(pipeline, builder.select(Selection.keys(KEY)));
-            commit.partOf(deadline, span);
+            commit.nestIn(deadline, span);
         }
 
         private boolean isUnchanged() {

@@ -9,241 +9,192 @@ import java.util.Objects;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
-/** The operations that may share a commit with others. */
+/** The four kinds of {@link BatchableOperation}. */
 final class Operations {
 
     private Operations() {}
 
-    /** Replaces a value by a function of it. */
-    static final class Update<T> extends Operation<T, Versioned<T>> {
+    /** Replaces a value with the result of a function. */
+    static final class Update<T> extends BatchableOperation<T, Versioned<T>> {
 
-        private final String key;
         private final UnaryOperator<T> function;
         private final LeaseRule lease;
-
-        private @Nullable DraftEntry cell;
         private @Nullable T value;
-        private int mutation;
-        private @Nullable Throwable thrown;
 
         Update(UpdatePipeline<T> pipeline, String key, UnaryOperator<T> function, LeaseRule lease) {
-            super(pipeline);
-            this.key = key;
+            super(pipeline, key);
             this.function = Objects.requireNonNull(function, "update");
             this.lease = lease;
         }
 
         @Override
-        String kind() {
+        String spanName() {
             return "update";
         }
 
         @Override
-        String reads() {
-            return key;
+        String requiredKey() {
+            return key();
         }
 
         @Override
-        void apply(Draft<T> draft) {
-            DraftEntry seen = draft.cell(key);
-            draft.check(seen);
-            T after = null;
-            Payload payload = null;
-            Throwable failure = null;
+        @Nullable
+        Throwable apply(Draft<T> draft, DraftEntry entry) {
+            draft.check(entry);
+            TopicFormat<T> format = pipeline().format();
+            Payload payload;
             try {
-                T before = draft.value(seen);
-                after = draft.call(function, before);
-                if (after != before && !after.equals(before)) {
-                    payload = draft.payload(after, seen.payload());
-                }
+                T before = format.startingValue(key(), entry.payload());
+                T after = pipeline().planner().callFunction(function, before);
+                payload = format.payloadIfChanged(before, after, entry.payload());
+                value = after;
             } catch (Throwable e) {
-                failure = e;
+                return e;
             }
-            note(draft, seen, after, payload, failure);
-        }
-
-        /** Takes part in a draft that is made up for an application which went without one. */
-        void adopt(Draft<T> draft, @Nullable T after, @Nullable Payload payload, @Nullable Throwable failure) {
-            DraftEntry seen = draft.cell(key);
-            draft.check(seen);
-            note(draft, seen, after, payload, failure);
-        }
-
-        private void note(
-                Draft<T> draft, DraftEntry seen, @Nullable T after, @Nullable Payload payload, @Nullable Throwable failure) {
-            cell = seen;
-            value = after;
-            thrown = failure;
             if (payload != null) {
-                draft.put(seen, payload, lease);
+                draft.put(entry, payload, lease);
             }
-            mutation = seen.mutation;
+            return null;
+        }
+
+        /** Returns the draft for a function call that {@link UncontendedUpdate} has already made. */
+        Draft<T> draftOf(@Nullable T after, @Nullable Payload payload, @Nullable Throwable failure) {
+            Draft<T> draft = new Draft<>(pipeline().planner(), 1);
+            DraftEntry entry = draft.entry(key());
+            draft.check(entry);
+            if (payload != null) {
+                draft.put(entry, payload, lease);
+            }
+            value = after;
+            recordApplied(entry, failure);
+            return draft;
         }
 
         @Override
-        void settle(Draft<T> draft, Committed committed) {
-            if (thrown != null) {
-                fail(thrown);
-                return;
-            }
-            DraftEntry seen = Objects.requireNonNull(cell);
-            T after = draft.topic().conflated() ? draft.value(seen) : Objects.requireNonNull(value);
-            succeed(draft.versioned(seen, mutation, after, committed));
+        void onCommitted(Committed committed) {
+            succeed(versioned(storedValue(Objects.requireNonNull(value)), committed));
         }
     }
 
-    /** Overwrites a value without looking. */
-    static final class Send<T> extends Operation<T, Versioned<T>> {
+    /** Overwrites a value unconditionally. */
+    static final class Send<T> extends BatchableOperation<T, Versioned<T>> {
 
-        private final String key;
         private final T value;
         private final LeaseRule lease;
-        private @Nullable DraftEntry cell;
-        private int mutation;
-        private @Nullable Throwable thrown;
 
         Send(UpdatePipeline<T> pipeline, String key, T value, LeaseRule lease) {
-            super(pipeline);
-            this.key = key;
+            super(pipeline, key);
             this.value = value;
             this.lease = lease;
         }
 
         @Override
-        String kind() {
+        String spanName() {
             return "send";
         }
 
         @Override
-        void apply(Draft<T> draft) {
-            DraftEntry target = draft.cell(key);
-            cell = target;
-            thrown = null;
+        @Nullable
+        Throwable apply(Draft<T> draft, DraftEntry entry) {
             try {
-                draft.put(target, draft.payload(value, null), lease);
-                mutation = target.mutation;
+                draft.put(entry, pipeline().format().payload(value, null), lease);
+                return null;
             } catch (IllegalArgumentException e) {
-                thrown = e;
+                return e;
             }
         }
 
         @Override
-        void settle(Draft<T> draft, Committed committed) {
-            if (thrown != null) {
-                fail(thrown);
-                return;
-            }
-            DraftEntry target = Objects.requireNonNull(cell);
-            T stored = draft.topic().conflated() ? draft.value(target) : value;
-            succeed(draft.versioned(target, mutation, stored, committed));
+        void onCommitted(Committed committed) {
+            succeed(versioned(storedValue(value), committed));
         }
     }
 
-    /** Deletes an entry; tells whether there was one. */
-    static final class Delete<T> extends Operation<T, Boolean> {
-
-        private final String key;
-        private int mutation;
+    /** Deletes an entry and returns whether it existed. */
+    static final class Delete<T> extends BatchableOperation<T, Boolean> {
 
         Delete(UpdatePipeline<T> pipeline, String key) {
-            super(pipeline);
-            this.key = key;
+            super(pipeline, key);
         }
 
         @Override
-        String kind() {
+        String spanName() {
             return "delete";
         }
 
         @Override
-        void apply(Draft<T> draft) {
-            DraftEntry target = draft.cell(key);
-            draft.delete(target);
-            mutation = target.mutation;
+        @Nullable
+        Throwable apply(Draft<T> draft, DraftEntry entry) {
+            draft.delete(entry);
+            return null;
         }
 
         @Override
-        void settle(Draft<T> draft, Committed committed) {
-            succeed(committed.outcome(mutation) != null);
+        void onCommitted(Committed committed) {
+            succeed(change(committed) != null);
         }
     }
 
     /** Writes a value if the entry has exactly the expected version. */
-    static final class CompareAndSet<T> extends Operation<T, CasResult<T>> {
+    static final class CompareAndSet<T> extends BatchableOperation<T, CasResult<T>> {
 
-        private final UpdatePipeline<T> pipeline;
-        private final String key;
         private final Version expected;
         private final T value;
         private final LeaseRule lease;
-        private @Nullable DraftEntry cell;
-        private int mutation;
         private boolean matched;
-        private @Nullable Payload met;
-        private @Nullable Throwable thrown;
+        private @Nullable Payload previous;
 
         CompareAndSet(UpdatePipeline<T> pipeline, String key, Version expected, T value, LeaseRule lease) {
-            super(pipeline);
-            this.pipeline = pipeline;
-            this.key = key;
+            super(pipeline, key);
             this.expected = expected;
             this.value = value;
             this.lease = lease;
         }
 
         @Override
-        String kind() {
+        String spanName() {
             return "compare_and_set";
         }
 
-        /** The stored value is needed only for the properties in it that the type does not know. */
+        /** The stored value is needed only if the format inspects it for unknown properties. */
         @Override
         @Nullable
-        String reads() {
-            return pipeline.format().values().dependsOnStored() ? key : null;
+        String requiredKey() {
+            return pipeline().format().values().dependsOnStored() ? key() : null;
         }
 
         @Override
-        void apply(Draft<T> draft) {
-            DraftEntry target = draft.cell(key);
-            cell = target;
-            thrown = null;
+        @Nullable
+        Throwable apply(Draft<T> draft, DraftEntry entry) {
             try {
-                matched = target.isWritten() ? isJustDeleted(target) : draft.assumes(target, expected);
-                met = target.payload();
+                matched = draft.hasVersion(entry, expected);
+                previous = entry.payload();
                 if (matched) {
-                    draft.put(target, draft.payload(value, met), lease);
+                    draft.put(entry, pipeline().format().payload(value, previous), lease);
                 }
-                mutation = target.mutation;
+                return null;
             } catch (IllegalArgumentException e) {
-                thrown = e;
+                return e;
             }
-        }
-
-        /** What the draft has written has no version yet that anybody could expect; what it has deleted is absent. */
-        private boolean isJustDeleted(DraftEntry target) {
-            return target.payload() == null && expected.isAbsent();
         }
 
         @Override
-        void settle(Draft<T> draft, Committed committed) {
-            DraftEntry target = Objects.requireNonNull(cell);
-            if (thrown != null) {
-                fail(thrown);
-            } else if (matched) {
-                succeed(new CasResult.Committed<>(draft.versioned(target, mutation, value, committed)));
-            } else {
-                settleConflict(draft, target, committed);
-            }
-        }
-
-        private void settleConflict(Draft<T> draft, DraftEntry target, Committed committed) {
+        void onCommitted(Committed committed) {
             try {
-                T current = draft.valueOrInitial(met);
-                succeed(new CasResult.Conflict<>(draft.versioned(target, mutation, current, committed)));
+                succeed(
+                        matched
+                                ? new CasResult.Committed<>(versioned(value, committed))
+                                : new CasResult.Conflict<>(versioned(previousValue(), committed)));
             } catch (SyncException e) {
                 fail(e);
             }
+        }
+
+        @SuppressWarnings("NullAway") // the value of an absent entry may be null
+        private T previousValue() {
+            return previous == null
+                    ? pipeline().topic().initial()
+                    : previous.value(pipeline().format());
         }
     }
 }

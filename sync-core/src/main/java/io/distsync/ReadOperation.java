@@ -1,111 +1,82 @@
 package io.distsync;
 
-import io.distsync.backend.CommitResult.Committed;
+import io.distsync.concurrent.Backoff;
 import io.distsync.error.BackendUnavailableException;
 import io.distsync.error.NotAppliedException;
 import io.distsync.error.OutcomeUnknownException;
 import io.distsync.error.SyncException;
 import java.time.Duration;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
- * A question to the store that may be asked again without harm: a read, or the renewal of leases. It does not pass
- * through the queue of updates.
+ * A backend call that changes no entry and is safe to repeat: a read or a lease renewal. It bypasses the pipeline's queue. While
+ * the store is unreachable, it retries until it expires or is cancelled.
  *
- * @param <A> what the store answers
- * @param <R> what the caller is told
+ * @param <A> the type of the backend's reply
+ * @param <R> the type of the result
  */
 final class ReadOperation<T, A, R> extends Operation<T, R> {
 
-    private static final long MIN_PAUSE_NANOS = Duration.ofMillis(2).toNanos();
-    private static final int MAX_DOUBLINGS = 7;
+    private static final Backoff BACKOFF = new Backoff(Duration.ofMillis(2), Duration.ofMillis(256));
 
-    private final ServiceContext context;
-    private final Outage outage;
-    private final Supplier<CompletionStage<A>> question;
-    private final Function<A, R> reader;
-    private int attempts; // one attempt at a time
+    private final Supplier<CompletionStage<A>> request;
+    private final Function<A, R> decoder;
+    private int attempts; // needs no lock, because attempts never overlap
 
-    ReadOperation(UpdatePipeline<T> pipeline, Supplier<CompletionStage<A>> question, Function<A, R> reader) {
+    ReadOperation(UpdatePipeline<T> pipeline, Supplier<CompletionStage<A>> request, Function<A, R> decoder) {
         super(pipeline);
-        this.context = pipeline.context();
-        this.outage = pipeline.outage();
-        this.question = question;
-        this.reader = reader;
+        this.request = request;
+        this.decoder = decoder;
         pipeline.requireOpen();
     }
 
-    /** Asks, and asks again while the store cannot be reached and the caller still wants to know. */
     @Override
-    void submit(boolean patient) {
-        attempt();
-    }
-
-    private void attempt() {
+    void submit() {
         if (isDone()) {
             return;
         }
         attempts++;
         CompletionStage<A> stage;
         try {
-            stage = question.get();
+            stage = request.get();
         } catch (RuntimeException e) {
             fail(e);
             return;
         }
-        stage.whenComplete((answer, error) -> {
-            if (error == null) {
-                outage.end();
-                read(answer);
+        stage.whenComplete((reply, failure) -> {
+            if (failure == null) {
+                onReply(reply);
             } else {
-                failed(error instanceof CompletionException && error.getCause() != null ? error.getCause() : error);
+                onFailure(unwrap(failure));
             }
         });
     }
 
-    private void read(A answer) {
+    private void onReply(A reply) {
+        pipeline().outage().end();
         try {
-            succeed(reader.apply(answer));
+            succeed(decoder.apply(reply));
         } catch (RuntimeException e) {
             fail(e);
         }
     }
 
-    private void failed(Throwable reason) {
-        if (reason instanceof BackendUnavailableException || reason instanceof OutcomeUnknownException) {
-            outage.recordFailure(reason);
-            long ceiling = MIN_PAUSE_NANOS << Math.min(MAX_DOUBLINGS, attempts);
-            Duration pause = Duration.ofNanos(ThreadLocalRandom.current().nextLong(ceiling / 2, ceiling));
-            context.timer().schedule(() -> context.dispatcher().execute(this::attempt), pause);
+    private void onFailure(Throwable failure) {
+        if (failure instanceof BackendUnavailableException || failure instanceof OutcomeUnknownException) {
+            pipeline().outage().recordFailure(failure);
+            ServiceContext context = pipeline().context();
+            context.timer().schedule(() -> context.dispatcher().execute(this::submit), BACKOFF.delay(attempts));
+        } else if (failure instanceof SyncException || failure instanceof IllegalArgumentException) {
+            fail(failure);
         } else {
-            fail(
-                    reason instanceof SyncException || reason instanceof IllegalArgumentException
-                            ? reason
-                            : new NotAppliedException("the backend failed in a way it does not declare", reason));
+            fail(new NotAppliedException("the backend failed with an undeclared exception", failure));
         }
     }
 
     @Override
-    String kind() {
-        return "inquiry";
-    }
-
-    @Override
-    void wakeSoon() {
-        wakeCaller(); // its thread owns no pipeline
-    }
-
-    @Override
-    void apply(Draft<T> draft) {
-        throw new IllegalStateException("a question takes no part in a draft");
-    }
-
-    @Override
-    void settle(Draft<T> draft, Committed committed) {
-        throw new IllegalStateException("a question takes no part in a draft");
+    void scheduleWakeUp() {
+        wakeCaller();
     }
 }

@@ -66,6 +66,12 @@ record TopicFormat<T>(Topic<T> topic, SharedFormats.Shared<T> values, BackendInf
         return payload;
     }
 
+    /** Returns the {@link #payload} of an update's result, or {@code null} if the update left the value equal. */
+    @Nullable
+    Payload payloadIfChanged(T before, T after, @Nullable Payload replaced) {
+        return after == before || after.equals(before) ? null : payload(after, replaced);
+    }
+
     /**
      * Refuses a commit that is too large to be sent.
      *

@@ -166,12 +166,12 @@ final class TopicRuntime<T> {
         synchronized (this) {
             first = replica == null;
             view = first ? new Replica<>(format(), context(), this) : Objects.requireNonNull(replica);
-            Known known = pipeline.knowledge().single();
+            Known known = pipeline.cache().singleState();
             if (first && known != null) {
                 view.seed(known);
             }
             replica = view;
-            pipeline.attach(view);
+            pipeline.planner().attach(view);
             view.retain();
         }
         if (first) {
@@ -192,7 +192,7 @@ final class TopicRuntime<T> {
             }
             if (replica == view) {
                 replica = null;
-                pipeline.attach(null);
+                pipeline.planner().attach(null);
             }
         }
         view.close();
@@ -206,7 +206,7 @@ final class TopicRuntime<T> {
 
     SyncStatus.TopicStatus status() {
         Replica<T> view = replica();
-        Version version = pipeline.knowledge().head();
+        Version version = pipeline.cache().head();
         Object value = null;
         FeedStatus feed = null;
         Version fed = null;
@@ -232,7 +232,7 @@ final class TopicRuntime<T> {
                 feed,
                 fed,
                 asOf,
-                pipeline.pending(),
+                pipeline.pendingCount(),
                 listeners);
     }
 

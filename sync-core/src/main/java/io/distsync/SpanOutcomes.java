@@ -1,0 +1,35 @@
+package io.distsync;
+
+import io.distsync.backend.CommitResult;
+import io.distsync.error.NotAppliedException;
+import io.distsync.error.OutcomeUnknownException;
+import java.util.concurrent.CancellationException;
+import org.jspecify.annotations.Nullable;
+
+/** Maps results to the outcome names of {@link SyncTracing.Span#end}. */
+final class SpanOutcomes {
+
+    private SpanOutcomes() {}
+
+    static String ofCall(@Nullable Object result, @Nullable Throwable failure) {
+        if (failure == null) {
+            boolean conflict = result instanceof CasResult.Conflict || result instanceof CommitOutcome.Conflict;
+            return conflict ? "conflict" : "applied";
+        }
+        if (failure instanceof OutcomeUnknownException) {
+            return "unknown";
+        }
+        boolean notApplied = failure instanceof NotAppliedException || failure instanceof CancellationException;
+        return notApplied ? "not_applied" : "failed";
+    }
+
+    static String ofCommit(@Nullable CommitResult reply) {
+        if (reply == null) {
+            return "failed";
+        }
+        if (reply instanceof CommitResult.Committed) {
+            return "committed";
+        }
+        return reply instanceof CommitResult.Conflict ? "conflict" : "too_old";
+    }
+}
