@@ -304,6 +304,21 @@ class GuideExamplesTest {
     }
 
     @Test
+    void followingFromTheHeadSkipsEarlierChanges() {
+        SyncMap<String> orders = service.map(Topic.of("orders", String.class));
+        orders.put("earlier", "ordered");
+
+        Version head = orders.read(Selection.none()).head();
+        Subscription subscription =
+                orders.follow(Scope.log(), head, changes -> changes.forEach(change -> show(change.key())));
+
+        orders.put("later", "ordered");
+        await().atMost(Duration.ofSeconds(20)).until(() -> shown.contains("later"));
+        subscription.close();
+        assertThat(shown).containsExactly("later");
+    }
+
+    @Test
     void replicas() {
         SyncMap<String> instances = service.map(Topic.of("instances", String.class));
         instances.put("node-1", "10.0.0.1:8080");

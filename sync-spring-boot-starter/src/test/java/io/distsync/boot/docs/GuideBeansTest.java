@@ -64,7 +64,7 @@ class GuideBeansTest {
                 .orElseThrow();
         return table.lines()
                 .map(row -> row.split("\\|", -1)[1])
-                .filter(bean -> !bean.contains("of the application"))
+                .filter(bean -> !bean.contains("defined by you"))
                 .flatMap(bean -> NAME.matcher(bean).results().map(name -> name.group(1)))
                 .collect(Collectors.toCollection(TreeSet::new));
     }
