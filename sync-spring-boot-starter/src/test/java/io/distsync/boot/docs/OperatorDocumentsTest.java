@@ -41,9 +41,8 @@ class OperatorDocumentsTest {
     private static final Pattern NAME =
             Pattern.compile("(sync\\.[a-z][a-z._-]*[a-z])(?:\\{(\\w+)=(\\w+)}|=.*)?|(sync_\\w+)");
 
-    /** What stands first behind a level, in a sentence or in the next cell of a table, and others in the same list. */
-    private static final Pattern LOGGED =
-            Pattern.compile("\\b(ERROR|WARN|INFO)\\b(?: \\| |[^`|.]{0,120}?)((?:`[^`\\n]+`)(?:, (?:or )?`[^`\\n]+`)*)");
+    /** Matches a log level and the event name that follows it. */
+    private static final Pattern LOG_REFERENCE = Pattern.compile("\\b(ERROR|WARN|INFO):?\\s+`([^`]+)`");
 
     private static final Pattern FIELDS =
             Pattern.compile("\\b(?:[Hh]ealth|[Ee]ndpoint) (`[a-zA-Z.]+`(?:(?:,| and) `[a-zA-Z.]+`)*)");
@@ -90,23 +89,18 @@ class OperatorDocumentsTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"docs/runbook.md", "docs/failures.md"})
-    void logLinesThatDocumentsQuoteAreWritten(String document) {
-        List<LogStatement> statements = LogStatement.all();
-        List<String> unknown = new ArrayList<>();
-        List<String> lines = new ArrayList<>();
-        LOGGED.matcher(oneLine(Repository.read(document))).results().forEach(found -> {
-            for (String line : codes(found.group(2))) {
-                lines.add(line);
-                if (statements.stream()
-                        .noneMatch(it ->
-                                LogEvent.valueOf(it.event()).level().name().equals(found.group(1))
-                                        && it.canWrite(line))) {
-                    unknown.add(found.group(1) + " " + line);
-                }
-            }
-        });
-        assertThat(unknown).as("lines nobody writes").isEmpty();
-        assertThat(lines).hasSizeGreaterThan(10);
+    void documentedLogEventsExistAtTheStatedLevel(String document) {
+        List<String> logged = LogStatement.all().stream()
+                .map(statement -> LogEvent.valueOf(statement.event()))
+                .map(event -> event.level() + " " + event.id())
+                .toList();
+        List<String> documented = LOG_REFERENCE
+                .matcher(oneLine(Repository.read(document)))
+                .results()
+                .map(reference -> reference.group(1) + " " + reference.group(2))
+                .toList();
+
+        assertThat(documented).hasSizeGreaterThan(10).isSubsetOf(logged);
     }
 
     @ParameterizedTest

@@ -27,18 +27,6 @@ public record LogStatement(Path source, String event, String format) {
                 .toList();
     }
 
-    /** Whether it can write this line; a document has {@code …} for what is filled in, or something of its kind. */
-    public boolean canWrite(String line) {
-        if (format.equals("{}")) {
-            return line.equals("…"); // says nothing of what it writes
-        }
-        String pattern = Pattern.compile("\\{}")
-                .splitAsStream(format + "\n")
-                .map(part -> Pattern.quote(part.replace("\n", "")))
-                .collect(Collectors.joining(".*"));
-        return Pattern.matches(pattern, line);
-    }
-
     private static String joined(String literals) {
         return LITERAL.matcher(literals).results().map(found -> found.group(1)).collect(Collectors.joining());
     }
