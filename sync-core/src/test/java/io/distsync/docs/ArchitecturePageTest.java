@@ -12,7 +12,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** The signposts of the page about the architecture, and of its picture, point at something. */
+/** Checks that the types, scripts and packages on the architecture page and in its diagram exist. */
 class ArchitecturePageTest {
 
     private static final Pattern TYPE = Pattern.compile("`@?([A-Z][a-z]\\w*)(?:\\.[a-z]\\w*)?`");
@@ -24,33 +24,33 @@ class ArchitecturePageTest {
     private static final String PICTURE = Repository.read("docs/architecture.svg");
 
     @Test
-    void everyTypeIsThere() {
-        Set<String> named = found(TYPE, PAGE);
+    void everyTypeOnThePageExists() {
+        Set<String> named = matches(TYPE, PAGE);
         assertThat(named).hasSizeGreaterThan(50);
         assertThat(types()).containsAll(named);
     }
 
     @Test
-    void everyTypeOfThePictureIsThere() {
-        Set<String> drawn = found(IN_PICTURE, PICTURE);
+    void everyTypeInTheDiagramExists() {
+        Set<String> drawn = matches(IN_PICTURE, PICTURE);
         assertThat(drawn).hasSizeGreaterThan(15);
         assertThat(types()).containsAll(drawn);
     }
 
     @Test
-    void everyScriptIsThere() {
+    void everyNamedScriptExists() {
         Set<String> scripts = names(Repository.files("sync-core/src/main/resources", ".lua"));
-        assertThat(scripts).containsAll(found(SCRIPT, PAGE)).containsAll(found(SCRIPT, PICTURE));
-        assertThat(found(SCRIPT, PAGE)).isNotEmpty();
+        assertThat(scripts).containsAll(matches(SCRIPT, PAGE)).containsAll(matches(SCRIPT, PICTURE));
+        assertThat(matches(SCRIPT, PAGE)).isNotEmpty();
     }
 
     @Test
-    void everyPackageIsOnThePageAndTheReverse() {
+    void documentedPackagesMatchTheSources() {
         Set<String> packages = Repository.publishedSources().stream()
                 .filter(source -> source.endsWith("package-info.java"))
                 .map(source -> source.getParent().getFileName().toString())
                 .collect(Collectors.toSet());
-        Set<String> named = found(PACKAGE, PAGE).stream()
+        Set<String> named = matches(PACKAGE, PAGE).stream()
                 .map(name -> name.substring(name.lastIndexOf('.') + 1))
                 .collect(Collectors.toSet());
         assertThat(packages).containsAll(named);
@@ -59,7 +59,7 @@ class ArchitecturePageTest {
                                 .map(Path::getParent)
                                 .toList())
                         .stream()
-                        .filter(name -> !name.equals("balance")) // goes with the registry
+                        .filter(name -> !name.equals("balance")) // documented as part of the registry
                         .toList());
     }
 
@@ -77,7 +77,7 @@ class ArchitecturePageTest {
         return files.stream().map(file -> file.getFileName().toString()).collect(Collectors.toSet());
     }
 
-    private static Set<String> found(Pattern pattern, String text) {
+    private static Set<String> matches(Pattern pattern, String text) {
         return pattern.matcher(text)
                 .results()
                 .map(result -> result.group(1))

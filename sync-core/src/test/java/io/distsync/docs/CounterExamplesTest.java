@@ -16,7 +16,7 @@ import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** The examples of docs/counters.md and docs/semaphores.md. */
+/** Runs the examples in docs/counters.md and docs/semaphores.md. */
 class CounterExamplesTest {
 
     private final SyncService service = SyncService.local();
@@ -28,7 +28,7 @@ class CounterExamplesTest {
     }
 
     @Test
-    void whatHasHappened() {
+    void incrementReturnsTheNewSum() {
         SyncCounters counters = SyncCounters.using(service);
         SyncCounter orders = counters.counter("orders");
         long number = orders.increment();
@@ -38,21 +38,21 @@ class CounterExamplesTest {
     }
 
     @Test
-    void whatIsGoingOn() {
+    void leasedCounterShowsLocalAdditionsImmediately() {
         SyncCounters counters = SyncCounters.using(service);
 
         LeasedCounter jobs = counters.leased("jobs");
         jobs.add("printer-1", 1);
-        long everywhere = jobs.total("printer-1");
+        long clusterTotal = jobs.total("printer-1");
         jobs.add("printer-1", -1);
 
-        assertThat(everywhere).isEqualTo(1);
+        assertThat(clusterTotal).isEqualTo(1);
         assertThat(jobs.total("printer-1")).isZero();
         counters.close();
     }
 
     @Test
-    void permits() {
+    void semaphoreGrantsPermitsAndCanBeResized() {
         SyncSemaphores semaphores = SyncSemaphores.using(service);
         SyncSemaphore exports = semaphores.semaphore("exports", 4);
         String exported = exports.withPermit(Duration.ofSeconds(10), permit -> export("42"));

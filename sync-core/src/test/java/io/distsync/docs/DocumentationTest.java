@@ -19,8 +19,8 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /**
- * What the documents claim and a machine can check: their code compiles (because it stands in a test source too), their
- * links lead somewhere, and the rules of the semantics document are the tests there are.
+ * Checks the documents against the repository. Every Java block must appear in a compiled test source, every relative
+ * link must resolve, and docs/semantics.md must list exactly the numbered tests.
  */
 class DocumentationTest {
 
@@ -46,7 +46,7 @@ class DocumentationTest {
     private static final Pattern NUMBERED = Pattern.compile("([A-Z][0-9]+|API): (.+)");
 
     @Test
-    void everyJavaBlockStandsInATestSource() {
+    void everyJavaBlockAppearsInATestSource() {
         String sources = exampleSources().map(DocumentationTest::withoutSpace).collect(Collectors.joining("\n"));
         List<String> missing = new ArrayList<>();
         for (Path document : documents()) {
@@ -56,26 +56,25 @@ class DocumentationTest {
                 }
             }
         }
-        assertThat(missing).as("Java blocks that stand in no example source").isEmpty();
+        assertThat(missing).as("Java blocks that appear in no example source").isEmpty();
     }
 
     @Test
-    void everyRelativeLinkLeadsToAFileAndAnAnchor() {
+    void everyRelativeLinkResolves() {
         List<String> broken = new ArrayList<>();
         for (Path document : documents()) {
             for (String link :
                     matches(LINK, ANY_BLOCK.matcher(Repository.read(document)).replaceAll(""))) {
-                if (!link.contains("://") && !leadsSomewhere(document, link)) {
+                if (!link.contains("://") && !resolves(document, link)) {
                     broken.add(ROOT.relativize(document) + ": " + link);
                 }
             }
         }
-        assertThat(broken).as("relative links that lead nowhere").isEmpty();
+        assertThat(broken).as("broken relative links").isEmpty();
     }
 
-    /** Nobody can compare the sentences, but all that is not a sentence. */
     @Test
-    void chineseReadmeHasWhatTheEnglishOneHas() {
+    void readmesHaveTheSameStructureCodeAndLinks() {
         String english = Repository.read(ROOT.resolve("README.md"));
         String chinese = Repository.read(ROOT.resolve("README.zh-CN.md"));
         for (Pattern same : List.of(TABLE_ROW, ITEM, HEADING_MARK)) {
@@ -92,7 +91,7 @@ class DocumentationTest {
     }
 
     @Test
-    void everyNumberedTestIsInTheSemanticsDocumentAndTheReverse() {
+    void semanticsDocumentListsExactlyTheNumberedTests() {
         Set<String> undocumented = testedCases();
         undocumented.removeAll(documentedCases());
         Set<String> untested = documentedCases();
@@ -102,13 +101,13 @@ class DocumentationTest {
                 .as("tests that docs/semantics.md does not name")
                 .isEmpty();
         assertThat(untested)
-                .as("tests that docs/semantics.md names and nobody wrote")
+                .as("tests that docs/semantics.md names but that do not exist")
                 .isEmpty();
         assertThat(testedCases()).isNotEmpty();
     }
 
     @Test
-    void rulesSaidToHaveNoTestHaveNone() {
+    void rulesListedAsUntestedHaveNoTest() {
         Set<String> tested = testedCases().stream()
                 .map(name -> name.substring(0, name.indexOf(' ')))
                 .collect(Collectors.toSet());
@@ -139,18 +138,18 @@ class DocumentationTest {
     private static Set<String> testedCases() {
         Set<String> cases = new TreeSet<>();
         for (Path source : Repository.files("sync-core/src/test/java", ".java")) {
-            String owner = source.getFileName().toString().replace(".java", "");
+            String testClass = source.getFileName().toString().replace(".java", "");
             for (String name : matches(DISPLAY_NAME, Repository.read(source))) {
                 Matcher numbered = NUMBERED.matcher(String.join("", matches(STRING, name)));
                 if (numbered.matches()) {
-                    cases.add(numbered.group(1) + " " + owner + " " + numbered.group(2));
+                    cases.add(numbered.group(1) + " " + testClass + " " + numbered.group(2));
                 }
             }
         }
         return cases;
     }
 
-    private static boolean leadsSomewhere(Path document, String link) {
+    private static boolean resolves(Path document, String link) {
         int hash = link.indexOf('#');
         String path = hash < 0 ? link : link.substring(0, hash);
         Path target = path.isEmpty() ? document : document.resolveSibling(path).normalize();
@@ -158,7 +157,7 @@ class DocumentationTest {
                 && (hash < 0 || anchors(Repository.read(target)).contains(link.substring(hash + 1)));
     }
 
-    /** The anchors a Markdown renderer makes of headings. */
+    /** Returns the anchors that a Markdown renderer generates for the headings. */
     private static Set<String> anchors(String document) {
         return matches(HEADING, ANY_BLOCK.matcher(document).replaceAll("")).stream()
                 .map(heading -> heading.toLowerCase(Locale.ROOT)
@@ -175,7 +174,7 @@ class DocumentationTest {
         return documents;
     }
 
-    /** Test sources in packages named docs, of all modules. */
+    /** Returns the test sources of all packages named {@code docs}. */
     private static Stream<String> exampleSources() {
         return modules()
                 .map(module -> module.resolve("src/test/java"))

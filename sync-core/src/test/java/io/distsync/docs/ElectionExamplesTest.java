@@ -22,7 +22,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** The examples of docs/elections.md. */
+/** Runs the examples in docs/elections.md. */
 class ElectionExamplesTest {
 
     private final SyncService service = SyncService.local();
@@ -35,18 +35,18 @@ class ElectionExamplesTest {
 
     private static final class Importer {
 
-        private final List<String> done = new CopyOnWriteArrayList<>();
+        private final List<String> calls = new CopyOnWriteArrayList<>();
 
         void start(LeaderTerm term) {
-            done.add("start " + term.election());
+            calls.add("start " + term.election());
         }
 
         void stop() {
-            done.add("stop");
+            calls.add("stop");
         }
 
         void importNext() {
-            done.add("import");
+            calls.add("import");
         }
 
         boolean isConnected() {
@@ -71,14 +71,14 @@ class ElectionExamplesTest {
 
         await().until(candidacy::isLeader);
         elections.close();
-        assertThat(importer.done).containsExactly("start importer", "stop");
+        assertThat(importer.calls).containsExactly("start importer", "stop");
     }
 
-    private static final class Loop implements LeadershipListener {
+    private static final class ImportLoop implements LeadershipListener {
 
         private final Importer importer;
 
-        Loop(Importer importer) {
+        ImportLoop(Importer importer) {
             this.importer = importer;
         }
 
@@ -98,11 +98,11 @@ class ElectionExamplesTest {
     @Test
     void loop() {
         try (SyncElections elections = SyncElections.using(service)) {
-            Candidacy candidacy = elections.join("importer", new Loop(importer));
-            await().until(() -> importer.done.contains("import"));
+            Candidacy candidacy = elections.join("importer", new ImportLoop(importer));
+            await().until(() -> importer.calls.contains("import"));
             candidacy.close();
         }
-        assertThat(importer.done).last().isEqualTo("stop");
+        assertThat(importer.calls).last().isEqualTo("stop");
     }
 
     @Test
@@ -113,7 +113,7 @@ class ElectionExamplesTest {
                 .withFailBack(Duration.ofMinutes(1))
                 .withHealth(importer::isConnected, Duration.ofSeconds(2));
         try (SyncElections elections = SyncElections.using(service)) {
-            Candidacy candidacy = elections.join("importer", primary, new Loop(importer));
+            Candidacy candidacy = elections.join("importer", primary, new ImportLoop(importer));
             await().until(candidacy::isLeader);
         }
     }
@@ -122,13 +122,13 @@ class ElectionExamplesTest {
     void fence() {
         SyncMap<String> map = service.map(Topic.of("imported", String.class));
         try (SyncElections elections = SyncElections.using(service)) {
-            Candidacy candidacy = elections.join("importer", new Loop(importer));
+            Candidacy candidacy = elections.join("importer", new ImportLoop(importer));
             await().until(candidacy::isLeader);
             LeaderTerm term = candidacy.term().orElseThrow();
             CommitOutcome<String> written = map.commit(
                     commit -> commit.fence("importer", term.token().version()).put("position", "4711"));
             if (!written.isCommitted()) {
-                // somebody was elected later, and has written already
+                // a newer leader has already written
             }
             assertThat(written.isCommitted()).isTrue();
         }
@@ -143,7 +143,7 @@ class ElectionExamplesTest {
             view.onChange(now -> System.out.println("importer: " + now.map(Leader::owner)));
 
             assertThat(leader).isEmpty();
-            Candidacy candidacy = elections.join("importer", new Loop(importer));
+            Candidacy candidacy = elections.join("importer", new ImportLoop(importer));
             await().until(() -> view.leader().map(Leader::owner).equals(Optional.of("host-1")));
             candidacy.close();
         }

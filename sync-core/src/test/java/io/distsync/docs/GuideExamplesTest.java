@@ -42,7 +42,11 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import tools.jackson.databind.json.JsonMapper;
 
-/** The code of the guide. {@link DocumentationTest} checks that it stands here as it stands there. */
+/**
+ * Runs the examples in docs/guide.md that do not need Spring. {@link DocumentationTest} checks that both copies match.
+ *
+ * <p>The class is long because it mirrors the guide, with one independent test per example.
+ */
 class GuideExamplesTest {
 
     private final SyncService service = SyncService.local();
@@ -101,10 +105,9 @@ class GuideExamplesTest {
     void compareAndSet() {
         Versioned<AppState> seen = service.send(AppState.class, new AppState(1, "seen"));
 
-        CasResult<AppState> result =
-                service.compareAndSet(AppState.class, seen.version(), new AppState(2, "decided elsewhere"));
+        CasResult<AppState> result = service.compareAndSet(AppState.class, seen.version(), new AppState(2, "edited"));
         if (!result.isCommitted()) {
-            show(result.current()); // what stood in the way; may be absent
+            show(result.current()); // the conflicting state; may be absent
         }
 
         assertThat(result.isCommitted()).isTrue();
@@ -117,7 +120,7 @@ class GuideExamplesTest {
             AppState now = state.get();
             FeedStatus status = state.status();
             if (status instanceof FeedStatus.Stale stale) {
-                show(now + ", as it was before " + stale.since());
+                show(now + ", stale since " + stale.since());
             }
         }
 
@@ -294,7 +297,7 @@ class GuideExamplesTest {
 
             @Override
             public void onReset(Version from, Version to) {
-                show("the log goes on after " + to);
+                show("reset, continuing after " + to);
             }
         });
 
@@ -337,7 +340,7 @@ class GuideExamplesTest {
         try {
             service.optimisticUpdate(AppState.class, state -> state.plus(1));
         } catch (NotAppliedException e) {
-            show("certainly not applied, safe to call again: " + e.getMessage());
+            show("not applied, safe to retry: " + e.getMessage());
         } catch (OutcomeUnknownException e) {
             show("applied once, or not at all: " + e.getMessage());
         }
@@ -373,16 +376,16 @@ class GuideExamplesTest {
     }
 
     @Test
-    void keeping() {
+    void topicOptions() {
         Topic<AppState> conflated = Topic.of(AppState.class).withConflation();
         Topic<String> kept = Topic.of("orders", String.class).withRetention(Retention.age(Duration.ofHours(1)));
         Topic<String> large = Topic.of("documents", String.class).withKeysOnlyLog();
-        Topic<Room> passing = ROOM.withName("room:42").withIdleExpiry(Duration.ofMinutes(30));
+        Topic<Room> temporary = ROOM.withName("room:42").withIdleExpiry(Duration.ofMinutes(30));
 
         assertThat(conflated.conflated()).isTrue();
         assertThat(kept.options().retention().ageMillis()).isEqualTo(3_600_000);
         assertThat(large.options().logPayloads()).isFalse();
-        assertThat(passing.options().idleMillis()).isEqualTo(1_800_000);
+        assertThat(temporary.options().idleMillis()).isEqualTo(1_800_000);
         assertThatThrownBy(() -> service.map(large).replica()).isInstanceOf(IllegalArgumentException.class);
     }
 
@@ -398,7 +401,7 @@ class GuideExamplesTest {
         }
     }
 
-    private void show(Object what) {
-        shown.add(what);
+    private void show(Object value) {
+        shown.add(value);
     }
 }

@@ -17,7 +17,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.Test;
 
-/** The examples of docs/load-balancing.md. */
+/** Runs the examples in docs/load-balancing.md. */
 class LoadBalancingExamplesTest {
 
     private final AtomicReference<List<ServiceInstance>> instances = new AtomicReference<>(
@@ -46,7 +46,7 @@ class LoadBalancingExamplesTest {
     void attempt() {
         Balancer balancer = Balancer.of(instances::get, LoadBalancer.consistentHash());
         Optional<CompletableFuture<String>> order = balancer.begin("order:42")
-                .map(attempt -> getAsync(attempt.instance()).whenComplete((answer, failure) -> {
+                .map(attempt -> getAsync(attempt.instance()).whenComplete((response, failure) -> {
                     if (failure == null) {
                         attempt.succeeded();
                     } else {
@@ -73,7 +73,7 @@ class LoadBalancingExamplesTest {
     }
 
     @Test
-    void bare() {
+    void strategyWorksWithoutABalancer() {
         LoadBalancer strategy = LoadBalancer.consistentHash();
         Candidates candidates = Candidates.of(instances.get()); // once for each list, not for each call
         ServiceInstance instance = strategy.choose(candidates, "order:42");

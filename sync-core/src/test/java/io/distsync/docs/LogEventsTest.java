@@ -18,17 +18,17 @@ import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 import org.slf4j.LoggerFactory;
 
-/** What is logged has a name, and the document tells all of it. */
+/** Checks that every log statement above DEBUG has an event name and is listed in docs/failures.md. */
 class LogEventsTest {
 
     private static final Pattern NAME = Pattern.compile("sync\\.[a-z]+\\.[a-z_]+");
 
-    /** The ways to write at a level operators see without an event. */
-    private static final Pattern PLAIN = Pattern.compile(
+    /** Matches calls that log above DEBUG without a {@link LogEvent}. */
+    private static final Pattern UNNAMED_LOG_CALL = Pattern.compile(
             "\\blog\\s*\\.(?:error|warn|info|atError|atWarn|atInfo|atLevel|makeLoggingEventBuilder)\\(");
 
     @Test
-    void everyEventIsLoggedInOnePlaceAndTheDocumentHasItsLine() {
+    void everyEventIsLoggedInOnePlaceAndDocumented() {
         Map<String, LogStatement> statements =
                 LogStatement.all().stream().collect(Collectors.toMap(LogStatement::event, Function.identity()));
         assertThat(statements.keySet())
@@ -48,7 +48,7 @@ class LogEventsTest {
     }
 
     @Test
-    void namesAreDistinctAndOfOneForm() {
+    void eventNamesAreUniqueAndWellFormed() {
         assertThat(LogEvent.values())
                 .extracting(LogEvent::id)
                 .doesNotHaveDuplicates()
@@ -58,13 +58,14 @@ class LogEventsTest {
     @Test
     void nothingIsLoggedWithoutAName() {
         assertThat(Repository.publishedSources())
-                .filteredOn(source -> PLAIN.matcher(Repository.read(source)).find())
+                .filteredOn(source ->
+                        UNNAMED_LOG_CALL.matcher(Repository.read(source)).find())
                 .extracting(source -> source.getFileName().toString())
                 .containsExactly("LogEvent.java");
     }
 
     @Test
-    void nameGoesAlongWithTheText() {
+    void logLineCarriesTheEventName() {
         Logger log = (Logger) LoggerFactory.getLogger(LogEventsTest.class);
         ListAppender<ILoggingEvent> lines = new ListAppender<>();
         lines.start();

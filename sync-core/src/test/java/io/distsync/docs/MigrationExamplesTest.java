@@ -14,7 +14,7 @@ import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** The examples of docs/migration.md. */
+/** Runs the examples in docs/migration.md. */
 class MigrationExamplesTest {
 
     private final SyncService service = SyncService.local();
@@ -36,33 +36,33 @@ class MigrationExamplesTest {
         service.close();
     }
 
-    private static AppState fromTheOldPlace() {
+    private static AppState readLegacyState() {
         return new AppState(7);
     }
 
     @Test
-    void stateIsTakenOverOnce() {
+    void importWritesOnlyIfNoStateIsStored() {
         service.optimisticUpdate(AppState.class, state -> state.plus(1));
 
-        CasResult<AppState> taken = service.compareAndSet(AppState.class, Version.ABSENT, fromTheOldPlace());
-        AppState present = taken.current().value();
+        CasResult<AppState> imported = service.compareAndSet(AppState.class, Version.ABSENT, readLegacyState());
+        AppState present = imported.current().value();
 
-        assertThat(taken.isCommitted()).isFalse();
+        assertThat(imported.isCommitted()).isFalse();
         assertThat(present).isEqualTo(new AppState(1));
         service.delete(AppState.class);
-        assertThat(service.compareAndSet(AppState.class, Version.ABSENT, fromTheOldPlace())
+        assertThat(service.compareAndSet(AppState.class, Version.ABSENT, readLegacyState())
                         .current()
                         .value())
                 .isEqualTo(new AppState(7));
     }
 
     @Test
-    void byHand() {
+    void replacementsForPlainRedisCommands() {
         try (SyncLocks locks = SyncLocks.using(service)) {
-            // GET, compute, SET, until nobody came between
+            // Replaces the GET, compute, SET retry loop
             Versioned<AppState> counted = service.optimisticUpdate(AppState.class, state -> state.plus(1));
 
-            // SET report:42 token NX PX 30000, and the script that gives it back
+            // Replaces SET report:42 token NX PX 30000 and the unlock script
             Optional<LockGrant> free = locks.tryLock("report:42", Duration.ZERO);
 
             assertThat(counted.value().counter()).isEqualTo(1);

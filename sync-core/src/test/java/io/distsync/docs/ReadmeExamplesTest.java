@@ -7,7 +7,7 @@ import io.distsync.Versioned;
 import io.distsync.docs.GuideExamplesTest.AppState;
 import org.junit.jupiter.api.Test;
 
-/** The code of the README that needs no Spring; its state is the guide's. */
+/** Runs the README example that does not need Spring, with the guide's state type. */
 class ReadmeExamplesTest {
 
     private long counter;

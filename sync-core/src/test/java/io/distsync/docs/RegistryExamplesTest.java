@@ -24,16 +24,16 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** The examples of docs/registry.md. */
+/** Runs the examples in docs/registry.md. */
 class RegistryExamplesTest {
 
-    private static final Duration BOUND = Duration.ofSeconds(20);
+    private static final Duration TIMEOUT = Duration.ofSeconds(20);
 
     private final SyncService service = SyncService.local();
-    private final Log log = new Log();
+    private final RecordingLog log = new RecordingLog();
 
-    /** What was logged, in place of a logger. */
-    private static final class Log {
+    /** A logger substitute that records its lines. */
+    private static final class RecordingLog {
 
         private final List<String> lines = new CopyOnWriteArrayList<>();
 
@@ -61,10 +61,10 @@ class RegistryExamplesTest {
                 .withMetadata(Map.of("version", "2.1")));
 
         ServiceView orders = registry.instances("orders");
-        await().atMost(BOUND).until(() -> orders.all().equals(List.of(registration.instance())));
+        await().atMost(TIMEOUT).until(() -> orders.all().equals(List.of(registration.instance())));
         registration.update(instance -> instance.withWeight(1));
         registration.drain();
-        await().atMost(BOUND).until(() -> orders.available().isEmpty());
+        await().atMost(TIMEOUT).until(() -> orders.available().isEmpty());
         assertThat(registration.instance().weight()).isEqualTo(1);
         assertThat(registration.instance().status()).isEqualTo(InstanceStatus.DRAINING);
         registry.close();
@@ -78,7 +78,7 @@ class RegistryExamplesTest {
                     .withPool("blue")
                     .withMetadata(Map.of("version", "2.1"));
             registry.register(instance);
-            await().atMost(BOUND)
+            await().atMost(TIMEOUT)
                     .until(() -> !registry.instances("orders").all().isEmpty());
 
             ServiceView orders = registry.instances("orders");
@@ -99,7 +99,7 @@ class RegistryExamplesTest {
                     after.service(),
                     before.all().size(),
                     after.all().size()));
-            await().atMost(BOUND).until(() -> log.lines.size() == 1);
+            await().atMost(TIMEOUT).until(() -> log.lines.size() == 1);
             assertThat(log.lines.get(0)).endsWith("[orders, 0, 1]");
             watching.close();
         }
@@ -135,7 +135,7 @@ class RegistryExamplesTest {
             });
             registry.register(instance);
             assertThat(registration.drain()).isEqualTo(RegistrationStatus.REPLACED);
-            await().atMost(BOUND).until(() -> log.lines.size() == 1);
+            await().atMost(TIMEOUT).until(() -> log.lines.size() == 1);
         }
     }
 }

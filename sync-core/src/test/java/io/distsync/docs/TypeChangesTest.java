@@ -11,12 +11,12 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** The guide's table of changes of a type, row by row: what old and new nodes read and write. */
+/** Verifies the table under "Changing a state type" in docs/guide.md. */
 class TypeChangesTest {
 
-    record First(int max) {}
+    record Original(int max) {}
 
-    record Limits(@JsonProperty("max") int maximum) {} // the property was called max at first
+    record Limits(@JsonProperty("max") int maximum) {} // renamed from max
 
     record WithZone(int max, String zone) {}
 
@@ -38,22 +38,22 @@ class TypeChangesTest {
     record New(MoreLevels level) {}
 
     @Test
-    void newPropertyIsTheInitialOneUntilItIsStoredAndOldNodesKeepIt() {
+    void addedPropertyDefaultsToTheInitialValueAndSurvivesOldNodes() {
         assertThat(format(WithZone.class).decode(bytes("{\"max\":1}"), () -> new WithZone(0, "eu")))
                 .isEqualTo(new WithZone(1, "eu"));
-        assertThat(update(First.class, "{\"max\":1,\"zone\":\"us\"}", new First(2)))
+        assertThat(update(Original.class, "{\"max\":1,\"zone\":\"us\"}", new Original(2)))
                 .isEqualTo("{\"max\":2,\"zone\":\"us\"}");
     }
 
     @Test
-    void propertyLessStaysStoredUntilTheValueIsReplaced() {
-        assertThat(update(First.class, "{\"max\":1,\"zone\":\"us\"}", new First(2)))
+    void removedPropertyStaysStoredUntilTheValueIsReplaced() {
+        assertThat(update(Original.class, "{\"max\":1,\"zone\":\"us\"}", new Original(2)))
                 .contains("zone");
-        assertThat(text(format(First.class).encode(new First(2)))).isEqualTo("{\"max\":2}");
+        assertThat(text(format(Original.class).encode(new Original(2)))).isEqualTo("{\"max\":2}");
     }
 
     @Test
-    void otherNameInJavaKeepsTheStoredOne() {
+    void renamedPropertyKeepsItsStoredName() {
         assertThat(read(Limits.class, "{\"max\":1}")).isEqualTo(new Limits(1));
         assertThat(text(format(Limits.class).encode(new Limits(2)))).isEqualTo("{\"max\":2}");
     }
@@ -61,15 +61,15 @@ class TypeChangesTest {
     @Test
     void widerNumberWorksAsLongAsValuesFit() {
         assertThat(read(Wider.class, "{\"max\":1}")).isEqualTo(new Wider(1));
-        assertThat(read(First.class, text(format(Wider.class).encode(new Wider(2)))))
-                .isEqualTo(new First(2));
-        assertUndecodable(First.class, text(format(Wider.class).encode(new Wider(Long.MAX_VALUE))));
+        assertThat(read(Original.class, text(format(Wider.class).encode(new Wider(2)))))
+                .isEqualTo(new Original(2));
+        assertUndecodable(Original.class, text(format(Wider.class).encode(new Wider(Long.MAX_VALUE))));
     }
 
     @Test
-    void otherTypeOfValueIsUndecodable() {
+    void changedPropertyTypeIsUndecodable() {
         assertUndecodable(Listed.class, "{\"max\":1}");
-        assertUndecodable(First.class, "{\"max\":[1]}");
+        assertUndecodable(Original.class, "{\"max\":[1]}");
     }
 
     @Test
@@ -95,7 +95,7 @@ class TypeChangesTest {
 
     private static <T> String update(Class<T> type, String stored, T value) {
         PayloadFormat<T> format = format(type);
-        T unused = format.decode(bytes(stored)); // as every update does first
+        T unused = format.decode(bytes(stored)); // an update always decodes the stored value first
         return text(format.encodeUpdate(value, bytes(stored)));
     }
 

@@ -2,6 +2,6 @@ package io.distsync.testing.docs;
 
 import org.springframework.boot.autoconfigure.SpringBootApplication;
 
-/** The application of the guide's first section, for the examples of docs/testing.md. */
+/** The guide's tutorial application, which the examples in docs/testing.md test. */
 @SpringBootApplication
 class DemoApplication {}

@@ -25,9 +25,9 @@ class OutageTest {
     private VisitsController controller;
 
     @Test
-    void visitFailsWhileTheStoreIsAway() {
+    void visitFailsDuringAnOutage() {
         given(sync.optimisticUpdate(eq(Visits.class), any()))
-                .willThrow(new DeadlineExceededException("the store does not answer"));
+                .willThrow(new DeadlineExceededException("the store is unreachable"));
 
         assertThatThrownBy(controller::visit).isInstanceOf(DeadlineExceededException.class);
         assertThat(controller.visits()).isEqualTo(new Visits(0));

@@ -20,19 +20,19 @@ import org.springframework.boot.context.annotation.ImportCandidates;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.util.ClassUtils;
 
-/** The guide's table of beans, against those that the starter defines with every library it can use. */
+/** Compares the guide's bean table with the beans that the starter defines when all optional libraries are present. */
 class GuideBeansTest {
 
     private static final Pattern TABLE =
             Pattern.compile("### Beans\\R.*?\\R\\|---\\|---\\|\\R(.*?)\\R\\R", Pattern.DOTALL);
     private static final Pattern NAME = Pattern.compile("`(\\w+)(?:<T>)?`");
 
-    /** The types that applications use; the rest are parts of the starter. */
+    /** Matches the types that applications use, excluding the starter's internals. */
     private static final Pattern API = Pattern.compile(
             "io\\.distsync\\.(?!boot\\.autoconfigure\\.).*|net\\.javacrumbs\\.shedlock\\..*|org\\.springframework\\.(cloud|integration)\\..*");
 
-    /** Types that extend or are extended by those in the table. */
-    private static final Set<String> GENERAL =
+    /** Subtypes and supertypes of documented types, which need no row of their own. */
+    private static final Set<String> RELATED_TYPES =
             Set.of("ExtensibleLockProvider", "ExpirableLockRegistry", "RenewableLockRegistry", "ServiceInstance");
 
     @Test
@@ -72,13 +72,13 @@ class GuideBeansTest {
     private static Set<String> defined(ListableBeanFactory beans) {
         return Arrays.stream(beans.getBeanDefinitionNames())
                 .filter(name -> name.startsWith("sync"))
-                .flatMap(name -> usable(beans.getType(name)))
-                .filter(name -> !GENERAL.contains(name))
+                .flatMap(name -> apiTypes(beans.getType(name)))
+                .filter(name -> !RELATED_TYPES.contains(name))
                 .collect(Collectors.toCollection(TreeSet::new));
     }
 
-    /** The interfaces that a bean is used by, or its class if there is none. */
-    private static Stream<String> usable(Class<?> type) {
+    /** Returns the API interfaces of a bean, or its class if it implements none. */
+    private static Stream<String> apiTypes(Class<?> type) {
         Set<String> interfaces = interfaces(type)
                 .filter(each -> API.matcher(each.getName()).matches())
                 .map(Class::getSimpleName)

@@ -33,7 +33,10 @@ import org.junit.jupiter.params.provider.ValueSource;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
-/** What operators are told to look at is there. What they are told to type: {@link RunbookCommandsTest}. */
+/**
+ * Checks that the documented meters, properties, log events, exceptions and Actuator fields exist. {@link
+ * RunbookCommandsTest} checks the commands.
+ */
 class OperatorDocumentsTest {
 
     private static final Pattern BLOCK = Pattern.compile("^```\\w*\\R(.*?)^```", Pattern.MULTILINE | Pattern.DOTALL);
@@ -48,7 +51,7 @@ class OperatorDocumentsTest {
             Pattern.compile("\\b(?:[Hh]ealth|[Ee]ndpoint) (`[a-zA-Z.]+`(?:(?:,| and) `[a-zA-Z.]+`)*)");
 
     @Test
-    void whatDocumentsNameAsOursIsThere() {
+    void documentedSyncNamesExist() {
         Set<String> known = properties();
         Stream.of(SyncObservation.Key.values())
                 .map(SyncObservation.Key::asString)
@@ -58,7 +61,7 @@ class OperatorDocumentsTest {
         List<String> missing = new ArrayList<>();
         int[] seen = new int[1];
         for (var document : Repository.files("docs", ".md")) {
-            for (String code : codes(Repository.read(document))) {
+            for (String code : codeSpans(Repository.read(document))) {
                 Matcher name = NAME.matcher(code);
                 if (!name.matches() || code.startsWith("sync.test.")) {
                     continue;
@@ -66,18 +69,18 @@ class OperatorDocumentsTest {
                 seen[0]++;
                 if (!(name.group(4) != null
                         ? meters.values().stream().anyMatch(row -> row.contains("`" + name.group(4)))
-                        : isThere(name, known, meters))) {
+                        : exists(name, known, meters))) {
                     missing.add(document.getFileName() + ": " + code);
                 }
             }
         }
         assertThat(missing)
-                .as("no meters, properties, observations or events of ours")
+                .as("documented names that match no meter, property, observation or log event")
                 .isEmpty();
         assertThat(seen[0]).isGreaterThan(100);
     }
 
-    private static boolean isThere(Matcher name, Set<String> known, Map<String, String> meters) {
+    private static boolean exists(Matcher name, Set<String> known, Map<String, String> meters) {
         String row = meters.get(name.group(1));
         if (name.group(2) != null) {
             return row != null && row.contains("`" + name.group(2) + "`") && row.contains("`" + name.group(3) + "`");
@@ -95,7 +98,7 @@ class OperatorDocumentsTest {
                 .map(event -> event.level() + " " + event.id())
                 .toList();
         List<String> documented = LOG_REFERENCE
-                .matcher(oneLine(Repository.read(document)))
+                .matcher(unwrap(Repository.read(document)))
                 .results()
                 .map(reference -> reference.group(1) + " " + reference.group(2))
                 .toList();
@@ -105,18 +108,18 @@ class OperatorDocumentsTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"docs/runbook.md", "docs/failures.md"})
-    void exceptionsThatDocumentsNameAreThrown(String document) {
+    void documentedExceptionsExist(String document) {
         Set<String> types = Repository.publishedSources().stream()
                 .map(source -> source.getFileName().toString().replace(".java", ""))
                 .collect(Collectors.toSet());
         types.addAll(Set.of("CallNotPermittedException", "IllegalArgumentException", "NullPointerException"));
-        assertThat(codes(Repository.read(document)).stream().filter(code -> code.matches("\\w+Exception")))
+        assertThat(codeSpans(Repository.read(document)).stream().filter(code -> code.matches("\\w+Exception")))
                 .isNotEmpty()
                 .allMatch(types::contains);
     }
 
     @Test
-    void fieldsOfHealthAndEndpointThatTheRunbookNamesAreThere() {
+    void healthAndEndpointFieldsInTheRunbookExist() {
         Set<String> paths = new TreeSet<>();
         paths(SyncEndpoint.ServiceDescriptor.class, "", paths);
         paths(SyncEndpoint.TopicDescriptor.class, "", paths);
@@ -127,14 +130,14 @@ class OperatorDocumentsTest {
                 .collect(Collectors.joining());
         Set<String> named = new LinkedHashSet<>();
         List<String> missing = new ArrayList<>();
-        FIELDS.matcher(oneLine(Repository.read("docs/runbook.md"))).results().forEach(found -> {
-            boolean ofHealth = found.group().toLowerCase(Locale.ROOT).startsWith("health");
-            for (String field : codes(found.group(1))) {
+        FIELDS.matcher(unwrap(Repository.read("docs/runbook.md"))).results().forEach(found -> {
+            boolean isHealthField = found.group().toLowerCase(Locale.ROOT).startsWith("health");
+            for (String field : codeSpans(found.group(1))) {
                 if (field.equals(field.toUpperCase(Locale.ROOT))) {
-                    continue; // a status
+                    continue; // a status such as UP, not a field
                 }
                 named.add(field);
-                if (ofHealth
+                if (isHealthField
                         ? !Arrays.stream(field.split("\\.")).allMatch(part -> sources.contains('"' + part + '"'))
                         : !paths.contains(field)) {
                     missing.add(found.group());
@@ -169,7 +172,7 @@ class OperatorDocumentsTest {
         }
     }
 
-    /** The rows of the table of meters, which is compared with the code elsewhere, by name. */
+    /** Returns the rows of the meter table by name. {@code MetersTest} compares that table with the code. */
     private static Map<String, String> meters() {
         return Repository.read("docs/metrics.md")
                 .lines()
@@ -177,15 +180,15 @@ class OperatorDocumentsTest {
                 .collect(Collectors.toMap(line -> line.substring(3, line.indexOf('`', 3)), line -> line));
     }
 
-    private static List<String> codes(String text) {
+    private static List<String> codeSpans(String text) {
         return CODE.matcher(BLOCK.matcher(text).replaceAll(""))
                 .results()
                 .map(found -> found.group(1))
                 .toList();
     }
 
-    /** With sentences on one line each, and tables as they are. */
-    private static String oneLine(String document) {
+    /** Removes code blocks and joins wrapped lines. Table rows stay separate. */
+    private static String unwrap(String document) {
         return BLOCK.matcher(document).replaceAll("").replaceAll("\\R *(?![-|#\\d\\s*])", " ");
     }
 }

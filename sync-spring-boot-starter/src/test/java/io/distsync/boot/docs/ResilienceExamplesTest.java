@@ -60,7 +60,11 @@ import org.springframework.transaction.support.AbstractPlatformTransactionManage
 import org.springframework.transaction.support.DefaultTransactionStatus;
 import org.springframework.transaction.support.TransactionTemplate;
 
-/** The code of docs/resilience.md, and what it is said to do. */
+/**
+ * Runs the examples in docs/resilience.md and verifies their documented behaviour.
+ *
+ * <p>The class is long because it keeps each example of that page beside its tests.
+ */
 class ResilienceExamplesTest {
 
     private final SilentBackend store = new SilentBackend();
@@ -99,8 +103,8 @@ class ResilienceExamplesTest {
     }
 
     @Test
-    void whatWasNotAppliedIsRepeated() {
-        store.refuse(ResilienceExamplesTest::away);
+    void unappliedUpdateIsRetried() {
+        store.refuse(ResilienceExamplesTest::unreachable);
         retry.getEventPublisher().onRetry(event -> store.refuse(null));
 
         assertThat(count().value().counter()).isEqualTo(1);
@@ -109,9 +113,9 @@ class ResilienceExamplesTest {
     }
 
     @Test
-    void whatMayHaveBeenAppliedIsNotRepeated() {
+    void unknownOutcomeIsNotRetried() {
         count();
-        store.loseReplies(ResilienceExamplesTest::noAnswer);
+        store.loseReplies(ResilienceExamplesTest::noReply);
 
         assertThatThrownBy(this::count).isInstanceOf(OutcomeUnknownException.class);
         assertThat(retry.getMetrics().getNumberOfFailedCallsWithoutRetryAttempt())
@@ -121,8 +125,8 @@ class ResilienceExamplesTest {
     }
 
     @Test
-    void whatCanNeverSucceedIsNotRepeated() {
-        store.refuse(() -> new RejectedException("no right"));
+    void rejectedUpdateIsNotRetried() {
+        store.refuse(() -> new RejectedException("permission denied"));
 
         assertThatThrownBy(this::count).isInstanceOf(RejectedException.class);
         assertThat(retry.getMetrics().getNumberOfFailedCallsWithoutRetryAttempt())
@@ -155,9 +159,9 @@ class ResilienceExamplesTest {
     }
 
     @Test
-    void whatIsIdempotentMayBeRepeatedEvenIfUnknown() {
+    void idempotentUpdateIsRetriedAfterAnUnknownOutcome() {
         place("41");
-        store.loseReplies(ResilienceExamplesTest::noAnswer);
+        store.loseReplies(ResilienceExamplesTest::noReply);
         evenIfUnknown.getEventPublisher().onRetry(event -> store.loseReplies(null));
 
         assertThat(place("42").value().ids()).containsExactlyInAnyOrder("41", "42");
@@ -201,7 +205,7 @@ class ResilienceExamplesTest {
     static class Resilient {}
 
     @Test
-    void annotatedMethodIsRepeated() {
+    void annotatedMethodIsRetried() {
         new ApplicationContextRunner()
                 .withConfiguration(AutoConfigurations.of(SyncAutoConfiguration.class))
                 .withPropertyValues("sync.timeout=300ms", "sync.circuit-breaker.enabled=false")
@@ -209,20 +213,20 @@ class ResilienceExamplesTest {
                 .withUserConfiguration(Resilient.class)
                 .run(context -> {
                     Counting counting = context.getBean(Counting.class);
-                    store.refuse(ResilienceExamplesTest::away);
+                    store.refuse(ResilienceExamplesTest::unreachable);
                     CompletableFuture<Void> healed = CompletableFuture.runAsync(
                             () -> store.refuse(null), CompletableFuture.delayedExecutor(400, TimeUnit.MILLISECONDS));
                     assertThat(counting.count().value().counter()).isEqualTo(1);
                     healed.join();
 
-                    store.refuse(() -> new RejectedException("no right"));
+                    store.refuse(() -> new RejectedException("permission denied"));
                     assertThatThrownBy(counting::count).isInstanceOf(RejectedException.class);
 
                     assertThat(Stream.of(((Advised) counting).getAdvisors())
                                     .map(Advisor::getAdvice)
                                     .map(Advice::getClass)
                                     .map(Class::getSimpleName))
-                            .as("from the outside in")
+                            .as("interceptors, outermost first")
                             .containsExactly("ConcurrencyLimitInterceptor", "RetryAnnotationInterceptor");
                 });
     }
@@ -250,12 +254,12 @@ class ResilienceExamplesTest {
     }
 
     @Test
-    void templateRepeatsAndThrowsWhatTheServiceThrew() {
-        store.refuse(() -> new RejectedException("no right"));
+    void templateRethrowsTheOriginalException() {
+        store.refuse(() -> new RejectedException("permission denied"));
         assertThatThrownBy(this::countByTemplate).isInstanceOf(RejectedException.class);
         store.refuse(null);
         countByTemplate();
-        store.loseReplies(ResilienceExamplesTest::noAnswer);
+        store.loseReplies(ResilienceExamplesTest::noReply);
         assertThatThrownBy(this::countByTemplate).isInstanceOf(OutcomeUnknownException.class);
         store.loseReplies(null);
         assertThat(countByTemplate().value().counter()).isEqualTo(3);
@@ -272,15 +276,15 @@ class ResilienceExamplesTest {
     }
 
     @Test
-    void limitOfTimeCancelsAndTheFutureTellsWhatIsKnown() throws Exception {
+    void futureReportsTheOutcomeAfterATimeLimit() throws Exception {
         TimeLimiter limiter = TimeLimiter.of(Duration.ofMillis(50));
 
-        store.refuse(ResilienceExamplesTest::away);
+        store.refuse(ResilienceExamplesTest::unreachable);
         countWithin(limiter);
         store.refuse(null);
         service.send(AppState.class, new AppState());
         service.fetchLatest(AppState.class);
-        store.loseReplies(ResilienceExamplesTest::noAnswer);
+        store.loseReplies(ResilienceExamplesTest::noReply);
         countWithin(limiter);
 
         assertThat(shown).containsExactly("certainly not applied", "applied once, or not at all");
@@ -297,17 +301,17 @@ class ResilienceExamplesTest {
     }
 
     @Test
-    void circuitOpensForSilenceOnly() {
+    void circuitOpensOnTimeoutsButNotOnRejections() {
         CircuitBreaker breaker = breaker();
         Runnable counting =
                 breaker.decorateRunnable(() -> service.optimisticUpdate(AppState.class, state -> state.plus(1)));
 
-        store.refuse(() -> new RejectedException("no right"));
+        store.refuse(() -> new RejectedException("permission denied"));
         for (int i = 0; i < 4; i++) {
             assertThatThrownBy(counting::run).isInstanceOf(RejectedException.class);
         }
         assertThat(breaker.getState()).isEqualTo(CircuitBreaker.State.CLOSED);
-        store.refuse(ResilienceExamplesTest::away);
+        store.refuse(ResilienceExamplesTest::unreachable);
         for (int i = 0; i < 2; i++) {
             assertThatThrownBy(counting::run).isInstanceOf(DeadlineExceededException.class);
         }
@@ -326,7 +330,7 @@ class ResilienceExamplesTest {
     }
 
     @Test
-    void bulkheadRefusesWhatIsTooMuchForThisNode() {
+    void fullBulkheadRejectsCalls() {
         for (int i = 0; i < 4; i++) {
             exports.acquirePermission();
         }
@@ -343,7 +347,7 @@ class ResilienceExamplesTest {
     @Test
     void lockIsHeldUntilTheTransactionIsCommitted() {
         List<Boolean> freeAtCommit = new ArrayList<>();
-        TransactionTemplate transactions = new TransactionTemplate(new Transactions(
+        TransactionTemplate transactions = new TransactionTemplate(new CallbackTransactionManager(
                 () -> freeAtCommit.add(locks.tryLock("order:42", Duration.ZERO).isPresent())));
 
         assertThat(shipped(transactions)).isEqualTo("shipped 42");
@@ -363,22 +367,22 @@ class ResilienceExamplesTest {
         return "shipped " + id;
     }
 
-    private static RuntimeException away() {
-        return new BackendUnavailableException("away");
+    private static RuntimeException unreachable() {
+        return new BackendUnavailableException("unreachable");
     }
 
-    private static RuntimeException noAnswer() {
-        return new OutcomeUnknownException("no answer");
+    private static RuntimeException noReply() {
+        return new OutcomeUnknownException("no reply");
     }
 
-    /** Transactions of nothing; tells when one is committed. */
-    private static final class Transactions extends AbstractPlatformTransactionManager {
+    /** A transaction manager without a resource. It runs a callback on each commit. */
+    private static final class CallbackTransactionManager extends AbstractPlatformTransactionManager {
 
         private static final long serialVersionUID = 1L;
 
         private final transient Runnable atCommit;
 
-        Transactions(Runnable atCommit) {
+        CallbackTransactionManager(Runnable atCommit) {
             this.atCommit = atCommit;
         }
 

@@ -26,17 +26,17 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-/** What the runbook tells operators to type, typed into a real Redis. */
+/** Runs the runbook's commands against a real Redis. */
 @ServerTest
 class RunbookCommandsTest {
 
-    private static final Duration BOUND = Duration.ofSeconds(90);
+    private static final Duration TIMEOUT = Duration.ofSeconds(90);
 
     private static final Pattern BLOCK = Pattern.compile("^```bash\\R(.*?)^```", Pattern.MULTILINE | Pattern.DOTALL);
     private static final Pattern WORD = Pattern.compile("'([^']*)'|(\\S+)");
 
     @Test
-    void commandsForRedisAreUnderstood() throws Exception {
+    void redisAcceptsEveryCommand() throws Exception {
         try (RedisServer redis = RedisServer.start(Durability.NONE);
                 RespClient cli = new RespClient(redis.port());
                 RedisSyncBackend backend = backend(redis, "shop:");
@@ -49,11 +49,11 @@ class RunbookCommandsTest {
             List<String> failed = new ArrayList<>();
             for (String command : commands) {
                 service.send(AppState.class, new AppState(1, "one"));
-                LockGrant grant = locks.tryLock("order:42", BOUND).orElseThrow();
+                LockGrant grant = locks.tryLock("order:42", TIMEOUT).orElseThrow();
                 try {
-                    assertAnswer(command, cli.call(words(command)));
+                    assertReply(command, cli.call(words(command)));
                 } catch (RespClient.RedisError e) {
-                    if (!command.equals("CLUSTER INFO")) { // there is none
+                    if (!command.equals("CLUSTER INFO")) { // the test server is standalone
                         failed.add(command + ": " + e.getMessage());
                     }
                 }
@@ -63,27 +63,27 @@ class RunbookCommandsTest {
         }
     }
 
-    /** What is shown to operators has to be there, not only be understood. */
-    private static void assertAnswer(String command, @Nullable Object answer) {
+    /** Asserts that a diagnostic command finds the data that the runbook describes. */
+    private static void assertReply(String command, @Nullable Object reply) {
         if (command.startsWith("HGET ") || command.startsWith("MEMORY USAGE")) {
-            assertThat(answer).as(command).isNotNull();
+            assertThat(reply).as(command).isNotNull();
         }
         if (command.startsWith("XLEN") || command.startsWith("HLEN")) {
-            assertThat((Long) answer).as(command).isPositive();
+            assertThat((Long) reply).as(command).isPositive();
         }
-        if (command.contains("{lock:order:42}") && answer instanceof List<?> list) {
+        if (command.contains("{lock:order:42}") && reply instanceof List<?> list) {
             assertThat(list).as(command).isNotEmpty();
         }
         if (command.startsWith("HGETALL 'shop:kv:{lock")) {
-            assertThat(answer).asString().contains("shop@host:1");
+            assertThat(reply).asString().contains("shop@host:1");
         }
         if (command.startsWith("TYPE")) {
-            assertThat(answer).isIn("hash", "stream");
+            assertThat(reply).isIn("hash", "stream");
         }
     }
 
     @Test
-    void lockThatIsTakenAwayAsToldIsGrantedToWhoWaitsWithALargerToken() throws Exception {
+    void waiterAcquiresARemovedLockWithAHigherToken() throws Exception {
         String command = commands().stream()
                 .filter(it -> it.equals("UNLINK 'shop:kv:{lock:order:42}'"))
                 .findFirst()
@@ -97,9 +97,9 @@ class RunbookCommandsTest {
                 SyncLocks locks = SyncLocks.using(service);
                 SyncLocks otherLocks = SyncLocks.using(otherService)) {
             LockOptions options = LockOptions.defaults().withLease(Duration.ofSeconds(10));
-            LockGrant held = locks.tryLock("order:42", BOUND, options).orElseThrow();
-            CompletableFuture<Optional<LockGrant>> waiting = otherLocks.tryLockAsync("order:42", BOUND, options);
-            await().atMost(BOUND)
+            LockGrant held = locks.tryLock("order:42", TIMEOUT, options).orElseThrow();
+            CompletableFuture<Optional<LockGrant>> waiting = otherLocks.tryLockAsync("order:42", TIMEOUT, options);
+            await().atMost(TIMEOUT)
                     .until(() -> ((List<?>) Objects.requireNonNull(
                                             cli.call("ZRANGE", "shop:keys:{lock:order:42}", "0", "-1")))
                                     .size()
@@ -107,7 +107,7 @@ class RunbookCommandsTest {
 
             cli.call(words(command));
 
-            await().atMost(BOUND).until(() -> !held.isValid());
+            await().atMost(TIMEOUT).until(() -> !held.isValid());
             try (LockGrant next = waiting.get().orElseThrow()) {
                 assertThat(next.token()).isGreaterThan(held.token());
             }
@@ -115,7 +115,7 @@ class RunbookCommandsTest {
     }
 
     @Test
-    void stateGoesAlongWithItsKeysToAnotherPrefix() throws Exception {
+    void renamingKeysMovesTheStateToANewPrefix() throws Exception {
         try (RedisServer redis = RedisServer.start(Durability.NONE);
                 RespClient cli = new RespClient(redis.port())) {
             Versioned<AppState> sent;
@@ -161,7 +161,7 @@ class RunbookCommandsTest {
                         .orElseThrow())
                 .toList();
         return words.get(0).equals("--scan")
-                ? new String[] {"SCAN", "0", "MATCH", words.get(2)} // what the option does, once
+                ? new String[] {"SCAN", "0", "MATCH", words.get(2)} // one iteration of redis-cli --scan
                 : words.toArray(String[]::new);
     }
 }

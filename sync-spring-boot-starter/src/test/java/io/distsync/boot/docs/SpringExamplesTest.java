@@ -27,10 +27,10 @@ import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Import;
 
-/** The code of the README and the guide that needs Spring; the core's documentation test checks that it stands here. */
+/** Runs the documented examples that need Spring. {@code DocumentationTest} checks that both copies match. */
 class SpringExamplesTest {
 
-    private static final Duration PATIENCE = Duration.ofSeconds(20);
+    private static final Duration TIMEOUT = Duration.ofSeconds(20);
 
     private final ApplicationContextRunner contexts = new ApplicationContextRunner()
             .withConfiguration(AutoConfigurations.of(SyncAutoConfiguration.class, SyncListenerAutoConfiguration.class));
@@ -55,7 +55,7 @@ class SpringExamplesTest {
             service.send(AppState.class, new AppState(1, "sent"));
             service.send(new Guide().lobby(), new Room(List.of("ada")));
 
-            await().atMost(PATIENCE)
+            await().atMost(TIMEOUT)
                     .untilAsserted(() ->
                             assertThat(display.shown).contains(new AppState(1, "sent"), new Room(List.of("ada"))));
         });
@@ -84,7 +84,7 @@ class SpringExamplesTest {
                 .run(context -> {
                     Imports imports = context.getBean(Imports.class);
 
-                    await().atMost(PATIENCE).until(() -> imports.done().contains("begins importer"));
+                    await().atMost(TIMEOUT).until(() -> imports.done().contains("begins importer"));
                     imports.importNext();
                     imports.cleanUp();
 
@@ -97,13 +97,13 @@ class SpringExamplesTest {
         contexts.withConfiguration(AutoConfigurations.of(SyncRegistrationAutoConfiguration.class))
                 .withPropertyValues(
                         "spring.application.name=orders", "sync.registry.register=true", "sync.registry.weight=2")
-                .withUserConfiguration(Calls.class)
+                .withUserConfiguration(Balancers.class)
                 .run(context -> {
                     SyncOwnRegistration own = context.getBean(SyncOwnRegistration.class);
 
                     own.current().update(instance -> instance.withWeight(1));
 
-                    await().atMost(PATIENCE)
+                    await().atMost(TIMEOUT)
                             .untilAsserted(() -> assertThat(
                                             context.getBean(Balancer.class).choose())
                                     .isEqualTo(own.current().instance()));
@@ -111,7 +111,7 @@ class SpringExamplesTest {
     }
 
     @Configuration(proxyBeanMethods = false)
-    static class Calls {
+    static class Balancers {
 
         @Bean
         Balancer orders(SyncRegistry registry) {

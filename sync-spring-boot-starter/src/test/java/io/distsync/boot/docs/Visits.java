@@ -21,18 +21,18 @@ class Visits {
         this.state = state;
     }
 
-    /** Reads, applies and compares until it wins; concurrent calls travel together. */
+    /** Retries on conflict. Concurrent calls share one commit. */
     Versioned<AppState> count() {
         return sync.optimisticUpdate(AppState.class, before -> before.plus(1));
     }
 
-    /** A local read without I/O. */
+    /** Reads the local view without I/O. */
     long counted() {
         return state.get().counter();
     }
 
     @SyncListener
     void changed(Versioned<AppState> change) {
-        log.info("{} visits since {}", change.value().counter(), change.version());
+        log.info("{} visits at version {}", change.value().counter(), change.version());
     }
 }

@@ -6,10 +6,10 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /**
- * A statement of what is published that writes to the log at a level operators see.
+ * A statement in a published module that logs above DEBUG.
  *
- * @param event the name of the constant that tells what happened
- * @param format the text, with {@code {}} for what is filled in
+ * @param event the name of the {@code LogEvent} constant
+ * @param format the message, with {@code {}} placeholders
  */
 public record LogStatement(Path source, String event, String format) {
 
@@ -17,7 +17,7 @@ public record LogStatement(Path source, String event, String format) {
             "\\bLogEvent\\s*\\.(\\w+)\\s*\\.on\\(log\\)[^;]*?\\.log\\(\\s*((?:\"(?:[^\"\\\\]|\\\\.)*\"\\s*\\+?\\s*)+)");
     private static final Pattern LITERAL = Pattern.compile("\"((?:[^\"\\\\]|\\\\.)*)\"");
 
-    /** All there are. */
+    /** Returns all such statements in the published sources. */
     public static List<LogStatement> all() {
         return Repository.publishedSources().stream()
                 .flatMap(source -> STATEMENT

@@ -7,22 +7,22 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** The files of the repository the tests run in. */
+/** Gives tests access to the files of this repository. */
 public final class Repository {
 
     private static final String MODE = "sync.test.docs";
 
-    /** The option with which tests update the files that are generated from code, instead of comparing them. */
+    /** The option that makes tests update generated files instead of comparing them. */
     public static final String WRITE = "-D" + MODE + "=write";
 
     private Repository() {}
 
-    /** Whether tests update generated files, see {@link #WRITE}. */
+    /** Returns whether the {@link #WRITE} option is set. */
     public static boolean isWriting() {
         return "write".equals(System.getProperty(MODE));
     }
 
-    /** The directory of the parent project. */
+    /** Returns the directory of the parent project. */
     public static Path root() {
         Path directory = Path.of("").toAbsolutePath();
         while (!Files.exists(directory.resolve("docs/semantics.md"))) {
@@ -36,12 +36,12 @@ public final class Repository {
         return directory;
     }
 
-    /** The text of a file, by its path from the root. */
+    /** Reads a text file whose path is relative to the root. */
     public static String read(String path) {
         return read(root().resolve(path));
     }
 
-    /** The text of a file. */
+    /** Reads a text file. */
     public static String read(Path file) {
         try {
             return Files.readString(file);
@@ -50,16 +50,16 @@ public final class Repository {
         }
     }
 
-    /** The files below a directory, by its path from the root, whose names end so. */
-    public static List<Path> files(String directory, String ending) {
+    /** Returns the files with the given suffix below a directory, which is relative to the root. */
+    public static List<Path> files(String directory, String suffix) {
         try (Stream<Path> found = Files.walk(root().resolve(directory))) {
-            return found.filter(file -> file.toString().endsWith(ending)).toList();
+            return found.filter(file -> file.toString().endsWith(suffix)).toList();
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
     }
 
-    /** The sources of what is published. */
+    /** Returns the main Java sources of the published modules. */
     public static List<Path> publishedSources() {
         return Stream.of("sync-core", "sync-spring-boot-starter")
                 .flatMap(module -> files(module + "/src/main/java", ".java").stream())
@@ -67,10 +67,11 @@ public final class Repository {
     }
 
     /**
-     * Compares a part of a document with what the code says, or writes it anew if told so.
+     * Compares a generated section of a document with the expected text. With {@link #WRITE}, updates the section
+     * instead.
      *
-     * @param path the document, from the root
-     * @param name the part is between the comments {@code name} and {@code end of name}
+     * @param path the document, relative to the root
+     * @param name identifies the section between the comments {@code name} and {@code end of name}
      */
     public static void compare(String path, String name, String expected) {
         String document = read(path);
@@ -79,18 +80,18 @@ public final class Repository {
         int from = document.indexOf(begin);
         int to = document.indexOf(end);
         if (from < 0 || to < from) {
-            throw new AssertionError(path + " has no part '" + name + "'");
+            throw new AssertionError(path + " has no generated section '" + name + "'");
         }
-        String wanted = document.substring(0, from + begin.length()) + expected + document.substring(to);
-        if (wanted.equals(document)) {
+        String updated = document.substring(0, from + begin.length()) + expected + document.substring(to);
+        if (updated.equals(document)) {
             return;
         }
         if (!isWriting()) {
-            throw new AssertionError(path + ": the part '" + name + "' differs from the code; " + WRITE
+            throw new AssertionError(path + ": the generated section '" + name + "' differs from the code; " + WRITE
                     + " updates it. Expected:\n" + expected);
         }
         try {
-            Files.writeString(root().resolve(path), wanted);
+            Files.writeString(root().resolve(path), updated);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

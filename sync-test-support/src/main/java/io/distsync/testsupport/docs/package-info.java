@@ -1,4 +1,4 @@
-/** The documents and sources of the repository, for tests that compare them. */
+/** Support for tests that compare the documents with the sources. */
 @NullMarked
 package io.distsync.testsupport.docs;
 

@@ -29,12 +29,12 @@ import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.ConfigurableApplicationContext;
 
-/** The guide's first section, step by step: its settings, its two nodes, its commands and what they answer. */
+/** Runs the guide's tutorial on two nodes, with the settings, commands and responses from the document. */
 @ExtendWith(OutputCaptureExtension.class)
 @ServerTest
 class FirstStepsTest {
 
-    private static final Duration BOUND = Duration.ofSeconds(60);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final HttpClient HTTP = HttpClient.newHttpClient();
 
     private static final Pattern SECTION =
@@ -46,7 +46,7 @@ class FirstStepsTest {
     private Path folder;
 
     @Test
-    void stepsDoWhatTheGuideSays(CapturedOutput output) throws IOException {
+    void tutorialProducesTheDocumentedResponses(CapturedOutput output) throws IOException {
         Files.writeString(folder.resolve("application.yaml"), blocks("yaml").get(0));
         List<String> sessions = blocks("console");
         assertThat(sessions).hasSize(3);
@@ -55,19 +55,19 @@ class FirstStepsTest {
                 ConfigurableApplicationContext other = start(redis)) {
             Map<String, String> ports = Map.of("8080", port(one), "8081", port(other));
 
-            play(sessions.get(0), ports);
-            await().atMost(BOUND).until(() -> output.getOut().split("Visits: 2", -1).length == 3);
+            runCommands(sessions.get(0), ports);
+            await().atMost(TIMEOUT).until(() -> output.getOut().split("Visits: 2", -1).length == 3);
 
             redis.kill();
-            play(sessions.get(1), ports);
+            runCommands(sessions.get(1), ports);
 
             redis.start();
-            play(sessions.get(2), ports);
+            runCommands(sessions.get(2), ports);
         }
     }
 
-    /** Each command until it answers as is told: what was changed on one node arrives at the other in a moment. */
-    private static void play(String session, Map<String, String> ports) {
+    /** Runs each command and compares its response. Reads are polled, because changes propagate asynchronously. */
+    private static void runCommands(String session, Map<String, String> ports) {
         List<String> lines = session.lines().toList();
         for (int i = 0; i < lines.size(); i += 2) {
             Matcher curl = CURL.matcher(lines.get(i));
@@ -79,17 +79,17 @@ class FirstStepsTest {
                     .build();
             if (curl.group(1) == null) {
                 await(lines.get(i))
-                        .atMost(BOUND)
+                        .atMost(TIMEOUT)
                         .untilAsserted(() -> assertThat(HTTP.send(request, BodyHandlers.ofString())
                                         .body())
                                 .isEqualTo(expected));
             } else {
-                assertThat(answer(request)).as(lines.get(i)).isEqualTo(expected);
+                assertThat(responseBody(request)).as(lines.get(i)).isEqualTo(expected);
             }
         }
     }
 
-    private static String answer(HttpRequest request) {
+    private static String responseBody(HttpRequest request) {
         try {
             return HTTP.send(request, BodyHandlers.ofString()).body();
         } catch (IOException e) {
@@ -122,7 +122,7 @@ class FirstStepsTest {
                         "--server.port=0",
                         "--spring.data.redis.port=" + redis.port(),
                         "--spring.main.banner-mode=off",
-                        "--logging.level.io.distsync.boot.first=info", // as without a configuration for tests
-                        "--sync.health.down-after=1h"); // a slow machine is not to miss the state before
+                        "--logging.level.io.distsync.boot.first=info", // overrides the log level for tests
+                        "--sync.health.down-after=1h"); // keeps health DEGRADED on a slow machine
     }
 }

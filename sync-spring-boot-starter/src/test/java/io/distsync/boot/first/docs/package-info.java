@@ -1,4 +1,4 @@
-/** The application of the guide's first section: a package of its own, because it is searched for components. */
+/** The guide's tutorial application. It has its own package to isolate component scanning. */
 @NullMarked
 package io.distsync.boot.first.docs;
 
