@@ -271,6 +271,18 @@ public final class Nodes implements AutoCloseable {
         eventually(() -> assertThat(listener.states()).endsWith(FeedState.CURRENT));
     }
 
+    /** Waits until the handle is stale. */
+    static void awaitStale(DistributedSync<?> handle) {
+        eventually(() -> assertThat(handle.status()).isInstanceOf(FeedStatus.Stale.class));
+    }
+
+    /** Returns the status of every listener of the node. */
+    static List<SyncStatus.ListenerStatus> listeners(SyncService node) {
+        return node.status().topics().stream()
+                .flatMap(topic -> topic.listeners().stream())
+                .toList();
+    }
+
     static <T> T join(CompletionStage<T> stage) {
         return stage.toCompletableFuture().orTimeout(50, TimeUnit.SECONDS).join();
     }

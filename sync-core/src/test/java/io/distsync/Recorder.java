@@ -96,6 +96,15 @@ final class Recorder<T> implements SyncListenerCallbacks<T> {
         return changes.size() + resets.size();
     }
 
+    /** Asserts that the revisions are consecutive. */
+    static void assertConsecutive(List<? extends Versioned<?>> changes) {
+        for (int i = 1; i < changes.size(); i++) {
+            assertThat(changes.get(i).version().revision())
+                    .as("after %s", changes.get(i - 1))
+                    .isEqualTo(changes.get(i - 1).version().revision() + 1);
+        }
+    }
+
     private void enter() {
         if (runningCallbacks.incrementAndGet() != 1) {
             synchronized (this) {

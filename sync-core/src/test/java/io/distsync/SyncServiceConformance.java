@@ -37,8 +37,26 @@ public abstract class SyncServiceConformance {
     }
 
     @Nested
-    @DisplayName("State and compare-and-set")
+    @DisplayName("State")
     class State extends StateConformance {
+        @Override
+        Nodes nodes() {
+            return nodes;
+        }
+    }
+
+    @Nested
+    @DisplayName("Compare-and-set, leases and fences")
+    class CompareAndSet extends CompareAndSetConformance {
+        @Override
+        Nodes nodes() {
+            return nodes;
+        }
+    }
+
+    @Nested
+    @DisplayName("Validation")
+    class Validation extends ValidationConformance {
         @Override
         Nodes nodes() {
             return nodes;
@@ -55,8 +73,44 @@ public abstract class SyncServiceConformance {
     }
 
     @Nested
+    @DisplayName("Queued operations")
+    class Queueing extends QueueingConformance {
+        @Override
+        Nodes nodes() {
+            return nodes;
+        }
+    }
+
+    @Nested
     @DisplayName("Change feed")
     class Feed extends FeedConformance {
+        @Override
+        Nodes nodes() {
+            return nodes;
+        }
+    }
+
+    @Nested
+    @DisplayName("Delivery to listeners and publishers")
+    class Deliveries extends DeliveryConformance {
+        @Override
+        Nodes nodes() {
+            return nodes;
+        }
+    }
+
+    @Nested
+    @DisplayName("Listener isolation and closing")
+    class Listeners extends ListenerConformance {
+        @Override
+        Nodes nodes() {
+            return nodes;
+        }
+    }
+
+    @Nested
+    @DisplayName("Listener buffers")
+    class Overflow extends OverflowConformance {
         @Override
         Nodes nodes() {
             return nodes;
@@ -75,6 +129,24 @@ public abstract class SyncServiceConformance {
     @Nested
     @DisplayName("Maps")
     class Maps extends MapConformance {
+        @Override
+        Nodes nodes() {
+            return nodes;
+        }
+    }
+
+    @Nested
+    @DisplayName("Map replicas")
+    class MapReplicas extends MapReplicaConformance {
+        @Override
+        Nodes nodes() {
+            return nodes;
+        }
+    }
+
+    @Nested
+    @DisplayName("Map subscriptions")
+    class MapFeeds extends MapFeedConformance {
         @Override
         Nodes nodes() {
             return nodes;

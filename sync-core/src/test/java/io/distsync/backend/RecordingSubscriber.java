@@ -241,6 +241,10 @@ final class RecordingSubscriber implements ChangeListener, AutoCloseable {
         return List.copyOf(events);
     }
 
+    synchronized List<Event> eventsWithoutStates() {
+        return events.stream().filter(event -> !(event instanceof State)).toList();
+    }
+
     synchronized List<Change> changes() {
         return events.stream()
                 .flatMap(event -> event instanceof Changes commit ? commit.changes().stream() : Stream.of())

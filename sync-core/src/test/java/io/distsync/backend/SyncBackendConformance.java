@@ -68,6 +68,10 @@ public abstract class SyncBackendConformance {
     class Subscriptions extends SubscriptionCases {}
 
     @Nested
+    @DisplayName("Delivery to listeners")
+    class Deliveries extends DeliveryCases {}
+
+    @Nested
     @DisplayName("Connections")
     class Connections extends ConnectionCases {}
 
