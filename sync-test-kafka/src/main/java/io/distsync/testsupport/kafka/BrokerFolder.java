@@ -18,15 +18,15 @@ import kafka.tools.StorageTool;
 import org.apache.kafka.common.Uuid;
 
 /**
- * What is left of a broker while it is down: its configuration, its data and its ports.
+ * The configuration, data and ports that a broker keeps across restarts.
  *
- * @param root all of it, to be deleted as a whole
- * @param port for clients; the controller's is the next one
- * @param clusterId made for this folder, so that no other broker answers with it
+ * @param root the directory that contains all files
+ * @param port the client port; the controller uses the next port
+ * @param clusterId a unique id that distinguishes this broker from others
  */
 record BrokerFolder(Path root, int port, String clusterId) {
 
-    /** Small and fast: one of everything, and a broker which is gone is missed soon, or its restart would wait. */
+    /** Minimal resources, and short session timeouts so that a restart does not wait. */
     private static final Map<String, String> DEFAULTS = Map.ofEntries(
             Map.entry("process.roles", "broker,controller"),
             Map.entry("controller.listener.names", "CONTROLLER"),
@@ -42,17 +42,17 @@ record BrokerFolder(Path root, int port, String clusterId) {
             Map.entry("share.coordinator.state.topic.num.partitions", "1"),
             Map.entry("share.coordinator.state.topic.replication.factor", "1"),
             Map.entry("share.coordinator.state.topic.min.isr", "1"),
-            Map.entry("metric.reporters", ""), // none to JMX
+            Map.entry("metric.reporters", ""), // No JMX reporter.
             Map.entry("num.network.threads", "1"),
             Map.entry("num.io.threads", "2"),
             Map.entry("background.threads", "2"),
-            // By default 128 MB of heap, taken at the start.
+            // The default allocates 128 MB at startup.
             Map.entry("log.cleaner.dedupe.buffer.size", "4194304"));
 
     /**
-     * A folder of its own in the one for temporary files, formatted for a new cluster.
+     * Creates a temporary directory and formats it for a new cluster.
      *
-     * @param properties {@code "key=value"}, on top of the defaults
+     * @param properties {@code "key=value"} pairs that override the defaults
      */
     static BrokerFolder create(String... properties) {
         ServerAccess.require("Kafka");
@@ -90,7 +90,7 @@ record BrokerFolder(Path root, int port, String clusterId) {
         all.putAll(DEFAULTS);
         String client = "PLAINTEXT://" + bootstrapServers();
         String controller = "127.0.0.1:" + (port + 1);
-        // The port once more: unique, so that brokers in one JVM do not meet in the names of threads and metrics.
+        // A unique id keeps the thread and metric names of brokers in one JVM apart.
         all.setProperty("node.id", Integer.toString(port));
         all.setProperty("controller.quorum.voters", port + "@" + controller);
         all.setProperty("listeners", client + ",CONTROLLER://" + controller);
@@ -120,7 +120,7 @@ record BrokerFolder(Path root, int port, String clusterId) {
         }
     }
 
-    /** Nothing happens if it is gone already. */
+    /** Deletes the directory if it exists. */
     void delete() {
         if (!Files.exists(root)) {
             return;

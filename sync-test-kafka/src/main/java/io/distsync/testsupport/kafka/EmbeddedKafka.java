@@ -24,15 +24,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import scala.Tuple2;
 
-/** A Kafka broker in this JVM: quick to start and to stop, but it can be neither killed nor paused. */
+/** A Kafka broker in this JVM. It starts and stops quickly, but tests cannot kill or pause it. */
 public final class EmbeddedKafka implements KafkaBroker {
 
     /*
-     * Threads. Some sixty of the broker's while it is up, and two of its metrics' that stay, both daemons; calls
-     * must come one at a time.
+     * Threads. Not thread-safe. The broker runs about sixty threads, and two daemon threads for metrics outlive it.
      *
-     * Put together from the parts of KafkaRaftServer, which does the same but for one thing: there a fault that a
-     * broker does not survive halts the JVM, which is that of the tests and would say nothing. Here it is logged.
+     * This class assembles the same parts as KafkaRaftServer, but it logs a fatal fault instead of halting the test
+     * JVM.
      */
 
     private static final Logger LOG = LoggerFactory.getLogger(EmbeddedKafka.class);
@@ -48,10 +47,10 @@ public final class EmbeddedKafka implements KafkaBroker {
     }
 
     /**
-     * A running broker.
+     * Starts a broker.
      *
-     * @param properties of a broker's configuration, on top of the defaults: {@code "log.retention.ms=1000"}
-     * @throws RuntimeException what Kafka says on properties it does not accept
+     * @param properties broker properties that override the defaults, such as {@code "log.retention.ms=1000"}
+     * @throws RuntimeException if Kafka rejects the properties
      */
     public static EmbeddedKafka launch(String... properties) {
         EmbeddedKafka kafka = new EmbeddedKafka(BrokerFolder.create(properties));
@@ -112,7 +111,7 @@ public final class EmbeddedKafka implements KafkaBroker {
         return String.format(Locale.ROOT, "EmbeddedKafka[%d, %s]", port(), servers == null ? "down" : "up");
     }
 
-    /** One run from start to stop: these objects are good for one. */
+    /** The server objects of one run. They cannot be restarted. */
     private record Servers(SharedServer shared, ControllerServer controller, BrokerServer broker) {
 
         static Servers of(BrokerFolder folder) {
@@ -143,15 +142,15 @@ public final class EmbeddedKafka implements KafkaBroker {
             }
         }
 
-        /** The broker finds the quorum through the controller in its JVM, so that one comes first. */
+        /** Starts the controller first, because the broker finds the quorum through it. */
         void start() {
             controller.startup();
             broker.startup();
         }
 
         /**
-         * The broker asks the controller for leave to go, so that one comes last. A broker that failed while it
-         * started has given up by then, perhaps without letting go of what both share.
+         * Stops the controller last, because it must approve the broker's shutdown. A broker that failed to start may
+         * not have released the shared server.
          */
         void stop() {
             try {

@@ -1,20 +1,20 @@
 package io.distsync.testsupport.kafka;
 
 /**
- * A Kafka broker on loopback, controller included: a cluster of one, without encryption or authentication, with ports
- * and a folder it keeps over restarts. Calls must come one at a time.
+ * A single-node Kafka cluster on loopback, without encryption or authentication. It keeps its ports and data across
+ * restarts. Implementations are not thread-safe.
  *
- * <p>It creates no topics by itself, and topics have one replica. What it acknowledged is in the page cache of the
- * system and not forced to disk, as Kafka has it by default: it outlives the broker, even one that is killed.
+ * <p>The broker does not create topics automatically, and topics have one replica. Acknowledged records are in the
+ * operating system's page cache, so they survive even if the broker is killed.
  */
 public interface KafkaBroker extends AutoCloseable {
 
-    /** For clients: {@code 127.0.0.1:port}. */
+    /** Returns {@code 127.0.0.1:port}. */
     String bootstrapServers();
 
     int port();
 
-    /** Ends the broker the way an operator does, and waits until it is down. Nothing happens if it is down already. */
+    /** Shuts the broker down gracefully and waits for it. Has no effect if the broker is down. */
     void stop();
 
     /**
@@ -24,7 +24,7 @@ public interface KafkaBroker extends AutoCloseable {
      */
     void start();
 
-    /** Ends the broker and deletes its folder. Once more is harmless. */
+    /** Stops the broker and deletes its directory. This method is idempotent. */
     @Override
     void close();
 }

@@ -24,15 +24,14 @@ import org.apache.kafka.clients.admin.DescribeClusterResult;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A Kafka broker in a JVM of its own: slower to start than {@link EmbeddedKafka}, but it can be killed and paused. Ends
- * with this JVM if nobody ends it sooner.
+ * A Kafka broker in a separate JVM. It starts more slowly than {@link EmbeddedKafka}, but tests can kill and pause it.
+ * It stops at the latest when this JVM exits.
  */
 public final class KafkaProcess implements KafkaBroker {
 
     /*
-     * Threads. None of its own; calls must come one at a time. The process is the only state, and only this object
-     * signals it: by its own id, never by name. It is volatile for the sake of the one thread that comes unasked, at
-     * the JVM's exit.
+     * Threads. Not thread-safe. The process field is volatile because the shutdown hook reads it. Signals address the
+     * process by its id, never by name.
      */
 
     private static final Duration START_WITHIN = Duration.ofSeconds(90);
@@ -41,11 +40,11 @@ public final class KafkaProcess implements KafkaBroker {
     private static final int ASK_MILLIS = 2_000;
     private static final int LINES_TOLD = 20;
 
-    /** A broker that is started often, and lives for a moment. */
+    /** JVM options for short-lived brokers. */
     private static final List<String> SMALL =
             List.of("-Xmx256m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-XX:-UsePerfData");
 
-    /** What Kafka's own start script sets. */
+    /** The JVM options of Kafka's start script. */
     private static final List<String> AS_DISTRIBUTED =
             List.of("-Xms1g", "-Xmx1g", "-server", "-XX:+UseG1GC", "-XX:MaxGCPauseMillis=20");
 
@@ -62,17 +61,17 @@ public final class KafkaProcess implements KafkaBroker {
     }
 
     /**
-     * A running broker.
+     * Starts a broker.
      *
-     * @param properties of a broker's configuration, on top of the defaults: {@code "log.retention.ms=1000"}
-     * @throws IllegalStateException with the end of its log, if it cannot start
-     * @throws RuntimeException what Kafka says on properties it does not accept
+     * @param properties broker properties that override the defaults, such as {@code "log.retention.ms=1000"}
+     * @throws IllegalStateException with the end of the broker's log, if it cannot start
+     * @throws RuntimeException if Kafka rejects the properties
      */
     public static KafkaProcess launch(String... properties) {
         return launch(SMALL, properties);
     }
 
-    /** The same for measurements: its JVM has the heap and the compilers that brokers have elsewhere. */
+    /** Starts a broker with production JVM options, for benchmarks. */
     public static KafkaProcess launchToMeasure(String... properties) {
         return launch(AS_DISTRIBUTED, properties);
     }
@@ -102,7 +101,7 @@ public final class KafkaProcess implements KafkaBroker {
         return folder.port();
     }
 
-    /** The process while there is one, for looking at it only: signals are this object's. */
+    /** Returns the id of the running process. Do not use it to send signals. */
     public long pid() {
         return running().pid();
     }
@@ -138,7 +137,7 @@ public final class KafkaProcess implements KafkaBroker {
             return;
         }
         if (paused) {
-            resume(); // else it could not say goodbye
+            resume(); // A paused process cannot shut down.
         }
         running.destroy();
         if (!awaitEnd(running, STOP_WITHIN)) {
@@ -149,20 +148,20 @@ public final class KafkaProcess implements KafkaBroker {
 
     // --- faults -----------------------------------------------------------------------------------------------------
 
-    /** Ends the process at once, as {@code kill -9} does, and waits until it is gone. */
+    /** Kills the process, like {@code kill -9}, and waits for its exit. */
     public void kill() {
         destroy();
         process = null;
         paused = false;
     }
 
-    /** Stops the process where it is, as {@code SIGSTOP} does: connections stay, nothing answers. */
+    /** Pauses the process with {@code SIGSTOP}. Connections stay open but receive no replies. */
     public void pause() {
         signal("-STOP");
         paused = true;
     }
 
-    /** Lets it go on after {@link #pause}. What was sent to it meanwhile is answered now. */
+    /** Resumes the process after {@link #pause}. It then handles the queued requests. */
     public void resume() {
         signal("-CONT");
         paused = false;
@@ -184,8 +183,8 @@ public final class KafkaProcess implements KafkaBroker {
     }
 
     /**
-     * Waits until our own process serves clients: on a port taken meanwhile a stranger might. First for the port alone,
-     * since a client complains of each connection that fails.
+     * Waits until this broker, and not another process on the same port, serves clients. Probes the port first, because
+     * a Kafka client logs every failed connection.
      */
     private void awaitReady(Process started) {
         long end = System.nanoTime() + START_WITHIN.toNanos();
@@ -221,7 +220,7 @@ public final class KafkaProcess implements KafkaBroker {
         }
     }
 
-    /** Whether the broker is a member of its cluster: before that, it answers but has no partition. */
+    /** Returns whether the broker has joined its cluster. Before that, it responds but has no partitions. */
     private boolean serves(Admin admin) {
         DescribeClusterResult cluster = admin.describeCluster();
         try {
@@ -277,7 +276,7 @@ public final class KafkaProcess implements KafkaBroker {
         }
     }
 
-    /** That of this JVM, by absolute paths: the process has a folder of its own. */
+    /** Returns this JVM's class path with absolute paths, because the broker has another working directory. */
     private static String classPath() {
         return Arrays.stream(System.getProperty("java.class.path").split(File.pathSeparator))
                 .map(entry -> Path.of(entry).toAbsolutePath().toString())
@@ -286,7 +285,7 @@ public final class KafkaProcess implements KafkaBroker {
 
     // --- log --------------------------------------------------------------------------------------------------------
 
-    /** The class path is that of the tests, and what they want to log is not what this process should. */
+    /** Overrides the logging configuration that the broker would inherit from the test class path. */
     private void writeLogging() {
         try {
             Files.writeString(logging(), """

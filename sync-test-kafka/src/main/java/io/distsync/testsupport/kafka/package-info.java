@@ -1,4 +1,4 @@
-/** A real Kafka broker, started and ended by the tests themselves: in their JVM, or as a process of its own. */
+/** Real Kafka brokers that tests start in their own JVM or in a separate process. */
 @NullMarked
 package io.distsync.testsupport.kafka;
 

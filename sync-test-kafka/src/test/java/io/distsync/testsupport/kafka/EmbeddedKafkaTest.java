@@ -21,7 +21,7 @@ class EmbeddedKafkaTest extends KafkaBrokerContract {
     }
 
     @Test
-    void brokersInOneJvmAreStrangersToEachOther() throws ExecutionException, InterruptedException {
+    void brokersInOneJvmAreIsolated() throws ExecutionException, InterruptedException {
         try (EmbeddedKafka one = EmbeddedKafka.launch();
                 EmbeddedKafka other = EmbeddedKafka.launch()) {
             for (EmbeddedKafka broker : new EmbeddedKafka[] {one, other}) {
@@ -50,7 +50,7 @@ class EmbeddedKafkaTest extends KafkaBrokerContract {
     }
 
     @Test
-    void clientsCanBeLedThroughAProxy() throws ExecutionException, InterruptedException {
+    void clientsCanConnectThroughAProxy() throws ExecutionException, InterruptedException {
         try (FaultProxy proxy = FaultProxy.to(Ports.free());
                 EmbeddedKafka broker =
                         EmbeddedKafka.launch("advertised.listeners=PLAINTEXT://127.0.0.1:" + proxy.port())) {

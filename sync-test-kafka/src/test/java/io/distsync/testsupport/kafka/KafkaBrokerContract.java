@@ -14,13 +14,13 @@ import java.util.concurrent.ExecutionException;
 import org.apache.kafka.common.config.ConfigException;
 import org.junit.jupiter.api.Test;
 
-/** What every broker keeps to, of whatever kind. */
+/** The tests that every {@link KafkaBroker} must pass. */
 abstract class KafkaBrokerContract {
 
     abstract KafkaBroker startBroker(String... properties);
 
     @Test
-    void whatIsAcknowledgedOutlivesARestartOnTheSamePort() throws ExecutionException, InterruptedException {
+    void acknowledgedRecordsSurviveARestartOnTheSamePort() throws ExecutionException, InterruptedException {
         try (KafkaBroker broker = startBroker()) {
             KafkaClients clients = new KafkaClients(broker);
             int port = broker.port();
@@ -54,7 +54,7 @@ abstract class KafkaBrokerContract {
     }
 
     @Test
-    void brokerThatCannotStartSaysSo() {
+    void failedStartThrows() {
         assertThatThrownBy(() -> startBroker("num.io.threads=none"))
                 .isInstanceOf(ConfigException.class)
                 .hasMessageContaining("num.io.threads");

@@ -24,7 +24,7 @@ import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
 
-/** What the tests ask of a broker, by Kafka's own clients. */
+/** Test operations on a broker, using Kafka's own clients. */
 final class KafkaClients {
 
     private static final Duration WITHIN = Duration.ofSeconds(30);
@@ -42,7 +42,7 @@ final class KafkaClients {
         }
     }
 
-    /** Where the broker says its data is. */
+    /** Returns the data directory that the broker reports. */
     Path data() {
         try (Admin admin = admin()) {
             return Path.of(get(admin.describeLogDirs(List.of(broker.port())).allDescriptions())
@@ -90,7 +90,7 @@ final class KafkaClients {
         return new KafkaProducer<>(settings, new StringSerializer(), new StringSerializer());
     }
 
-    /** Reads as a member of a group until that value comes; gives all up to it. */
+    /** Consumes in a group and returns all values up to the given one. */
     List<String> readUpTo(String topic, String last) {
         Map<String, Object> settings = Map.of(
                 ConsumerConfig.BOOTSTRAP_SERVERS_CONFIG, broker.bootstrapServers(),

@@ -44,7 +44,7 @@ class KafkaProcessTest extends KafkaBrokerContract {
     }
 
     @Test
-    void pausedBrokerLeavesASendWithoutAnswerAndGoesOnLater() throws ExecutionException, InterruptedException {
+    void pausedBrokerDoesNotReplyUntilResumed() throws ExecutionException, InterruptedException {
         Map<String, Object> impatient =
                 Map.of(ProducerConfig.REQUEST_TIMEOUT_MS_CONFIG, 500, ProducerConfig.DELIVERY_TIMEOUT_MS_CONFIG, 1000);
         try (KafkaProcess broker = KafkaProcess.launch()) {
@@ -62,7 +62,7 @@ class KafkaProcessTest extends KafkaBrokerContract {
             }
             clients.send("topic", "after");
 
-            // "during" may be among them: its sender was told nothing.
+            // "during" may be present too, because its outcome is unknown.
             assertThat(clients.readUpTo("topic", "after")).startsWith("before").endsWith("after");
         }
     }

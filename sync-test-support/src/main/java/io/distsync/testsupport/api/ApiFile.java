@@ -13,10 +13,10 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 
 /**
- * The recorded public API of a module: a text file with one line for each element that users may depend on.
+ * The recorded public API of a module: a text file with one line per element.
  *
- * <p>An element that disappears fails the build. A new element fails the build until its line is in the file, which
- * {@code -Dsync.test.docs=write} takes care of. Nothing removes a line but an editor.
+ * <p>A missing element fails the build. A new element fails the build until {@code -Dsync.test.docs=write} has added
+ * its line. That option never removes a missing element.
  */
 public final class ApiFile {
 

@@ -27,8 +27,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The elements of a module that users may depend on, each as a line of text: types, methods and fields, read from the
- * compiled classes, and whatever else the module adds, such as properties.
+ * The public elements of a module, one per line. Types, methods and fields come from the compiled classes. A module can
+ * add further elements, such as properties.
  */
 public final class PublicApi {
 
@@ -58,10 +58,10 @@ public final class PublicApi {
     }
 
     /**
-     * The accessible types and members of a module.
+     * Collects the accessible types and members of a module.
      *
-     * @param member some class of the module, whose other classes are found beside it
-     * @param isPublished false for public types that users have to leave alone
+     * @param member any class of the module
+     * @param isPublished false for types that are public but internal
      */
     public static PublicApi ofModule(Class<?> member, Predicate<Class<?>> isPublished) {
         PublicApi api = new PublicApi(isPublished.and(PublicApi::isAccessible));
@@ -69,7 +69,7 @@ public final class PublicApi {
         return api;
     }
 
-    /** Adds an element that is no Java type or member. */
+    /** Adds an element that is not a Java type or member. */
     public void add(String element) {
         elements.add(element);
     }
@@ -215,7 +215,7 @@ public final class PublicApi {
         }
     }
 
-    /** Adds what a type declares or inherits from one of its supertypes. */
+    /** Adds the members that the type declares or inherits from the given supertype. */
     private void addMembers(Class<?> type, Class<?> declaring) {
         Set<String> target = type != declaring && isPublished.test(declaring) ? inherited : elements;
         for (Field field : declaring.getDeclaredFields()) {
@@ -298,7 +298,7 @@ public final class PublicApi {
         return text(type).replace('$', '.');
     }
 
-    /** Types of the JDK without their packages, which nobody confuses. */
+    /** Omits the packages of JDK types. */
     private static String text(Type type) {
         return type.getTypeName()
                 .replaceAll("\\bjava\\.(\\w+\\.)+(?=[A-Z])", "")

@@ -2,7 +2,7 @@ package io.distsync.testsupport.history;
 
 import java.util.Optional;
 
-/** A counter that starts at 0. Each operation adds its input and answers the result; adding 0 is a read. */
+/** A counter that starts at 0. Each operation adds its input and returns the sum, so adding 0 is a read. */
 public final class CounterModel implements SequentialModel<Long, Long, Long> {
 
     @Override

@@ -6,27 +6,27 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Records the calls of concurrent processes. Safe to share: the moments come from one counter that is read before a
- * call is sent and after its answer arrived, so two calls that the recorder sees as one after the other really were.
+ * A thread-safe recorder for concurrent calls. It reads one shared counter before each request and after each reply, so
+ * the recorded order is consistent with real time.
  */
 public final class HistoryRecorder<I, O> {
 
     private final AtomicLong clock = new AtomicLong();
     private final List<Operation<I, O>> operations = Collections.synchronizedList(new ArrayList<>());
 
-    /** Begins a call; to be called just before it is sent. */
+    /** Records the start of a call. Call this just before sending the request. */
     public Call begin(int process, I input) {
         return new Call(process, input, clock.incrementAndGet());
     }
 
-    /** What was recorded so far. */
+    /** Returns the operations recorded so far. */
     public List<Operation<I, O>> operations() {
         synchronized (operations) {
             return List.copyOf(operations);
         }
     }
 
-    /** A call under way. One of its methods is to be called, once. */
+    /** A call in flight. Call exactly one of its methods. */
     public final class Call {
 
         private final int process;
@@ -39,17 +39,17 @@ public final class HistoryRecorder<I, O> {
             this.called = called;
         }
 
-        /** The answer is known. */
+        /** Records the result. */
         public void answered(O output) {
             operations.add(Operation.answered(process, input, output, called, clock.incrementAndGet()));
         }
 
-        /** No answer will come; the call may have taken effect, or may do so later. */
+        /** Records an unknown outcome. The call may have taken effect, or may do so later. */
         public void unknown() {
             operations.add(Operation.unanswered(process, input, called));
         }
 
-        /** The call certainly had no effect and will have none: it leaves no trace in the history. */
+        /** Omits the call from the history, because it had no effect. */
         public void notApplied() {}
     }
 }

@@ -22,21 +22,20 @@ import org.jspecify.annotations.Nullable;
 public final class LinearizabilityChecker<S, I, O> {
 
     /*
-     * The events of the history, calls and returns, stand in a doubly linked list in the order of their moments. The
-     * search takes the first call that fits the present state, removes it and its return from the list, and starts
-     * over from the head. When it meets a return whose call was not taken, that operation should have come before:
-     * the last choice is undone and the search goes on behind it. The history is linearizable when no return is left.
+     * A doubly linked list holds the call and return events in time order. The search picks the first call that is
+     * valid in the current state, removes it and its return from the list, and restarts from the head. If it reaches a
+     * return whose call it has not picked, it undoes the last choice and continues after that choice. The history is
+     * linearizable when no return is left.
      *
-     * A configuration is the set of operations taken and the state they led to. What can follow depends on nothing
-     * else, so a configuration that was met before is not searched again; this keeps most histories polynomial.
+     * A configuration is the set of picked operations plus the resulting state. It determines the rest of the search,
+     * so each configuration is explored only once. This keeps most histories polynomial.
      *
-     * A call without an answer has no return event, so nothing ever forces it, and it stays takeable until the end: it
-     * takes effect at any later moment, or never.
+     * A call with an unknown outcome has no return event. The search may pick it at any later time, or never.
      *
      * Sources: J. Wing and C. Gong, "Testing and Verifying Concurrent Objects", J. Parallel Distrib. Comput. 17 (1993),
      * section 4 (the search); G. Lowe, "Testing for Linearizability", Concurrency Computat.: Pract. Exper. 29 (2017),
-     * section 3 (memory of configurations); A. Horn and D. Kroening, "Faster Linearizability Checking via
-     * P-compositionality", FORTE 2015 (the list with lift and unlift).
+     * section 3 (memoization); A. Horn and D. Kroening, "Faster Linearizability Checking via P-compositionality", FORTE
+     * 2015 (the list with lift and unlift).
      */
 
     private static final int DEFAULT_LIMIT = 3_000_000;
@@ -49,9 +48,9 @@ public final class LinearizabilityChecker<S, I, O> {
     }
 
     /**
-     * A checker that gives up at some point.
+     * Creates a checker with a search limit.
      *
-     * @param limit how many configurations to remember at most
+     * @param limit the maximum number of configurations to explore
      */
     public LinearizabilityChecker(SequentialModel<S, I, O> model, int limit) {
         this.model = model;
@@ -87,7 +86,7 @@ public final class LinearizabilityChecker<S, I, O> {
                     returnsLeft++;
                 }
             }
-            // Calls first: what is called at the moment something else returns overlaps it.
+            // Calls sort first, so a call and a return at the same time overlap.
             events.sort(Comparator.<Event<I, O>>comparingLong(Event::moment).thenComparing(event -> event.kind));
             Event<I, O> last = head;
             for (Event<I, O> event : events) {
@@ -175,7 +174,7 @@ public final class LinearizabilityChecker<S, I, O> {
         RETURN
     }
 
-    /** A call or a return in the list; only a call has a match, its return, and only if it was answered. */
+    /** A call or a return. A completed call refers to its return as its match. */
     private static final class Event<I, O> {
 
         private final Kind kind;
@@ -219,7 +218,7 @@ public final class LinearizabilityChecker<S, I, O> {
             }
         }
 
-        /** Takes a call and its return out of the list; both keep their places in mind. */
+        /** Unlinks a call and its return. Both keep their pointers for {@link #unlift}. */
         void lift() {
             unlink();
             if (match != null) {
@@ -227,7 +226,7 @@ public final class LinearizabilityChecker<S, I, O> {
             }
         }
 
-        /** Puts them back; only in the reverse order of lifting. */
+        /** Links both events again. Must be called in the reverse order of {@link #lift}. */
         void unlift() {
             if (match != null) {
                 match.relink();

@@ -7,15 +7,14 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A register with read, write and compare-and-set. Its values stand for versions: let every write write a value of its
- * own, so that two versions never look alike and a value that comes back is seen.
+ * A register with read, write and compare-and-set. Values represent versions, so every write must use a unique value.
  */
 public final class RegisterModel implements SequentialModel<Optional<String>, Input, Output> {
 
-    /** What can be asked of a register; {@code null} stands for an absent value everywhere. */
+    /** An operation on the register. {@code null} represents an absent value. */
     public sealed interface Input {}
 
-    /** Asks for the value. */
+    /** Reads the value. */
     public record Read() implements Input {}
 
     /** Replaces the value, or removes it. */
@@ -25,16 +24,16 @@ public final class RegisterModel implements SequentialModel<Optional<String>, In
     public record CompareAndSet(
             @Nullable String expected, @Nullable String value) implements Input {}
 
-    /** What a register answers. */
+    /** The result of an operation. */
     public sealed interface Output {}
 
     /** The value that was read. */
     public record Value(@Nullable String value) implements Output {}
 
-    /** The write, or the compare-and-set, was carried out. */
+    /** The write or compare-and-set was applied. */
     public record Done() implements Output {}
 
-    /** The compare-and-set met another value. */
+    /** The compare-and-set found a different value. */
     public record Refused(@Nullable String met) implements Output {}
 
     @Override
@@ -56,7 +55,7 @@ public final class RegisterModel implements SequentialModel<Optional<String>, In
         if (input instanceof CompareAndSet cas && output instanceof Refused refused) {
             return holds(state, refused.met()) && !holds(state, cas.expected()) ? Optional.of(state) : Optional.empty();
         }
-        throw new IllegalArgumentException(output + " is no answer to " + input);
+        throw new IllegalArgumentException(output + " is not a possible result of " + input);
     }
 
     @Override

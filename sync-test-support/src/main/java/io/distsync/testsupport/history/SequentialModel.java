@@ -3,22 +3,19 @@ package io.distsync.testsupport.history;
 import java.util.Optional;
 
 /**
- * What an object does when its operations come one after another: the specification a concurrent history is held
- * against.
+ * The sequential specification that a concurrent history is checked against.
  *
- * @param <S> its state: immutable, with equals and hashCode, never null
- * @param <I> what an operation asks for
- * @param <O> what it answers
+ * @param <S> the state, which is immutable, non-null and implements equals and hashCode
+ * @param <I> the input of an operation
+ * @param <O> the result of an operation
  */
 public interface SequentialModel<S, I, O> {
 
     S initial();
 
-    /** The state after the operation, or empty if in this state it could not have given that answer. */
+    /** Returns the state after the operation, or empty if the output is impossible in this state. */
     Optional<S> next(S state, I input, O output);
 
-    /**
-     * The state after an operation whose answer is unknown took effect; empty if in this state it would change nothing.
-     */
+    /** Returns the state after an operation with an unknown result, or empty if the operation would change nothing. */
     Optional<S> nextUnanswered(S state, I input);
 }

@@ -3,10 +3,10 @@ package io.distsync.testsupport.history;
 import java.util.List;
 import java.util.stream.Collectors;
 
-/** What the checker found. */
+/** The result of a linearizability check. */
 public sealed interface Verdict {
 
-    /** Whether an order was found; not linearizable and not decided are both no. */
+    /** Returns whether the checker found a valid order. An undecided search returns false. */
     boolean isLinearizable();
 
     /**
@@ -28,9 +28,9 @@ public sealed interface Verdict {
     /**
      * No order explains the history.
      *
-     * @param longest the longest order that could be begun
-     * @param state the state after it
-     * @param stuck the calls that were under way then; none of them fits
+     * @param longest the longest valid prefix
+     * @param state the state after that prefix
+     * @param stuck the calls in flight at that point, none of which can come next
      */
     record NotLinearizable<S, I, O>(List<Operation<I, O>> longest, S state, List<Operation<I, O>> stuck)
             implements Verdict {
@@ -56,7 +56,7 @@ public sealed interface Verdict {
         }
     }
 
-    /** The search was given up; says nothing about the history. */
+    /** The search reached its limit without a result. */
     record Undecided(long configurations) implements Verdict {
         @Override
         public boolean isLinearizable() {

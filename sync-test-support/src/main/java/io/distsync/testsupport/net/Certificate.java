@@ -15,8 +15,8 @@ import java.util.Objects;
 import java.util.stream.Stream;
 
 /**
- * A self-signed certificate for loopback with its key, as PEM files. Whoever trusts it trusts both sides of a connection
- * that use it. Needs the {@code keytool} of the JDK.
+ * A self-signed certificate for loopback and its key, as PEM files. Client and server can both use it. Requires the
+ * JDK's {@code keytool}.
  */
 public final class Certificate implements AutoCloseable {
 
@@ -29,14 +29,13 @@ public final class Certificate implements AutoCloseable {
         this.folder = folder;
     }
 
-    /** A new one. */
     public static Certificate create() {
         try {
             Certificate certificate = new Certificate(Files.createTempDirectory("certificate-"));
             certificate.generate();
             return certificate;
         } catch (IOException | GeneralSecurityException e) {
-            throw new IllegalStateException("no certificate", e);
+            throw new IllegalStateException("failed to create a certificate", e);
         }
     }
 

@@ -18,21 +18,17 @@ import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
-/**
- * A TCP proxy on loopback that behaves until it is told not to: it cuts connections, loses what is on its way in one
- * direction, holds everything back, or is slow.
- */
+/** A TCP proxy on loopback that injects faults. It can reset connections, and drop, hold or delay data. */
 public final class FaultProxy implements AutoCloseable {
 
     /*
-     * Threads. One accepts; two for each connection carry bytes, one in each direction. The lock guards the faults; it is
-     * never held while a socket is read or written. Tests call from threads of their own.
+     * Threads. One thread accepts connections, and each connection has one thread per direction. The lock guards the
+     * fault settings and is never held during socket I/O.
      */
 
     private static final int BUFFER = 64 * 1024;
     private static final long JOIN_MILLIS = 5_000;
 
-    /** Which way bytes travel. */
     private enum Direction {
         REQUEST,
         REPLY
@@ -63,7 +59,7 @@ public final class FaultProxy implements AutoCloseable {
         this.acceptor = new Thread(this::accept, "fault-proxy-" + server.getLocalPort());
     }
 
-    /** Begins to forward what comes in on a port of its own to a port on loopback. */
+    /** Starts a proxy that forwards to the given loopback port. */
     public static FaultProxy to(int port) {
         try {
             ServerSocket server = new ServerSocket();
@@ -72,33 +68,33 @@ public final class FaultProxy implements AutoCloseable {
             proxy.acceptor.start();
             return proxy;
         } catch (IOException e) {
-            throw new UncheckedIOException("no proxy to port " + port, e);
+            throw new UncheckedIOException("failed to start a proxy to port " + port, e);
         }
     }
 
-    /** Where clients connect to. */
+    /** Returns the port for clients. */
     public int port() {
         return server.getLocalPort();
     }
 
-    /** Connections open at this moment. */
+    /** Returns the number of open connections. */
     public int connections() {
         return links.size();
     }
 
-    /** Connections accepted so far. */
+    /** Returns the number of connections accepted so far. */
     public int accepted() {
         return accepted.get();
     }
 
-    /** Faults that have happened so far: a test whose faults did not happen shows nothing. */
+    /** Returns the number of injected faults, so that a test can verify that its faults happened. */
     public int faults() {
         return faults.get();
     }
 
     // --- faults -----------------------------------------------------------------------------------------------------
 
-    /** Resets every open connection; new ones are welcome. */
+    /** Resets every open connection. The proxy still accepts new connections. */
     public void cut() {
         for (Link link : links) {
             faults.incrementAndGet();
@@ -106,47 +102,47 @@ public final class FaultProxy implements AutoCloseable {
         }
     }
 
-    /** From now on new connections end as soon as they are made, or no longer. */
+    /** Sets whether the proxy closes new connections immediately. */
     public void refuse(boolean refuse) {
         change(() -> refusing = refuse);
     }
 
-    /** The next n pieces from a client never arrive, and their connections end. */
+    /** Drops the next n chunks from clients and closes their connections. */
     public void loseRequests(int n) {
         change(() -> requestsToLose = n);
     }
 
-    /** The next n pieces from the server never arrive, though it did what it was asked; their connections end. */
+    /** Drops the next n chunks from the server and closes their connections. The server has executed the requests. */
     public void loseReplies(int n) {
         loseRepliesTo("", n);
     }
 
     /**
-     * The same, but only for replies to a piece from the client in which this text appears and that is sent from now on;
-     * what the client sends behind it does not save them.
+     * Drops the replies to the next n requests that contain the text, even if the client has pipelined further
+     * requests.
      */
-    public void loseRepliesTo(String question, int n) {
-        byte[] bytes = question.getBytes(StandardCharsets.UTF_8);
+    public void loseRepliesTo(String requestText, int n) {
+        byte[] bytes = requestText.getBytes(StandardCharsets.UTF_8);
         change(() -> {
             lostQuestion = bytes;
             repliesToLose = n;
         });
     }
 
-    /** Half-open: connections stay, but nothing arrives any more in either direction. New connections are held too. */
+    /** Simulates half-open connections: holds all data in both directions, on existing and new connections. */
     public void hold() {
         faults.incrementAndGet();
         change(() -> holding = true);
     }
 
-    /** Replies do not arrive any more whose connection was last asked something in which this text appears. */
-    public void holdRepliesTo(String question) {
+    /** Holds the replies on connections whose last request contains the text. */
+    public void holdRepliesTo(String requestText) {
         faults.incrementAndGet();
-        byte[] bytes = question.getBytes(StandardCharsets.UTF_8);
+        byte[] bytes = requestText.getBytes(StandardCharsets.UTF_8);
         change(() -> heldQuestion = bytes);
     }
 
-    /** What was held back arrives, late. */
+    /** Forwards the held data. */
     public void release() {
         change(() -> {
             holding = false;
@@ -154,12 +150,12 @@ public final class FaultProxy implements AutoCloseable {
         });
     }
 
-    /** Each piece of a reply arrives that much later than it would have. */
+    /** Delays each chunk of a reply. */
     public void delay(Duration delay) {
         change(() -> delayNanos = delay.toNanos());
     }
 
-    /** From now on new connections lead to another port on loopback; those that are open stay where they are. */
+    /** Forwards new connections to another loopback port. Open connections are not affected. */
     public void retarget(int port) {
         target = new InetSocketAddress(InetAddress.getLoopbackAddress(), port);
     }
@@ -174,7 +170,7 @@ public final class FaultProxy implements AutoCloseable {
         }
     }
 
-    /** Waits as long as it must; false if the piece is lost. */
+    /** Applies holds and delays. Returns false if the chunk must be dropped. */
     private boolean passes(Direction direction, Link link) throws InterruptedException {
         lock.lock();
         try {
@@ -206,8 +202,8 @@ public final class FaultProxy implements AutoCloseable {
     }
 
     private boolean isHeld(Direction direction, Link link) {
-        byte[] question = heldQuestion;
-        return holding || (direction == Direction.REPLY && question != null && link.asked(question));
+        byte[] requestText = heldQuestion;
+        return holding || (direction == Direction.REPLY && requestText != null && link.asked(requestText));
     }
 
     private boolean isRefusing() {
@@ -233,7 +229,7 @@ public final class FaultProxy implements AutoCloseable {
                     connect(client);
                 }
             } catch (IOException e) {
-                // closed, which ends the loop, or a client that has left already
+                // Either the proxy is closed, which ends the loop, or the client has disconnected.
             }
         }
     }
@@ -248,7 +244,7 @@ public final class FaultProxy implements AutoCloseable {
             links.add(link);
             link.start();
         } catch (IOException e) {
-            link.close(); // the server is away: so is the proxy
+            link.close(); // The server is down, so the client is disconnected.
         }
         if (closed) {
             link.close();
@@ -261,7 +257,7 @@ public final class FaultProxy implements AutoCloseable {
                 socket.setSoLinger(true, 0);
             }
         } catch (IOException e) {
-            // it is gone
+            // Already closed.
         }
     }
 
@@ -282,12 +278,12 @@ public final class FaultProxy implements AutoCloseable {
         }
     }
 
-    /** One connection of a client, and ours to the server for it. */
+    /** A client connection and the corresponding server connection. */
     private final class Link {
 
         private final Socket client;
         private final Socket upstream;
-        private volatile byte[] question = {};
+        private volatile byte[] requestText = {};
         private boolean doomed; // guarded by the lock
 
         Link(Socket client, Socket upstream) {
@@ -307,7 +303,7 @@ public final class FaultProxy implements AutoCloseable {
                     OutputStream out = to.getOutputStream()) {
                 for (int n = in.read(buffer); n >= 0; n = in.read(buffer)) {
                     if (direction == Direction.REQUEST) {
-                        question = Arrays.copyOf(buffer, n);
+                        requestText = Arrays.copyOf(buffer, n);
                     }
                     if (!passes(direction, this)) {
                         reset();
@@ -317,7 +313,7 @@ public final class FaultProxy implements AutoCloseable {
                     out.flush();
                 }
             } catch (IOException e) {
-                // cut on one side: the other one follows
+                // One side disconnected, so the other is closed too.
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
             } finally {
@@ -325,9 +321,9 @@ public final class FaultProxy implements AutoCloseable {
             }
         }
 
-        /** Whether these bytes are in the last piece from the client. */
+        /** Returns whether the client's last chunk contains the bytes. */
         boolean asked(byte[] wanted) {
-            byte[] last = question;
+            byte[] last = requestText;
             for (int i = 0; i + wanted.length <= last.length; i++) {
                 if (Arrays.equals(last, i, i + wanted.length, wanted, 0, wanted.length)) {
                     return true;

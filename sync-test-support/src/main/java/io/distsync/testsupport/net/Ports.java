@@ -28,7 +28,7 @@ public final class Ports {
 
     private Ports() {}
 
-    /** Reserves a port on which nobody listens, together with the ports at these distances above it. */
+    /** Reserves a free port, and the ports at the given offsets above it. */
     public static int free(int... offsets) {
         for (int i = 0; i < TRIES; i++) {
             int port = ThreadLocalRandom.current().nextInt(LOWEST, HIGHEST);

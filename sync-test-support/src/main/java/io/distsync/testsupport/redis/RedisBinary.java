@@ -16,8 +16,8 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * The {@code redis-server} the tests run: the one the system property {@value #PROPERTY} names (a path, {@code path} or
- * {@code bundled}), else one on the PATH that is new enough, else the one that comes with the build.
+ * Locates the {@code redis-server} for tests. The system property {@value #PROPERTY} selects a file, {@code path} or
+ * {@code bundled}. By default, a recent server on the PATH takes precedence over the bundled server.
  */
 public final class RedisBinary {
 
@@ -72,7 +72,7 @@ public final class RedisBinary {
         return Bundled.PATH;
     }
 
-    /** The server out of its archive: unpacked once for each JVM, and gone with it. */
+    /** The bundled server, unpacked once per JVM and deleted on exit. */
     private static final class Bundled {
 
         static final Path PATH = unpack();

@@ -15,7 +15,7 @@ public final class RedisCluster implements AutoCloseable {
         this.masters = List.copyOf(masters);
     }
 
-    /** A cluster in which every node knows every other, and every slot has an owner. */
+    /** Starts a cluster, and waits until the nodes have met and all slots are assigned. */
     public static RedisCluster start(int size, Durability durability) {
         List<RedisServer> masters = new ArrayList<>();
         RedisCluster cluster;
@@ -60,7 +60,7 @@ public final class RedisCluster implements AutoCloseable {
         return masters;
     }
 
-    /** Whether channels belong to shards, as they do from 7.0 on; the library refuses a cluster without. */
+    /** Returns whether the servers support sharded pub/sub (7.0 and later), which the library requires in a cluster. */
     public boolean hasShardedChannels() {
         return !String.valueOf(masters.get(0).call("INFO", "server")).contains("redis_version:6.");
     }

@@ -25,7 +25,7 @@ public final class RedisSentinels implements AutoCloseable {
         this.sentinels = List.copyOf(sentinels);
     }
 
-    /** Servers that are in step, and sentinels that have found them and each other. */
+    /** Starts the servers, and waits for replication and for the sentinels' discovery. */
     public static RedisSentinels start(Durability durability) {
         List<RedisServer> started = new ArrayList<>();
         try {
@@ -68,12 +68,12 @@ public final class RedisSentinels implements AutoCloseable {
         return sentinels;
     }
 
-    /** The server that is the master as the sentinels see it now. */
+    /** Returns the current master, according to the sentinels. */
     public RedisServer master() {
         return masterPort() == first.port() ? first : second;
     }
 
-    /** Makes the replica the master once it has all that was written before, and the master a replica that follows it. */
+    /** Waits until the replica has caught up, and then swaps the roles of master and replica. */
     public void failOver() {
         RedisServer before = master();
         RedisServer after = before == first ? second : first;
@@ -88,14 +88,14 @@ public final class RedisSentinels implements AutoCloseable {
         }
     }
 
-    /** The port of the master as the sentinels see it now. */
+    /** Returns the port of the current master, according to the sentinels. */
     public int masterPort() {
         Object address = sentinels.get(0).call("SENTINEL", "GET-MASTER-ADDR-BY-NAME", MASTER);
         List<?> hostAndPort = (List<?>) Objects.requireNonNull(address);
         return Integer.parseInt(String.valueOf(hostAndPort.get(1)));
     }
 
-    /** Waits until this server is the master, and knows it. */
+    /** Waits until the server has become the master. */
     public void awaitMaster(RedisServer server) {
         for (RedisServer sentinel : sentinels) {
             sentinel.await(Integer.toString(server.port()), "SENTINEL", "GET-MASTER-ADDR-BY-NAME", MASTER);

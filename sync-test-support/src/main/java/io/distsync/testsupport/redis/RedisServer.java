@@ -18,27 +18,24 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A Redis server on loopback: a process of its own, with a port and a folder it keeps over restarts. Ends with the JVM if
- * nobody ends it sooner.
+ * A Redis server process on loopback. It keeps its port and data directory across restarts, and stops at the latest
+ * when the JVM exits.
  */
 public final class RedisServer implements AutoCloseable {
 
-    /*
-     * Threads. None of its own; calls must come one at a time. The process is the only state, and only this object signals
-     * it: by its own id, never by name.
-     */
+    /* Threads. Not thread-safe. Signals address the process by its id, never by name. */
 
     private static final Duration START_WITHIN = Duration.ofSeconds(15);
-    private static final int CLUSTER_BUS = 10_000; // above the port, always
+    private static final int CLUSTER_BUS = 10_000; // A fixed offset from the client port.
     private static final long POLL_NANOS = Duration.ofMillis(5).toNanos();
 
-    /** What a kill leaves of what was acknowledged. */
+    /** Defines which acknowledged writes survive a kill. */
     public enum Durability {
-        /** Everything: each write is on disk before its reply. */
+        /** All writes survive, because each is on disk before its reply. */
         ALWAYS("yes", "always"),
-        /** What was written to disk up to a second ago. */
+        /** Writes older than a second survive. */
         EVERY_SECOND("yes", "everysec"),
-        /** Nothing. */
+        /** No write survives. */
         NONE("no", "no");
 
         private final String appendOnly;
@@ -69,9 +66,9 @@ public final class RedisServer implements AutoCloseable {
     }
 
     /**
-     * A running server.
+     * Starts a server.
      *
-     * @param options as in a configuration file: {@code "maxmemory 1mb"}
+     * @param options configuration lines, such as {@code "maxmemory 1mb"}
      */
     public static RedisServer start(Durability durability, String... options) {
         List<String> lines = new ArrayList<>(durability.options());
@@ -81,15 +78,15 @@ public final class RedisServer implements AutoCloseable {
     }
 
     /**
-     * A running sentinel: the same program, in its other role.
+     * Starts a sentinel.
      *
-     * @param options as in a configuration file: {@code "sentinel monitor …"}
+     * @param options configuration lines, such as {@code "sentinel monitor …"}
      */
     public static RedisServer startSentinel(List<String> options) {
         return launch(options, List.of("--sentinel"));
     }
 
-    /** The configuration is a file, because sentinels and cluster nodes insist on writing theirs. */
+    /** Uses a configuration file, because sentinels and cluster nodes need to rewrite theirs. */
     private static RedisServer launch(List<String> options, List<String> arguments) {
         ServerAccess.require("Redis");
         try {
@@ -110,21 +107,21 @@ public final class RedisServer implements AutoCloseable {
         return port;
     }
 
-    /** For clients: {@code redis://127.0.0.1:port}. */
+    /** Returns {@code redis://127.0.0.1:port}. */
     public String uri() {
         return "redis://127.0.0.1:" + port;
     }
 
     // --- faults -----------------------------------------------------------------------------------------------------
 
-    /** Ends the process at once, as {@code kill -9} does. */
+    /** Kills the process, like {@code kill -9}. */
     public void kill() {
         destroy();
         process = null;
         paused = false;
     }
 
-    /** Starts the server again after {@link #kill}, on the same port and with what is on its disk. */
+    /** Restarts the server after {@link #kill}, with the same port and data directory. */
     public void start() {
         if (process != null) {
             throw new IllegalStateException("the server is running already");
@@ -141,19 +138,19 @@ public final class RedisServer implements AutoCloseable {
         awaitReady(process);
     }
 
-    /** Stops the process where it is, as {@code SIGSTOP} does: connections stay, nothing answers. */
+    /** Pauses the process with {@code SIGSTOP}. Connections stay open but receive no replies. */
     public void pause() {
         signal("-STOP");
         paused = true;
     }
 
-    /** Lets it go on after {@link #pause}. */
+    /** Resumes the process after {@link #pause}. */
     public void resume() {
         signal("-CONT");
         paused = false;
     }
 
-    /** Says one command on a connection of its own; see {@link RespClient#call}. */
+    /** Sends one command on a new connection; see {@link RespClient#call}. */
     public @Nullable Object call(String... command) {
         try (RespClient client = new RespClient(port)) {
             return client.call(command);
@@ -172,7 +169,7 @@ public final class RedisServer implements AutoCloseable {
         return command;
     }
 
-    /** Waits until our own process answers: on a port taken meanwhile a stranger's might. */
+    /** Waits until this server, and not another process on the same port, responds. */
     private void awaitReady(Process started) {
         long end = System.nanoTime() + START_WITHIN.toNanos();
         while (true) {
@@ -227,7 +224,7 @@ public final class RedisServer implements AutoCloseable {
         }
     }
 
-    /** Waits for the server to say something on a command; a minute at most. */
+    /** Repeats the command for up to a minute until the reply contains the text. */
     void await(String wanted, String... command) {
         long end = System.nanoTime() + Duration.ofMinutes(1).toNanos();
         String said = "";

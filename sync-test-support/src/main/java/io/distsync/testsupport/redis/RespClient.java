@@ -15,8 +15,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A connection that says one command at a time and hides nothing: no retry, no reconnect, no pool. For what tests have to
- * tell a server, whatever client they are about to test. Not thread-safe.
+ * A minimal Redis client without retries, reconnects or pooling. Tests use it to control a server independently of the
+ * client under test. Not thread-safe.
  */
 public final class RespClient implements AutoCloseable {
 
@@ -41,10 +41,10 @@ public final class RespClient implements AutoCloseable {
     }
 
     /**
-     * Says a command and returns the reply: a String, a Long, a List of those, or {@code null}.
+     * Sends a command and returns the reply: a String, a Long, a List or {@code null}.
      *
-     * @throws RedisError if the server answers with one
-     * @throws IOException if no answer came
+     * @throws RedisError if the server replies with an error
+     * @throws IOException if no reply arrives
      */
     public @Nullable Object call(String... command) throws IOException {
         out.write(("*" + command.length + "\r\n").getBytes(StandardCharsets.UTF_8));
@@ -67,7 +67,7 @@ public final class RespClient implements AutoCloseable {
             case ':' -> Long.valueOf(rest);
             case '$' -> bulk(Integer.parseInt(rest));
             case '*' -> array(Integer.parseInt(rest));
-            default -> throw new IOException("no reply of Redis: " + line);
+            default -> throw new IOException("not a Redis reply: " + line);
         };
     }
 
@@ -112,7 +112,7 @@ public final class RespClient implements AutoCloseable {
         socket.close();
     }
 
-    /** The server's refusal. */
+    /** An error reply. */
     public static final class RedisError extends IOException {
 
         RedisError(String message) {

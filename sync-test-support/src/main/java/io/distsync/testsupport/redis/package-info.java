@@ -1,4 +1,4 @@
-/** Real Redis servers, started and ended by the tests themselves. */
+/** Real Redis servers that tests start and stop. */
 @NullMarked
 package io.distsync.testsupport.redis;
 

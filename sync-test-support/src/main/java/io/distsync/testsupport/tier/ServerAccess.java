@@ -1,6 +1,6 @@
 package io.distsync.testsupport.tier;
 
-/** Keeps {@code mvn test} free of servers: everything that starts one asks here first. */
+/** Keeps {@code mvn test} free of servers. Every class that starts a server calls this check first. */
 public final class ServerAccess {
 
     /** The build sets this to {@code false} for the tests that run without servers. */
@@ -9,9 +9,9 @@ public final class ServerAccess {
     private ServerAccess() {}
 
     /**
-     * Refuses a server in a test that is not marked as needing one.
+     * Fails a test that starts a server without the annotation for it.
      *
-     * @param server what is about to be started, for the message
+     * @param server the name of the server, for the message
      * @throws IllegalStateException during {@code mvn test}
      */
     public static void require(String server) {

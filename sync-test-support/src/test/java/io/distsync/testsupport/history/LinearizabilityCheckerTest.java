@@ -246,7 +246,7 @@ class LinearizabilityCheckerTest {
         return answered(process, new Read(), new Value(value), called, returned);
     }
 
-    /** Up to six operations at random moments with random answers: some fit, most do not. */
+    /** Returns up to six operations with random times and results. Most such histories are not linearizable. */
     private static List<Operation<Input, Output>> randomHistory(Random random) {
         List<Operation<Input, Output>> history = new ArrayList<>();
         int size = 1 + random.nextInt(6);
@@ -273,7 +273,7 @@ class LinearizabilityCheckerTest {
         return history;
     }
 
-    /** The definition, taken literally: tries every order that respects real time. */
+    /** The reference implementation, which tries every order that respects real time. */
     private static boolean someOrderFits(
             Optional<String> state, List<Operation<Input, Output>> history, Set<Operation<Input, Output>> taken) {
         RegisterModel model = new RegisterModel();

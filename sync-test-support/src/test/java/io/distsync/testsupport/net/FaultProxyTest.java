@@ -43,7 +43,7 @@ class FaultProxyTest {
     }
 
     @Test
-    void carriesBothWays() throws IOException {
+    void forwardsInBothDirections() throws IOException {
         try (RespClient client = new RespClient(proxy.port())) {
             assertThat(client.call("SET", "key", "x".repeat(200_000))).isEqualTo("OK");
             assertThat(client.call("GET", "key")).isEqualTo("x".repeat(200_000));
@@ -75,7 +75,7 @@ class FaultProxyTest {
     }
 
     @Test
-    void replyIsLostThoughMoreWasAskedBehindIt() throws IOException {
+    void replyIsDroppedDespitePipelinedRequests() throws IOException {
         try (Socket client = new Socket(InetAddress.getLoopbackAddress(), proxy.port())) {
             client.setSoTimeout(10_000);
             proxy.loseRepliesTo("BLPOP", 1);
@@ -99,7 +99,7 @@ class FaultProxyTest {
         client.getOutputStream().write((command + "\r\n").getBytes(StandardCharsets.UTF_8));
     }
 
-    /** Waits until the server has a client like that. */
+    /** Waits until the server lists a client that matches the description. */
     private void awaitClient(String description) throws IOException {
         Pattern pattern = Pattern.compile(description);
         for (int looks = 0; looks < 100_000; looks++) {
@@ -122,7 +122,7 @@ class FaultProxyTest {
     }
 
     @Test
-    void whatIsHeldArrivesAfterTheRelease() throws Exception {
+    void heldDataArrivesAfterTheRelease() throws Exception {
         try (RespClient client = new RespClient(proxy.port())) {
             client.call("PING");
             proxy.hold();
@@ -143,7 +143,7 @@ class FaultProxyTest {
     }
 
     @Test
-    void heldRepliesAreThoseToTheQuestion() throws Exception {
+    void onlyRepliesToMatchingRequestsAreHeld() throws Exception {
         try (RespClient asking = new RespClient(proxy.port());
                 RespClient other = new RespClient(proxy.port())) {
             proxy.holdRepliesTo("INCR");

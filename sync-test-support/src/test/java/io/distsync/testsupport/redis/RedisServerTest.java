@@ -66,14 +66,14 @@ class RedisServerTest {
     }
 
     @Test
-    void serverThatCannotStartSaysSo() {
+    void failedStartThrows() {
         assertThatThrownBy(() -> RedisServer.start(Durability.NONE, "no-such-option 1"))
                 .isInstanceOf(IllegalStateException.class)
                 .hasMessageContaining("redis-server ended");
     }
 
     @Test
-    void errorOfTheServerIsToldAsOne() {
+    void errorReplyThrows() {
         try (RedisServer server = RedisServer.start(Durability.NONE)) {
             server.call("SET", "key", "value");
 

@@ -34,7 +34,7 @@ class RedisTopologiesTest {
         }
     }
 
-    /** How many masters take the key: the others say where it belongs. */
+    /** Returns the number of masters that accept the key instead of redirecting. */
     private static int storedBy(RedisCluster cluster, String key) {
         int stored = 0;
         for (RedisServer master : cluster.masters()) {
