@@ -1,15 +1,15 @@
 package io.distsync;
 
-/** What became of a compare-and-set. */
+/** The result of a compare-and-set. */
 public sealed interface CasResult<T> {
 
-    /** The state after the call: the one written, or the one that stood in the way. */
+    /** Returns the state after the call: the written state, or the stored state that did not match. */
     Versioned<T> current();
 
-    /** Whether the state was written. */
+    /** Returns whether the state was written. */
     boolean isCommitted();
 
-    /** The state was written, with this version. */
+    /** The version matched, and the state was written. */
     record Committed<T>(Versioned<T> current) implements CasResult<T> {
         @Override
         public boolean isCommitted() {
@@ -17,7 +17,7 @@ public sealed interface CasResult<T> {
         }
     }
 
-    /** The version was another one, nothing was written; the current state may be absent. */
+    /** The version did not match, and nothing was written. The current state may be absent. */
     record Conflict<T>(Versioned<T> current) implements CasResult<T> {
         @Override
         public boolean isCommitted() {

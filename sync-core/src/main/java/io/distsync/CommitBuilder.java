@@ -12,8 +12,8 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Collects what a commit checks and changes. Checks see the state before the first mutation; mutations apply in order.
- * Not thread-safe; used only inside the call it is passed to.
+ * Collects the checks and mutations of a commit. Checks see the state before the first mutation, and mutations apply in
+ * order. A builder is not thread-safe and is valid only inside the callback that receives it.
  */
 public final class CommitBuilder<V> {
 
@@ -26,22 +26,22 @@ public final class CommitBuilder<V> {
         this.format = format;
     }
 
-    /** Only if the entry has exactly this version; {@link Version#ABSENT} means it must be absent. */
+    /** Requires the entry to have exactly this version. {@link Version#ABSENT} requires an absent entry. */
     public CommitBuilder<V> expect(String key, Version version) {
         return check(Check.versionIs(key, version));
     }
 
-    /** Only if there is no such entry. */
+    /** Requires the entry to be absent. */
     public CommitBuilder<V> expectAbsent(String key) {
         return check(Check.absent(key));
     }
 
-    /** Only if there is such an entry. */
+    /** Requires the entry to exist. */
     public CommitBuilder<V> expectExists(String key) {
         return check(Check.exists(key));
     }
 
-    /** Only if no newer token was seen under this name; raises the highest seen to this one. */
+    /** Requires that the named fence has seen no newer token, and raises the fence to this token. */
     public CommitBuilder<V> fence(String name, Version token) {
         return check(Check.fence(name, token));
     }
@@ -54,12 +54,12 @@ public final class CommitBuilder<V> {
         return mutate(Mutation.put(key, payload(value), lease.rule()));
     }
 
-    /** Writes a new entry whose key is the prefix and the zero-padded revision of this change. */
+    /** Writes a new entry whose key is the prefix followed by the zero-padded revision of this change. */
     public CommitBuilder<V> putSequential(String prefix, V value, LeaseOptions lease) {
         return mutate(Mutation.putSequential(prefix, payload(value), lease.rule()));
     }
 
-    /** Puts a value that was computed from the given one, and keeps its lease. */
+    /** Writes a value that was computed from the previous payload. The entry keeps its lease. */
     CommitBuilder<V> update(String key, V value, @Nullable Payload previous) {
         return mutate(Mutation.put(
                 key, format.payload(value, previous), LeaseOptions.keep().rule()));
@@ -69,7 +69,7 @@ public final class CommitBuilder<V> {
         return mutate(Mutation.delete(key));
     }
 
-    /** Adds to a decimal integer that starts at 0; for topics of numbers. */
+    /** Adds the delta to an entry that holds a decimal integer. An absent entry counts as 0. */
     public CommitBuilder<V> add(String key, long delta) {
         return add(key, delta, LeaseOptions.keep());
     }
@@ -78,7 +78,7 @@ public final class CommitBuilder<V> {
         return mutate(Mutation.add(key, delta, lease.rule()));
     }
 
-    /** Reads these entries in the same step: after the mutations, or on conflict as they stand. */
+    /** Reads these entries atomically with the commit: after the mutations, or unchanged after a conflict. */
     public CommitBuilder<V> select(Selection entries) {
         selection = Objects.requireNonNull(entries, "entries");
         return this;
@@ -97,20 +97,20 @@ public final class CommitBuilder<V> {
     }
 
     private CommitBuilder<V> check(Check check) {
-        requireRoom(checks, "checks");
+        requireCapacity(checks, "checks");
         checks.add(check);
         return this;
     }
 
     private CommitBuilder<V> mutate(Mutation mutation) {
-        requireRoom(mutations, "mutations");
+        requireCapacity(mutations, "mutations");
         mutations.add(mutation);
         return this;
     }
 
-    private static void requireRoom(List<?> list, String what) {
+    private static void requireCapacity(List<?> list, String elementName) {
         if (list.size() == Limits.MAX_MUTATIONS) {
-            throw new IllegalArgumentException("a commit may have at most " + Limits.MAX_MUTATIONS + " " + what);
+            throw new IllegalArgumentException("a commit may have at most " + Limits.MAX_MUTATIONS + " " + elementName);
         }
     }
 

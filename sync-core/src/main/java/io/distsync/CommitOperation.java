@@ -19,7 +19,10 @@ import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** A commit the user has put together; travels alone, and a conflict is its result. */
+/**
+ * An explicit commit from a {@link CommitBuilder}. It never shares a batch, and it returns a conflict to its caller
+ * instead of retrying.
+ */
 final class CommitOperation<V> extends WriteOperation<V, CommitOutcome<V>> {
 
     private final List<Check> checks;
@@ -32,7 +35,7 @@ final class CommitOperation<V> extends WriteOperation<V, CommitOutcome<V>> {
         this.checks = List.copyOf(builder.checks());
         this.mutations = List.copyOf(builder.mutations());
         this.selection = builder.selection();
-        pipeline.format().requireSmall(mutations);
+        pipeline.format().requireWithinSizeLimit(mutations);
     }
 
     Commit toCommit(RequestId request, Version known) {
@@ -72,7 +75,7 @@ final class CommitOperation<V> extends WriteOperation<V, CommitOutcome<V>> {
         }
     }
 
-    /** The selected entries as they are stored, once the commit has an outcome. */
+    /** Returns the selected entries without decoding them. The operation must have an outcome. */
     Page selected() {
         return Objects.requireNonNull(selected, "the commit has no outcome yet");
     }

@@ -5,22 +5,22 @@ import io.distsync.version.Version;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** What became of a commit of several entries. */
+/** The result of {@link SyncMap#commit}. */
 public sealed interface CommitOutcome<V> {
 
-    /** The last change of the topic: this commit's own, or the one it met. */
+    /** Returns the version of the topic's latest change, including the changes of this commit. */
     Version head();
 
-    /** What the commit selected. */
+    /** Returns the entries that {@link CommitBuilder#select} requested. */
     MapPage<V> selected();
 
-    /** Whether it took effect. */
+    /** Returns whether the commit was applied. */
     boolean isCommitted();
 
     /**
-     * It took effect.
+     * The commit was applied.
      *
-     * @param written one for each mutation, in order
+     * @param written the result of each mutation, in order
      */
     record Committed<V>(Version head, List<Written<V>> written, MapPage<V> selected) implements CommitOutcome<V> {
 
@@ -34,7 +34,7 @@ public sealed interface CommitOutcome<V> {
         }
     }
 
-    /** Nothing was changed, because these checks failed. */
+    /** The commit changed nothing, because the listed checks failed. */
     record Conflict<V>(Version head, List<Failed<V>> failed, MapPage<V> selected) implements CommitOutcome<V> {
 
         public Conflict {
@@ -48,19 +48,19 @@ public sealed interface CommitOutcome<V> {
     }
 
     /**
-     * What one mutation did.
+     * The result of one mutation.
      *
-     * @param key the entry's key; for a sequential one, the key it was given
-     * @param versioned the entry after it; for a delete that met nothing, {@link Version#ABSENT}
-     * @param effective whether it used a revision
+     * @param key the entry's key, which the store generates for a sequential put
+     * @param versioned the entry after the mutation. Deleting an absent entry yields {@link Version#ABSENT}
+     * @param effective whether the mutation changed the topic and used a revision
      */
     record Written<V>(String key, Versioned<V> versioned, boolean effective) {}
 
     /**
      * A check that failed.
      *
-     * @param current the entry it met, not present if none; {@code null} for a fence
-     * @param fence for a fence, the highest token seen
+     * @param current the stored entry, which may be absent, or {@code null} for a fence check
+     * @param fence the highest token that the fence has seen, or {@code null} for other checks
      */
     record Failed<V>(
             Check check,

@@ -20,12 +20,15 @@ import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 
-/** Makes operations of calls; each pair of methods shares one private method that does, but for an update in place. */
+/**
+ * Turns each call into an {@link Operation}. The blocking and asynchronous forms share a factory method, except that a
+ * blocking update uses the pipeline's fast path.
+ */
 final class DefaultSyncMap<V> implements SyncMap<V> {
 
     private final TopicRuntime<V> runtime;
     private final UpdatePipeline<V> pipeline;
-    private final Set<AutoCloseable> open = ConcurrentHashMap.newKeySet();
+    private final Set<AutoCloseable> openHandles = ConcurrentHashMap.newKeySet();
     private volatile boolean closed;
 
     DefaultSyncMap(TopicRuntime<V> runtime) {
@@ -40,85 +43,85 @@ final class DefaultSyncMap<V> implements SyncMap<V> {
 
     @Override
     public Versioned<V> update(String key, UnaryOperator<V> update) {
-        return updateNow(key, update, LeaseRule.keep());
+        return updateBlocking(key, update, LeaseRule.keep());
     }
 
     @Override
     public CompletableFuture<Versioned<V>> updateAsync(String key, UnaryOperator<V> update) {
-        return updating(key, update, LeaseRule.keep()).start();
+        return updateOperation(key, update, LeaseRule.keep()).start();
     }
 
     @Override
     public Versioned<V> update(String key, UnaryOperator<V> update, LeaseOptions lease) {
-        return updateNow(key, update, lease.rule());
+        return updateBlocking(key, update, lease.rule());
     }
 
     @Override
     public CompletableFuture<Versioned<V>> updateAsync(String key, UnaryOperator<V> update, LeaseOptions lease) {
-        return updating(key, update, lease.rule()).start();
+        return updateOperation(key, update, lease.rule()).start();
     }
 
-    private Versioned<V> updateNow(String key, UnaryOperator<V> update, LeaseRule lease) {
+    private Versioned<V> updateBlocking(String key, UnaryOperator<V> update, LeaseRule lease) {
         requireOpen();
         return pipeline.update(Limits.checkKey(key), update, lease);
     }
 
-    private Operation<V, Versioned<V>> updating(String key, UnaryOperator<V> update, LeaseRule lease) {
+    private Operation<V, Versioned<V>> updateOperation(String key, UnaryOperator<V> update, LeaseRule lease) {
         requireOpen();
         return new Operations.Update<>(pipeline, Limits.checkKey(key), update, lease);
     }
 
     @Override
     public Versioned<V> put(String key, V value) {
-        return putting(key, value, LeaseRule.none()).run();
+        return putOperation(key, value, LeaseRule.none()).run();
     }
 
     @Override
     public CompletableFuture<Versioned<V>> putAsync(String key, V value) {
-        return putting(key, value, LeaseRule.none()).start();
+        return putOperation(key, value, LeaseRule.none()).start();
     }
 
     @Override
     public Versioned<V> put(String key, V value, LeaseOptions lease) {
-        return putting(key, value, lease.rule()).run();
+        return putOperation(key, value, lease.rule()).run();
     }
 
     @Override
     public CompletableFuture<Versioned<V>> putAsync(String key, V value, LeaseOptions lease) {
-        return putting(key, value, lease.rule()).start();
+        return putOperation(key, value, lease.rule()).start();
     }
 
-    private Operation<V, Versioned<V>> putting(String key, V value, LeaseRule lease) {
+    private Operation<V, Versioned<V>> putOperation(String key, V value, LeaseRule lease) {
         requireOpen();
         return new Operations.Send<>(pipeline, Limits.checkKey(key), runtime.nonNull(value), lease);
     }
 
     @Override
     public Optional<Versioned<V>> get(String key) {
-        return getting(key).run();
+        return getOperation(key).run();
     }
 
     @Override
     public CompletableFuture<Optional<Versioned<V>>> getAsync(String key) {
-        return getting(key).start();
+        return getOperation(key).start();
     }
 
-    private Operation<V, Optional<Versioned<V>>> getting(String key) {
+    private Operation<V, Optional<Versioned<V>>> getOperation(String key) {
         requireOpen();
-        return runtime.fetching(Limits.checkKey(key));
+        return runtime.fetchOperation(Limits.checkKey(key));
     }
 
     @Override
     public CasResult<V> compareAndSet(String key, Version expected, V value) {
-        return comparing(key, expected, value).run();
+        return compareAndSetOperation(key, expected, value).run();
     }
 
     @Override
     public CompletableFuture<CasResult<V>> compareAndSetAsync(String key, Version expected, V value) {
-        return comparing(key, expected, value).start();
+        return compareAndSetOperation(key, expected, value).start();
     }
 
-    private Operation<V, CasResult<V>> comparing(String key, Version expected, V value) {
+    private Operation<V, CasResult<V>> compareAndSetOperation(String key, Version expected, V value) {
         requireOpen();
         Objects.requireNonNull(expected, "expected");
         return new Operations.CompareAndSet<>(
@@ -127,15 +130,15 @@ final class DefaultSyncMap<V> implements SyncMap<V> {
 
     @Override
     public boolean remove(String key) {
-        return removing(key).run();
+        return removeOperation(key).run();
     }
 
     @Override
     public CompletableFuture<Boolean> removeAsync(String key) {
-        return removing(key).start();
+        return removeOperation(key).start();
     }
 
-    private Operation<V, Boolean> removing(String key) {
+    private Operation<V, Boolean> removeOperation(String key) {
         requireOpen();
         return new Operations.Delete<>(pipeline, Limits.checkKey(key));
     }
@@ -215,8 +218,8 @@ final class DefaultSyncMap<V> implements SyncMap<V> {
     @Override
     public Subscription follow(Scope scope, Version after, MapListener<V> listener) {
         requireOpen();
-        MapFollower<V> follower = new MapFollower<>(runtime, scope, after, listener, this::forget);
-        open.add(follower);
+        MapFollower<V> follower = new MapFollower<>(runtime, scope, after, listener, this::untrack);
+        openHandles.add(follower);
         runtime.track(follower);
         follower.start(after);
         return follower;
@@ -227,15 +230,15 @@ final class DefaultSyncMap<V> implements SyncMap<V> {
         requireOpen();
         Replica<V> view = runtime.acquire();
         DefaultMapReplica<V> replica = new DefaultMapReplica<>(view, runtime.context(), handle -> {
-            forget(handle);
+            untrack(handle);
             runtime.release(view);
         });
-        open.add(replica);
+        openHandles.add(replica);
         return runtime.track(replica);
     }
 
-    private void forget(AutoCloseable handle) {
-        open.remove(handle);
+    private void untrack(AutoCloseable handle) {
+        openHandles.remove(handle);
         runtime.untrack(handle);
     }
 
@@ -248,6 +251,6 @@ final class DefaultSyncMap<V> implements SyncMap<V> {
     @Override
     public void close() {
         closed = true;
-        runtime.closeAll(open);
+        runtime.closeAll(openHandles);
     }
 }

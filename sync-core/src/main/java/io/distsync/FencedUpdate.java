@@ -14,8 +14,8 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Fetch, apply, compare-and-set, as every update, but each attempt names a fencing token, which the store compares. It is not
- * combined with others, because they may have other tokens. Stateless: an attempt is a function of what was met before.
+ * An optimistic update whose commits also check a fencing token. It never shares a batch, because other updates may
+ * have other tokens. Each attempt starts from the state that the initial read or the previous conflict returned.
  */
 final class FencedUpdate<T> {
 
@@ -27,19 +27,19 @@ final class FencedUpdate<T> {
     private final Version token;
     private final UnaryOperator<T> update;
     private final int maxConflicts;
-    /** Of all attempts together, and of the first read. */
-    private final long deadline;
-    /** Of all attempts together; begun by the caller's thread, which others go on for. */
+    /** The deadline for the whole call, counted from before the initial read. */
+    private final long deadlineNanos;
+    /** The span of the whole call. It starts on the caller's thread, because attempts may run on other threads. */
     private final SyncTracing.Span span;
 
-    /** What the asynchronous form waits for. */
+    /** The read or commit that the asynchronous form waits for. */
     private volatile @Nullable CompletableFuture<?> step;
 
     FencedUpdate(TopicRuntime<T> runtime, String fence, Version token, UnaryOperator<T> update) {
         this.runtime = runtime;
         this.pipeline = runtime.pipeline();
         this.maxConflicts = runtime.context().settings().maxConflicts();
-        this.deadline = runtime.context().deadlineNanos();
+        this.deadlineNanos = runtime.context().deadlineNanos();
         this.fence = Objects.requireNonNull(fence, "fence");
         this.token = Objects.requireNonNull(token, "token");
         this.update = Objects.requireNonNull(update, "update");
@@ -50,7 +50,7 @@ final class FencedUpdate<T> {
 
     Versioned<T> run() {
         try {
-            Versioned<T> written = attempt(reading().run(), 0);
+            Versioned<T> written = attempt(readOperation().run(), 0);
             end(null);
             return written;
         } catch (Throwable e) {
@@ -63,7 +63,7 @@ final class FencedUpdate<T> {
         span.end(SpanOutcomes.ofCall(null, failure), failure);
     }
 
-    private Operation<T, Page> reading() {
+    private Operation<T, Page> readOperation() {
         return new ReadOperation<>(
                 pipeline, () -> runtime.context().backend().read(topic(), Selection.keys(KEY)), page -> page);
     }
@@ -72,19 +72,19 @@ final class FencedUpdate<T> {
         return runtime.topic().name();
     }
 
-    private Versioned<T> attempt(Page met, int conflicts) {
-        Attempt next = new Attempt(met);
+    private Versioned<T> attempt(Page stored, int conflicts) {
+        Attempt next = new Attempt(stored);
         CommitOutcome<T> outcome = next.commit.run();
         return outcome.isCommitted()
                 ? next.result(outcome)
                 : attempt(afterConflict(next.commit, outcome, conflicts), conflicts + 1);
     }
 
-    /** Fails with the reason itself, as all operations do. */
+    /** Starts the update. As with other operations, the future fails with the unwrapped exception. */
     CompletableFuture<Versioned<T>> start() {
         CompletableFuture<Versioned<T>> result = new Result();
-        var unused = begin(reading().start())
-                .thenCompose(met -> attemptAsync(met, 0))
+        var unused = trackStep(readOperation().start())
+                .thenCompose(stored -> attemptAsync(stored, 0))
                 .whenComplete((written, failure) -> {
                     Throwable reason = failure == null ? null : Operation.unwrap(failure);
                     end(reason);
@@ -97,20 +97,20 @@ final class FencedUpdate<T> {
         return result;
     }
 
-    private CompletableFuture<Versioned<T>> attemptAsync(Page met, int conflicts) {
-        Attempt next = new Attempt(met);
-        return begin(next.commit.start())
+    private CompletableFuture<Versioned<T>> attemptAsync(Page stored, int conflicts) {
+        Attempt next = new Attempt(stored);
+        return trackStep(next.commit.start())
                 .thenCompose(outcome -> outcome.isCommitted()
                         ? CompletableFuture.completedFuture(next.result(outcome))
                         : attemptAsync(afterConflict(next.commit, outcome, conflicts), conflicts + 1));
     }
 
-    private <R> CompletableFuture<R> begin(CompletableFuture<R> next) {
+    private <R> CompletableFuture<R> trackStep(CompletableFuture<R> next) {
         step = next;
         return next;
     }
 
-    /** What the next attempt begins with. */
+    /** Returns the state for the next attempt. Throws if the token is stale or the conflict budget is exhausted. */
     private Page afterConflict(CommitOperation<T> commit, CommitOutcome<T> outcome, int conflicts) {
         for (CommitOutcome.Failed<T> failed : ((CommitOutcome.Conflict<T>) outcome).failed()) {
             if (failed.check() instanceof Check.Fence) {
@@ -130,45 +130,45 @@ final class FencedUpdate<T> {
         return commit.selected();
     }
 
-    /** Leaves it to what is under way to say what becomes of a call that is cancelled. */
+    /** Delegates cancellation to the current step, which knows whether it was sent. */
     private final class Result extends CompletableFuture<Versioned<T>> {
 
         @Override
         public boolean cancel(boolean mayInterruptIfRunning) {
-            CompletableFuture<?> underWay = step;
-            return underWay != null && underWay.cancel(mayInterruptIfRunning);
+            CompletableFuture<?> current = step;
+            return current != null && current.cancel(mayInterruptIfRunning);
         }
     }
 
-    /** One attempt, on the state that was met. */
+    /** One run of the update function, with the resulting commit. */
     private final class Attempt {
 
-        private final @Nullable Versioned<T> met;
+        private final @Nullable Versioned<T> stored;
         private final T next;
         final CommitOperation<T> commit;
 
         Attempt(Page page) {
             Entry entry = page.entries().isEmpty() ? null : page.entries().get(0);
-            met = entry == null ? null : pipeline.format().versioned(entry);
+            stored = entry == null ? null : pipeline.format().versioned(entry);
             next = Objects.requireNonNull(
-                    update.apply(met == null ? pipeline.format().startingValue(KEY, null) : met.value()),
+                    update.apply(stored == null ? pipeline.format().startingValue(KEY, null) : stored.value()),
                     () -> "an update of topic '" + topic() + "' must not return null");
             CommitBuilder<T> builder = new CommitBuilder<>(pipeline.format());
-            builder.fence(fence, token).expect(KEY, met == null ? Version.ABSENT : met.version());
+            builder.fence(fence, token).expect(KEY, stored == null ? Version.ABSENT : stored.version());
             if (!isUnchanged()) {
                 builder.update(KEY, next, entry == null ? null : entry.payload());
             }
             commit = new CommitOperation<>(pipeline, builder.select(Selection.keys(KEY)));
-            commit.nestIn(deadline, span);
+            commit.nestIn(deadlineNanos, span);
         }
 
         private boolean isUnchanged() {
-            return met != null && met.value().equals(next);
+            return stored != null && stored.value().equals(next);
         }
 
         Versioned<T> result(CommitOutcome<T> outcome) {
             return isUnchanged()
-                    ? Objects.requireNonNull(met)
+                    ? Objects.requireNonNull(stored)
                     : ((CommitOutcome.Committed<T>) outcome).written().get(0).versioned();
         }
     }

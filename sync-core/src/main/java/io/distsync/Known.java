@@ -6,10 +6,10 @@ import io.distsync.version.Version;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a service believes an entry to be.
+ * An entry as this node last saw it.
  *
- * @param version as checks compare it: {@link Version#ABSENT} if there is none
- * @param payload {@code null} if there is none
+ * @param version the version for a check, which is {@link Version#ABSENT} for an absent entry
+ * @param payload the payload, or {@code null} for an absent entry
  */
 record Known(Version version, @Nullable Payload payload) {
 

@@ -4,7 +4,7 @@ import io.distsync.backend.LeaseRule;
 import java.time.Duration;
 import java.util.UUID;
 
-/** What a write does to the lease of its entry. */
+/** Specifies how a write affects the lease of its entry. */
 public final class LeaseOptions {
 
     private static final LeaseOptions KEEP = new LeaseOptions(LeaseRule.keep());
@@ -16,25 +16,25 @@ public final class LeaseOptions {
         this.rule = rule;
     }
 
-    /** The entry keeps its lease, if it has one, with the time left. */
+    /** Keeps the entry's lease, if any, with its remaining time. */
     public static LeaseOptions keep() {
         return KEEP;
     }
 
-    /** The entry stays until it is deleted. */
+    /** Removes any lease, so the entry stays until it is deleted. */
     public static LeaseOptions none() {
         return NONE;
     }
 
-    /** The entry expires after the time to live, unless it is written again. */
+    /** Expires the entry after the time to live, unless the entry is written again. */
     public static LeaseOptions ttl(Duration ttl) {
         return lease(UUID.randomUUID().toString(), ttl);
     }
 
     /**
-     * The entry expires after the time to live, unless {@link SyncMap#keepAlive} renews the lease of this id.
+     * Expires the entry after the time to live, unless {@link SyncMap#keepAlive} renews the lease with this id.
      *
-     * @throws IllegalArgumentException if the id is empty or too long, or the time to live out of range
+     * @throws IllegalArgumentException if the id is empty or too long, or if the time to live is out of range
      */
     public static LeaseOptions lease(String id, Duration ttl) {
         return new LeaseOptions(LeaseRule.set(id, ttl));

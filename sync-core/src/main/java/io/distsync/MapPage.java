@@ -4,10 +4,10 @@ import io.distsync.version.Version;
 import java.util.List;
 
 /**
- * Entries of a map as of one moment.
+ * Entries of a map, read at a single point in time.
  *
- * @param head the last change of the topic at that moment
- * @param more whether the range goes on behind the last entry
+ * @param head the version of the topic's latest change at that time
+ * @param more whether the range has further entries after this page
  */
 public record MapPage<V>(Version head, List<MapEntry<V>> entries, boolean more) {
 

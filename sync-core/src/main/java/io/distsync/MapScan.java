@@ -13,13 +13,13 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** Reads all entries under a prefix, one page after another. Reports those that cannot be decoded, and leaves them out. */
+/** Reads all entries under a prefix, page by page. Reports and skips undecodable entries. */
 final class MapScan<V> {
 
     private final TopicRuntime<V> runtime;
     private final String prefix;
 
-    // Each page is read when the one before it has been taken, so one thread at a time uses them.
+    // These fields need no lock, because each read starts after the previous page has been processed.
     private final List<MapEntry<V>> entries = new ArrayList<>();
     private @Nullable Version head;
 
@@ -32,28 +32,30 @@ final class MapScan<V> {
         return readAfter(null);
     }
 
-    private CompletableFuture<MapPage<V>> readAfter(@Nullable String last) {
-        Selection next = new Selection.Range(prefix, last, Limits.MAX_PAGE, Selection.Order.ASCENDING);
+    private CompletableFuture<MapPage<V>> readAfter(@Nullable String lastKey) {
+        Selection next = new Selection.Range(prefix, lastKey, Limits.MAX_PAGE, Selection.Order.ASCENDING);
         return new ReadOperation<V, Page, Page>(
                         runtime.pipeline(),
                         () -> runtime.context().backend().read(runtime.topic().name(), next),
                         Function.identity())
                 .start()
-                .thenCompose(this::take);
+                .thenCompose(this::onPage);
     }
 
-    private CompletableFuture<MapPage<V>> take(Page page) {
-        Version first = head == null ? page.head() : head;
-        head = first;
-        String last = null;
+    private CompletableFuture<MapPage<V>> onPage(Page page) {
+        Version firstHead = head == null ? page.head() : head;
+        head = firstHead;
+        String lastKey = null;
         for (Entry entry : page.entries()) {
-            last = entry.key();
+            lastKey = entry.key();
             try {
-                entries.add(new MapEntry<>(last, runtime.format().versioned(entry), entry.leaseId()));
+                entries.add(new MapEntry<>(lastKey, runtime.format().versioned(entry), entry.leaseId()));
             } catch (UndecodableStateException e) {
-                Undecodable.report(runtime.context(), runtime.topic(), last, entry.version(), e);
+                Undecodable.report(runtime.context(), runtime.topic(), lastKey, entry.version(), e);
             }
         }
-        return page.more() ? readAfter(last) : CompletableFuture.completedFuture(new MapPage<>(first, entries, false));
+        return page.more()
+                ? readAfter(lastKey)
+                : CompletableFuture.completedFuture(new MapPage<>(firstHead, entries, false));
     }
 }

@@ -7,34 +7,32 @@ import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import org.jspecify.annotations.Nullable;
 
-/** Why the store does not answer calls about one topic, for the message of a call that ran out of time. */
+/** Remembers why calls to one topic are failing, so a timeout can report the cause. */
 final class Outage {
 
-    /*
-     * Threads. Any thread that gets an answer of the store, or none. Each call writes only if something has changed.
-     */
+    /* Threads. Any thread may call any method. A reply writes the shared field only after a failure. */
 
     private volatile @Nullable Throwable lastFailure;
 
-    /** The store has answered. */
+    /** Records that the store has replied. */
     void end() {
         if (lastFailure != null) {
             lastFailure = null;
         }
     }
 
-    /** An attempt got no answer, and is going to be repeated. */
+    /** Records the failure of an attempt that will be retried. */
     void recordFailure(Throwable failure) {
         lastFailure = failure;
     }
 
-    /** Why the last attempt failed; {@code null} if it did not. */
+    /** Returns the latest failure, or {@code null} if the store has replied since. */
     @Nullable
     Throwable lastFailure() {
         return lastFailure;
     }
 
-    /** Which topic of which store gave no outcome in time, since when the store has been unreachable, and why. */
+    /** Returns a timeout message that names the topic, the store, the start of the outage and its cause. */
     String describe(Topic<?> topic, ServiceContext context) {
         BackendInfo store = context.backend().info();
         StringBuilder text = new StringBuilder("topic '" + topic.givenName() + "' in " + store.name()

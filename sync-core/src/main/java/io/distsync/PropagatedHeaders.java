@@ -4,32 +4,32 @@ import io.distsync.version.Limits;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
-/** Chooses which headers of a call travel with its changes. */
+/** Selects the tracing headers that are propagated with the changes of a call. */
 final class PropagatedHeaders {
 
     private PropagatedHeaders() {}
 
     /**
-     * Takes headers in the order of the map, and leaves out each one that would break a limit. A trace continues without its
-     * {@code tracestate}, but not without the {@code traceparent} that comes before it.
+     * Takes headers in the map's order and skips each header that would break a limit. The order matters: a trace
+     * continues without {@code tracestate}, but needs the {@code traceparent} that precedes it.
      */
     static Map<String, String> of(Map<String, String> headers) {
         if (headers.isEmpty()) {
             return Map.of();
         }
-        Map<String, String> taken = new LinkedHashMap<>();
-        int room = Limits.MAX_HEADERS_LENGTH;
+        Map<String, String> selected = new LinkedHashMap<>();
+        int remainingLength = Limits.MAX_HEADERS_LENGTH;
         for (Map.Entry<String, String> header : headers.entrySet()) {
             String name = header.getKey();
             int length = name.length() + header.getValue().length();
-            if (taken.size() < Limits.MAX_HEADERS
-                    && length <= room
+            if (selected.size() < Limits.MAX_HEADERS
+                    && length <= remainingLength
                     && !name.isEmpty()
                     && !name.startsWith(Limits.RESERVED_HEADERS)) {
-                taken.put(name, header.getValue());
-                room -= length;
+                selected.put(name, header.getValue());
+                remainingLength -= length;
             }
         }
-        return taken;
+        return selected;
     }
 }

@@ -9,9 +9,9 @@ import io.distsync.time.TimeSource;
 import java.time.Duration;
 
 /**
- * What all topics of one service share.
+ * The collaborators and settings that all topics of one service share.
  *
- * @param limits what the backend said of itself at the start: what it serializes, and how much of it
+ * @param limits the backend's description at startup: whether it serializes values, and its size limit
  */
 record ServiceContext(
         SyncBackend backend,
@@ -24,7 +24,7 @@ record ServiceContext(
         Scheduler timer,
         Dispatcher dispatcher) {
 
-    /** The service's numbers. */
+    /** The values from {@link SyncService.Builder}. */
     record Settings(
             Duration timeout,
             Duration shutdownGrace,
@@ -59,24 +59,24 @@ record ServiceContext(
         return settings.shutdownGrace();
     }
 
-    /** When an operation has to end that begins now, by {@link #time()}. */
+    /** Returns the deadline of an operation that starts now, on the clock of {@link #time()}. */
     long deadlineNanos() {
         return time.nanos() + settings.timeout().toNanos();
     }
 
-    /** When something begins whose time {@link #recordCommit} tells, if anybody wants to know. */
+    /** Returns the start time for {@link #recordCommit}, or 0 if metrics are disabled. */
     long startNanos() {
         return metrics.isEnabled() ? time.nanos() : 0;
     }
 
-    /** Tells what commit brought how many calls to a good end. */
+    /** Reports a commit, its number of successful calls and its duration to the metrics. */
     void recordCommit(Topic<?> topic, int updates, long startedNanos) {
         metrics.committed(topic.givenName(), updates, Duration.ofNanos(time.nanos() - startedNanos));
     }
 
-    /** Stops the service's threads, waiting for running callbacks until the given time of {@link #time()}. */
-    void close(long endNanos) {
+    /** Stops the service's threads. Waits for running callbacks until the deadline. */
+    void close(long deadlineNanos) {
         timer.close();
-        dispatcher.close(Duration.ofNanos(Math.max(0, endNanos - time.nanos())));
+        dispatcher.close(Duration.ofNanos(Math.max(0, deadlineNanos - time.nanos())));
     }
 }

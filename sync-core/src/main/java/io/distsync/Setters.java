@@ -12,8 +12,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Looks for setters of state types. They invite to change an object that all readers of this node share, and such a change is never
- * written.
+ * Detects setters on state types. A setter modifies an object that all readers on this node share, and the modification
+ * never reaches the store.
  */
 final class Setters {
 
@@ -21,15 +21,14 @@ final class Setters {
 
     private Setters() {}
 
-    /** Logs a warning if the type has one. */
-    static void warnOf(Type type) {
+    static void warnIfPresent(Type type) {
         find(type)
                 .ifPresent(setter -> LogEvent.TYPE_MUTABLE
                         .on(log)
                         .log(
-                                "{} has setters, such as {}. A state that is changed by them is never written, and"
-                                        + " readers of this node see the change at once. Make the type a record, or return"
-                                        + " a new object from each update",
+                                "{} has setters, such as {}. A change through a setter is never written to the store, but "
+                                        + "readers on this node see it immediately. Make the type a record, or return a new object "
+                                        + "from each update",
                                 type.getTypeName(),
                                 setter.getName()));
     }
@@ -43,7 +42,7 @@ final class Setters {
             return Arrays.stream(declared.getMethods())
                     .filter(Setters::isSetter)
                     .min(Comparator.comparing(Method::getName));
-        } catch (LinkageError e) { // a method needs a class that is not there, which does not matter if nobody calls it
+        } catch (LinkageError e) { // a signature names a missing class, which is harmless until that method is called
             return Optional.empty();
         }
     }

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The formats of a codec, each made once: one type may serve many topics. */
+/** Caches a codec's format for each type, because many topics may share one type. */
 final class SharedFormats {
 
     private static final Logger log = LoggerFactory.getLogger(SharedFormats.class);
@@ -19,16 +19,20 @@ final class SharedFormats {
     private final boolean strict;
     private final ConcurrentHashMap<Type, Shared<?>> formats = new ConcurrentHashMap<>();
 
-    /** @param strict whether {@link Shared#checkOnce} fails instead of logging a warning */
+    /**
+     * Creates an empty cache.
+     *
+     * @param strict whether {@link Shared#checkOnce} throws instead of logging a warning
+     */
     SharedFormats(Codec codec, boolean strict) {
         this.codec = codec;
         this.strict = strict;
     }
 
-    @SuppressWarnings("unchecked") // under a type is its own format
+    @SuppressWarnings("unchecked") // each type maps to a format of that type
     <T> Shared<T> format(Type type) {
         return (Shared<T>) formats.computeIfAbsent(type, each -> {
-            Setters.warnOf(each);
+            Setters.warnIfPresent(each);
             return new Shared<>(codec.format(each));
         });
     }
@@ -44,10 +48,10 @@ final class SharedFormats {
         }
 
         /**
-         * Encodes the first value of a type for a backend that keeps objects as they are. Otherwise an application that is
-         * tested in local mode would fail only in production.
+         * Test-encodes the first value of the type for a backend that stores objects unencoded. Without this check, an
+         * application that is tested in local mode could fail only in production.
          *
-         * @throws IllegalArgumentException if the value cannot be encoded, and the service is strict
+         * @throws IllegalArgumentException if the value cannot be encoded and the service is strict
          */
         void checkOnce(Topic<?> topic, T value) {
             if (isChecked) {
@@ -61,7 +65,7 @@ final class SharedFormats {
                 }
                 LogEvent.TYPE_NOT_STORABLE
                         .on(log)
-                        .log("topic '{}': works in local mode only: {}", topic.givenName(), e.getMessage());
+                        .log("Topic '{}' works in local mode only: {}", topic.givenName(), e.getMessage());
             }
             isChecked = true;
         }

@@ -14,39 +14,41 @@ import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 
 /**
- * A topic as a collection: many entries of one type, ordered by one log and changed atomically together. What every
- * recipe stands on. Safe to share between threads.
+ * A topic used as a map: many entries of one type that share one log and can change atomically together. All recipes
+ * build on this interface. Implementations are thread-safe.
  *
- * <p>Each blocking method is the {@code …Async} one, waited for: it throws what the future fails with, within the
- * service's deadline. If the waiting thread is interrupted, an operation not yet sent is withdrawn ({@link
- * io.distsync.error.NotAppliedException}), one already sent reports {@link
- * io.distsync.error.OutcomeUnknownException}; the interrupt flag stays set either way. A cancelled future was not
- * applied; cancelling one whose operation is under way completes it with {@code OutcomeUnknownException} instead.
+ * <p>Each blocking method behaves like its {@code …Async} form. It waits at most for the service's timeout, and throws
+ * the exception with which the future would fail.
+ *
+ * <p>If a waiting thread is interrupted, an unsent operation fails with {@link io.distsync.error.NotAppliedException},
+ * and a sent operation fails with {@link io.distsync.error.OutcomeUnknownException}. The interrupt flag stays set. The
+ * operation of a cancelled future was not applied. If the operation is already in flight, {@code cancel} completes the
+ * future with {@code OutcomeUnknownException} instead.
  */
 public interface SyncMap<V> extends AutoCloseable {
 
-    /** The topic that holds the entries. */
+    /** Returns the topic that holds the entries. */
     Topic<V> topic();
 
     /**
-     * Replaces the value by a function of it; see {@link SyncService#optimisticUpdate}. The entry keeps its lease. On
-     * an absent entry the function gets the topic's initial value.
+     * Replaces the value with the result of a function, as {@link SyncService#optimisticUpdate} does. The entry keeps
+     * its lease. If the entry is absent, the function receives the topic's initial value.
      */
     Versioned<V> update(String key, UnaryOperator<V> update);
 
     CompletableFuture<Versioned<V>> updateAsync(String key, UnaryOperator<V> update);
 
-    /** {@link #update} that also says what becomes of the lease. */
+    /** Replaces the value with the result of a function, and applies the lease options. */
     Versioned<V> update(String key, UnaryOperator<V> update, LeaseOptions lease);
 
     CompletableFuture<Versioned<V>> updateAsync(String key, UnaryOperator<V> update, LeaseOptions lease);
 
-    /** Writes the entry whatever it was, without a lease. */
+    /** Writes the entry unconditionally, without a lease. */
     Versioned<V> put(String key, V value);
 
     CompletableFuture<Versioned<V>> putAsync(String key, V value);
 
-    /** Writes the entry whatever it was. */
+    /** Writes the entry unconditionally, and applies the lease options. */
     Versioned<V> put(String key, V value, LeaseOptions lease);
 
     CompletableFuture<Versioned<V>> putAsync(String key, V value, LeaseOptions lease);
@@ -56,17 +58,17 @@ public interface SyncMap<V> extends AutoCloseable {
 
     CompletableFuture<Optional<Versioned<V>>> getAsync(String key);
 
-    /** Writes the entry if it has exactly this version; {@link Version#ABSENT} means it must be absent. */
+    /** Writes the entry if it has exactly this version. {@link Version#ABSENT} requires an absent entry. */
     CasResult<V> compareAndSet(String key, Version expected, V value);
 
     CompletableFuture<CasResult<V>> compareAndSetAsync(String key, Version expected, V value);
 
-    /** Removes the entry; true if there was one. */
+    /** Removes the entry and returns whether it existed. */
     boolean remove(String key);
 
     CompletableFuture<Boolean> removeAsync(String key);
 
-    /** Applies checks and mutations of several entries, all or nothing. The consumer is called once, at once. */
+    /** Applies checks and mutations to several entries atomically. The consumer runs once, on the calling thread. */
     CommitOutcome<V> commit(Consumer<CommitBuilder<V>> commit);
 
     CompletableFuture<CommitOutcome<V>> commitAsync(Consumer<CommitBuilder<V>> commit);
@@ -80,7 +82,7 @@ public interface SyncMap<V> extends AutoCloseable {
      */
     CompletableFuture<CommitOutcome<V>> commitAsync(Consumer<CommitBuilder<V>> commit, Executor executor);
 
-    /** Reads entries from the store as of one moment (linearizable). */
+    /** Reads entries from the store at a single point in time (linearizable). */
     MapPage<V> read(Selection selection);
 
     CompletableFuture<MapPage<V>> readAsync(Selection selection);
@@ -89,18 +91,18 @@ public interface SyncMap<V> extends AutoCloseable {
     CompletableFuture<MapPage<V>> readAsync(Selection selection, Executor executor);
 
     /**
-     * Reads all entries whose keys begin with the prefix, in the order of the keys (linearizable, for each 1,000 of them).
-     * Entries that cannot be decoded are left out, and reported by the log and {@link SyncMetrics#undecodable}, where {@link
-     * #readAsync(Selection)} fails.
+     * Reads all entries whose keys begin with the prefix, in key order. Each page of 1,000 entries is linearizable.
+     * Unlike {@link #readAsync(Selection)}, this method skips undecodable entries. It logs them and reports them to
+     * {@link SyncMetrics#undecodable}.
      *
-     * @return the entries. Their head is that of the first page: later ones may hold newer changes
-     * @throws UnsupportedOperationException if a map that was not made by a {@link SyncService} has no such method
+     * @return the entries, with the head of the first page. Later pages may contain newer changes
+     * @throws UnsupportedOperationException if a custom implementation does not override this method
      */
     default CompletableFuture<MapPage<V>> readAllAsync(String prefix) {
         throw new UnsupportedOperationException("readAllAsync");
     }
 
-    /** Renews leases; returns those that are gone. See {@link io.distsync.backend.SyncBackend#keepAlive}. */
+    /** Renews leases and returns the leases that are gone. See {@link io.distsync.backend.SyncBackend#keepAlive}. */
     List<Lease> keepAlive(Collection<Lease> leases);
 
     CompletableFuture<List<Lease>> keepAliveAsync(Collection<Lease> leases);
@@ -109,15 +111,15 @@ public interface SyncMap<V> extends AutoCloseable {
     CompletableFuture<List<Lease>> keepAliveAsync(Collection<Lease> leases, Executor executor);
 
     /**
-     * Tells the listener what happens in the scope after the position ({@link Version#ABSENT}: from a snapshot, or
-     * from the beginning of the log).
+     * Delivers the changes in the scope after a position to the listener. {@link Version#ABSENT} starts with a
+     * snapshot, or at the beginning of the log in the log scope.
      */
     Subscription follow(Scope scope, Version after, MapListener<V> listener);
 
-    /** A live local copy of all entries; every call opens a handle on the same one. */
+    /** Opens a handle to a live local copy of all entries. All handles share one copy. */
     MapReplica<V> replica();
 
-    /** Ends this map's replicas and subscriptions; the topic stays. */
+    /** Closes this map's replicas and subscriptions. The stored entries remain. */
     @Override
     void close();
 }

@@ -3,12 +3,12 @@ package io.distsync;
 import java.time.Duration;
 
 /**
- * Receives measurements as they happen; what can be polled is in {@link SyncService#status()} instead. Methods are
- * called on the threads that do the work, so they must be quick, must not block and must not throw.
+ * Receives measurements of events. Values that can be polled are in {@link SyncService#status()}. The service calls
+ * these methods on its working threads, so they must return quickly, must not block and must not throw.
  */
 public interface SyncMetrics {
 
-    /** Measures nothing, and lets the service skip reading the clock. */
+    /** Records nothing, which allows the service to skip reading the clock. */
     SyncMetrics NONE = new SyncMetrics() {
         @Override
         public boolean isEnabled() {
@@ -16,37 +16,37 @@ public interface SyncMetrics {
         }
     };
 
-    /** Whether measurements are wanted at all. */
+    /** Returns whether the service should take measurements. */
     default boolean isEnabled() {
         return true;
     }
 
-    /** The service uses this topic for the first time. */
+    /** Called when the service first uses a topic. */
     default void opened(String topic) {}
 
     /**
-     * A commit took effect.
+     * Called after a commit was applied.
      *
-     * @param updates how many calls it brought to a good end, those that changed nothing included
-     * @param elapsed since the calls were put together, their functions and every attempt included
+     * @param updates the number of successful calls in the commit, including calls that changed nothing
+     * @param elapsed the time since the batch was formed, including its update functions and all retries
      */
     default void committed(String topic, int updates, Duration elapsed) {}
 
-    /** A commit met another writer and is tried again. */
+    /** Called when a commit conflicts with another writer, before the retry. */
     default void conflict(String topic) {}
 
-    /** Calls ended without having been applied. */
+    /** Called when calls fail as not applied. */
     default void notApplied(String topic, int updates) {}
 
-    /** Calls ended with an unknown outcome. */
+    /** Called when calls fail with an unknown outcome. */
     default void unknown(String topic, int updates) {}
 
-    /** A listener was called; {@code failed} if it threw. */
+    /** Called after each listener call. {@code failed} is true if the listener threw an exception. */
     default void delivered(String topic, boolean failed) {}
 
-    /** A listener fell behind its buffer, or its history was reset. */
+    /** Called when a listener overflows its buffer or the topic's history is reset. */
     default void reset(String topic) {}
 
-    /** A payload could not be decoded. */
+    /** Called when a payload cannot be decoded. */
     default void undecodable(String topic) {}
 }

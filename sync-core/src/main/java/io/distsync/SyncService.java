@@ -19,21 +19,25 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Shared state of an application, kept the same on all its nodes: typed topics that are updated by compare-and-set and
- * followed live. Safe to share between threads; one service for each application is the rule.
+ * Keeps an application's shared state consistent across its nodes. The state lives in typed topics, which nodes update
+ * by compare-and-set and observe through live views. A service is thread-safe, and an application usually needs only
+ * one.
  *
- * <p>Every operation comes in a blocking form, an {@code …Async} twin that returns a future, and for a type annotated
- * with {@link SyncTopic} or for an explicit {@link Topic}, so that one type can serve many topics ({@code "room:42"}).
+ * <p>Each operation has a blocking form and an {@code …Async} form that returns a future. It takes either a type that
+ * is annotated with {@link SyncTopic} or an explicit {@link Topic}, so one type can serve many topics such as {@code
+ * "room:42"}. These overloads and the nested builder account for the length of this class, which only delegates.
  *
- * <p><b>What is known after a failure.</b> {@link io.distsync.error.NotAppliedException}: nothing was written, nor ever
- * will be by this call. {@link io.distsync.error.OutcomeUnknownException}: it was sent, and no answer is known. Bad
- * arguments are {@link IllegalArgumentException}s, thrown before any I/O.
+ * <p><b>Failures.</b> {@link io.distsync.error.NotAppliedException} means that the call wrote nothing and never will.
+ * {@link io.distsync.error.OutcomeUnknownException} means that the write was sent and may have been applied. Invalid
+ * arguments cause an {@link IllegalArgumentException} before any I/O.
  *
- * <p><b>Waiting.</b> An operation ends within the service's timeout, retries included; a thread that waits may run
- * functions of other callers of the topic meanwhile, and looks at the clock again after them. If the waiting thread is
- * interrupted, an operation not yet sent is withdrawn (not applied), one already sent is reported as unknown; the
- * interrupt flag stays set. A cancelled future was not applied; cancelling one whose operation is already under way
- * completes it with {@code OutcomeUnknownException} instead, and {@code cancel} returns false.
+ * <p><b>Waiting.</b> An operation ends within the service's timeout, including retries. A waiting thread may run the
+ * update functions of other callers of the same topic, and checks its deadline only after they return.
+ *
+ * <p><b>Cancellation.</b> If a waiting thread is interrupted, an unsent operation fails as not applied, and a sent
+ * operation fails as outcome unknown. The interrupt flag stays set. The operation of a cancelled future was not
+ * applied. If the operation is already in flight, {@code cancel} returns {@code false} and completes the future with
+ * {@code OutcomeUnknownException}.
  */
 public final class SyncService implements AutoCloseable {
 
@@ -48,40 +52,41 @@ public final class SyncService implements AutoCloseable {
         this.ownsBackend = ownsBackend;
     }
 
-    /** A service whose topics live in the memory of this process, with defaults. */
+    /** Creates a service with default settings that stores its topics in the memory of this process. */
     public static SyncService local() {
         return new Builder(LocalSyncBackend.create(), true).build();
     }
 
-    /** A service on a backend, with defaults. The backend stays the caller's to close. */
+    /** Creates a service with default settings. The caller remains responsible for closing the backend. */
     public static SyncService using(SyncBackend backend) {
         return builder(backend).build();
     }
 
-    /** A service on a backend, with settings. The backend stays the caller's to close. */
+    /** Returns a builder for a service. The caller remains responsible for closing the backend. */
     public static Builder builder(SyncBackend backend) {
         return new Builder(Objects.requireNonNull(backend, "backend"), false);
     }
 
     /**
-     * Replaces the state by a function of it: fetch, apply, compare-and-set, and again if another writer was faster.
-     * Linearizable per topic.
+     * Replaces the state with the result of a function. The service applies the function, commits the result by
+     * compare-and-set and retries after a conflict. Updates are linearizable per topic.
      *
-     * <p>The function must be pure: it may run more than once, on any thread, together with the functions of other
-     * callers; only the last run counts. Concurrent updates of one topic are applied one after another, in the order of
-     * the calls, and travel as one commit with a revision for each. Whatever the function does — a value, an equal
-     * value, an exception — is released only after the state it saw is confirmed to have been the current one.
+     * <p>The function must be pure, because it may run more than once and on any thread. Only its last run counts.
+     * Concurrent updates of one topic are applied in the order of the calls and share one commit, with one revision
+     * each. The caller receives a result or the function's exception only after the store has confirmed that the
+     * function saw the current state.
      *
      * <ul>
-     *   <li>It returns an equal value: nothing is written or broadcast, and the present state is returned.
-     *   <li>It throws: nothing is written, and this caller alone gets the very exception.
-     *   <li>It updates its own topic: {@link IllegalStateException} at once. Updating another topic inside a function is
-     *       possible but a poor idea, because the function may run again.
+     *   <li>If the function returns an equal value, nothing is written or broadcast. The call returns the current
+     * state.
+     *   <li>If the function throws, nothing is written. Only this caller receives the exception, unwrapped.
+     *   <li>If the function updates its own topic, that update immediately throws {@link IllegalStateException}.
+     *   <li>The function can update another topic, but should not, because it may run again.
      * </ul>
      *
      * @throws io.distsync.error.AbsentStateException if nothing is stored and the topic has no initial value
-     * @throws io.distsync.error.ConflictException if other writers won as often as the retry budget allows
-     * @throws io.distsync.error.UndecodableStateException if the stored value cannot be decoded; it is left alone
+     * @throws io.distsync.error.ConflictException if the update reaches {@link Builder#maxConflicts}
+     * @throws io.distsync.error.UndecodableStateException if the stored value cannot be decoded; nothing is written
      * @throws NullPointerException if the function returns null; nothing is written
      */
     public <T> Versioned<T> optimisticUpdate(Class<T> type, UnaryOperator<T> update) {
@@ -101,13 +106,13 @@ public final class SyncService implements AutoCloseable {
     }
 
     /**
-     * {@link #optimisticUpdate} by the holder of a lock or the leader of a term: refused by the store if the topic was written
-     * with a newer token under the same name of the fence. The token is raised even if the state stays as it is. Not combined
-     * with other updates: two round trips.
+     * Performs an {@link #optimisticUpdate} with the fencing token of a lock holder or a leader. The store rejects the
+     * update if the topic's fence has seen a newer token. Otherwise it raises the fence, even if the state stays equal.
+     * A fenced update is never batched and takes two round trips.
      *
-     * @param fence name of what the tokens are of, a lock for example; each name has its own newest token
-     * @param token of the grant: {@code grant.token().version()}
-     * @throws io.distsync.error.StaleTokenException if somebody has written with a newer token; nothing was written
+     * @param fence the name of the token's source, such as a lock. The store keeps the newest token for each name
+     * @param token the fencing token, for example {@code grant.token().version()}
+     * @throws io.distsync.error.StaleTokenException if the fence has seen a newer token; nothing is written
      */
     public <T> Versioned<T> fencedUpdate(Topic<T> topic, String fence, Version token, UnaryOperator<T> update) {
         return fenced(topic, fence, token, update).run();
@@ -122,7 +127,7 @@ public final class SyncService implements AutoCloseable {
         return new FencedUpdate<>(runtime(topic), fence, token, update);
     }
 
-    /** Overwrites the state without a check; the way to repair a state that cannot be decoded. */
+    /** Overwrites the state unconditionally. This also repairs a state that cannot be decoded. */
     public <T> Versioned<T> send(Class<T> type, T state) {
         return runtime(type).send(state);
     }
@@ -139,7 +144,7 @@ public final class SyncService implements AutoCloseable {
         return runtime(topic).sendAsync(state);
     }
 
-    /** Reads the state from the store (linearizable); empty if nothing is stored. */
+    /** Reads the state from the store (linearizable). The result is empty if nothing is stored. */
     public <T> Optional<Versioned<T>> fetchLatest(Class<T> type) {
         return runtime(type).fetch();
     }
@@ -157,8 +162,8 @@ public final class SyncService implements AutoCloseable {
     }
 
     /**
-     * Writes the state if the stored one has exactly the expected version, all three parts of it; {@link
-     * Version#ABSENT} means that nothing is stored, be it never written, deleted or expired. Writes even an equal value.
+     * Writes the state if the stored version equals the expected version in all three parts. {@link Version#ABSENT}
+     * matches a state that was never written, was deleted or has expired. An equal value is written too.
      */
     public <T> CasResult<T> compareAndSet(Class<T> type, Version expected, T state) {
         return runtime(type).compareAndSet(expected, state);
@@ -176,7 +181,7 @@ public final class SyncService implements AutoCloseable {
         return runtime(topic).compareAndSetAsync(expected, state);
     }
 
-    /** Deletes the state; true if there was one. */
+    /** Deletes the state and returns whether it existed. */
     public <T> boolean delete(Class<T> type) {
         return runtime(type).delete();
     }
@@ -194,8 +199,8 @@ public final class SyncService implements AutoCloseable {
     }
 
     /**
-     * Opens a live handle on the state. Returns at once: if the store cannot be reached now, the handle holds the
-     * initial value and says {@link FeedStatus.Resyncing} until it can.
+     * Opens a handle to a live view of the state, and returns immediately. Until the store is reachable, the handle
+     * holds the initial value and reports {@link FeedStatus.Resyncing}.
      */
     public <T> DistributedSync<T> sync(Class<T> type) {
         return runtime(type).sync();
@@ -205,7 +210,7 @@ public final class SyncService implements AutoCloseable {
         return runtime(topic).sync();
     }
 
-    /** Opens a live handle and completes with it when it is current; cancelling the future closes the handle. */
+    /** Opens a handle and completes once its view is current. Cancelling the future closes the handle. */
     public <T> CompletableFuture<DistributedSync<T>> syncAsync(Class<T> type) {
         return runtime(type).syncAsync();
     }
@@ -214,12 +219,12 @@ public final class SyncService implements AutoCloseable {
         return runtime(topic).syncAsync();
     }
 
-    /** The topic as a collection of entries. The single state of a topic is its entry with the empty key. */
+    /** Returns the topic as a map of entries. The single state of a topic is the entry with the empty key. */
     public <V> SyncMap<V> map(Topic<V> topic) {
         return runtime(topic).map();
     }
 
-    /** What this service is doing; takes no lock that an operation waits for. */
+    /** Returns the current status, without blocking any read or write. */
     public SyncStatus status() {
         List<SyncStatus.TopicStatus> topics = runtimes.all().stream()
                 .map(TopicRuntime::status)
@@ -228,20 +233,20 @@ public final class SyncService implements AutoCloseable {
         return new SyncStatus(context.backend().info(), topics);
     }
 
-    /** The deadline of an operation, retries included; see {@link Builder#timeout}. */
+    /** Returns the time limit of an operation, including retries. See {@link Builder#timeout}. */
     public Duration timeout() {
         return context.settings().timeout();
     }
 
-    /** Whether {@link #close()} was called. */
+    /** Returns whether {@link #close()} was called. */
     public boolean isClosed() {
         return closed;
     }
 
     /**
-     * Refuses new operations, lets those under way finish within the grace period, ends every handle, and stops the
-     * service's threads. Operations that were not sent by then fail as not applied, the others as unknown. Closing
-     * twice is harmless.
+     * Rejects new operations, waits for pending writes during the grace period, closes all handles and stops the
+     * service's threads. After the grace period, unsent writes fail as not applied, and sent writes fail as outcome
+     * unknown. A second call has no effect.
      */
     @Override
     public void close() {
@@ -251,43 +256,42 @@ public final class SyncService implements AutoCloseable {
             }
             closed = true;
         }
-        long end = context.time().nanos() + context.shutdownGrace().toNanos();
-        List<TopicRuntime<?>> last = runtimes.all();
-        last.forEach(TopicRuntime::rejectNewOperations);
-        last.forEach(runtime -> runtime.awaitIdle(end));
-        last.forEach(TopicRuntime::close);
-        context.close(end);
+        long deadlineNanos = context.time().nanos() + context.shutdownGrace().toNanos();
+        List<TopicRuntime<?>> openTopics = runtimes.all();
+        openTopics.forEach(TopicRuntime::rejectNewOperations);
+        openTopics.forEach(runtime -> runtime.awaitIdle(deadlineNanos));
+        openTopics.forEach(TopicRuntime::close);
+        context.close(deadlineNanos);
         if (ownsBackend) {
             context.backend().close();
         }
     }
 
-    @SuppressWarnings("unchecked") // the map holds a runtime of T under the class of T
+    @SuppressWarnings("unchecked") // each class maps to a runtime of that type
     private <T> TopicRuntime<T> runtime(Class<T> type) {
-        TopicRuntime<?> known = byClass.get(type);
-        if (known == null) {
-            known = runtime(Topic.of(type));
-            byClass.put(type, known);
+        TopicRuntime<?> runtime = byClass.get(type);
+        if (runtime == null) {
+            runtime = runtime(Topic.of(type));
+            byClass.put(type, runtime);
         }
-        return (TopicRuntime<T>) known;
+        return (TopicRuntime<T>) runtime;
     }
 
     @SuppressWarnings("unchecked") // compatible topics have the same type
     private <T> TopicRuntime<T> runtime(Topic<T> topic) {
-        TopicRuntime<?> known = runtimes.get(topic.name());
-        if (known == null) {
-            known = create(topic);
+        TopicRuntime<?> runtime = runtimes.get(topic.name());
+        if (runtime == null) {
+            runtime = create(topic);
         }
-        if (known.topic() != topic && !known.topic().serves(kept(topic))) {
+        if (runtime.topic() != topic && !runtime.topic().accepts(withDefaults(topic))) {
             throw new IllegalArgumentException("topic '" + topic.givenName()
                     + "' is already in use by this service with another type, other options or no initial value: "
-                    + known.topic() + ", now " + topic);
+                    + runtime.topic() + ", now " + topic);
         }
-        return (TopicRuntime<T>) known;
+        return (TopicRuntime<T>) runtime;
     }
 
-    /** The topic as this service keeps it. */
-    private <T> Topic<T> kept(Topic<T> topic) {
+    private <T> Topic<T> withDefaults(Topic<T> topic) {
         return topic.withDefaultRetention(context.settings().retention());
     }
 
@@ -299,12 +303,12 @@ public final class SyncService implements AutoCloseable {
             }
             return runtimes.get(topic.name(), () -> {
                 context.metrics().opened(topic.givenName());
-                return new TopicRuntime<>(kept(topic), context);
+                return new TopicRuntime<>(withDefaults(topic), context);
             });
         }
     }
 
-    /** Settings of a service. */
+    /** Configures and creates a {@link SyncService}. */
     public static final class Builder {
 
         private final SyncBackend backend;
@@ -326,69 +330,76 @@ public final class SyncService implements AutoCloseable {
             this.ownsBackend = ownsBackend;
         }
 
-        /** Names the service's threads: {@code distsync-NAME-…}. */
+        /** Sets the name in the service's thread names, {@code distsync-NAME-…}. The default is {@code sync}. */
         public Builder name(String value) {
             name = Objects.requireNonNull(value, "name");
             return this;
         }
 
-        /** How values become bytes; JSON if not set. */
+        /** Sets the codec that converts values to bytes. The default is JSON. */
         public Builder codec(Codec value) {
             codec = Objects.requireNonNull(value, "codec");
             return this;
         }
 
-        /** Where measurements go. */
+        /** Sets the receiver of measurements. By default, nothing is measured. */
         public Builder metrics(SyncMetrics value) {
             metrics = Objects.requireNonNull(value, "metrics");
             return this;
         }
 
-        /** What follows calls on their way to the store and to listeners. Default: nothing does. */
+        /** Sets the tracing of writes and listener calls. By default, nothing is traced. */
         public Builder tracing(SyncTracing value) {
             tracing = Objects.requireNonNull(value, "tracing");
             return this;
         }
 
-        /** The clock deadlines are measured by. */
+        /** Sets the clock for deadlines. The default is the system clock. */
         public Builder time(TimeSource value) {
             time = Objects.requireNonNull(value, "time");
             return this;
         }
 
-        /** Deadline of an operation, retries included; 1 ms to 1 day. */
+        /** Sets the time limit of an operation, including retries: 1 ms to 1 day, 5 seconds by default. */
         public Builder timeout(Duration value) {
             timeout = inRange("timeout", value, Duration.ofMillis(1), Duration.ofDays(1));
             return this;
         }
 
-        /** How long {@link SyncService#close()} waits for operations under way, and for running listeners; 0 to 1 hour. */
+        /**
+         * Sets how long {@link SyncService#close()} waits for pending writes and running listeners: 0 to 1 hour, 10
+         * seconds by default.
+         */
         public Builder shutdownGrace(Duration value) {
             shutdownGrace = inRange("shutdownGrace", value, Duration.ZERO, Duration.ofHours(1));
             return this;
         }
 
-        /** How often an operation may lose against other writers before it fails; at least 1. */
+        /** Sets the number of conflicts after which an operation fails: at least 1, and 1,000 by default. */
         public Builder maxConflicts(int value) {
             maxConflicts = inRange("maxConflicts", value, 1, Integer.MAX_VALUE);
             return this;
         }
 
-        /** Changes an {@link Delivery#EVERY} listener may lag behind before it is reset; 256 to 1,048,576. */
+        /**
+         * Sets the number of changes by which a {@link Delivery#EVERY} listener may lag before it is reset: 256 to
+         * 1,048,576, and 1,024 by default.
+         */
         public Builder listenerBuffer(int value) {
             listenerBuffer = inRange("listenerBuffer", value, 256, 1 << 20);
             return this;
         }
 
-        /** What the logs of topics keep that do not say so themselves ({@link Topic#withRetention}). */
+        /** Sets the log retention of topics that do not use {@link Topic#withRetention}. */
         public Builder defaultRetention(TopicOptions.Retention value) {
             retention = Objects.requireNonNull(value, "retention");
             return this;
         }
 
         /**
-         * In local mode, refuses values of a type that could not be stored in Redis. Without it the service logs a warning at
-         * the first such value. Other modes always refuse them. Useful in tests.
+         * Sets whether local mode rejects values that could not be stored in Redis, which is useful in tests. By
+         * default, local mode only logs a warning for the first such value of a type. Other modes always reject these
+         * values.
          */
         public Builder strictTypes(boolean value) {
             strictTypes = value;

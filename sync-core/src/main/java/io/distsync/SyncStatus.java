@@ -7,9 +7,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a service is doing at this moment; for health, metrics and operators.
+ * The current status of a service, for health checks, metrics and operators.
  *
- * @param topics every topic this service has used, by name
+ * @param topics the topics that the service uses, sorted by name
  */
 public record SyncStatus(BackendInfo backend, List<TopicStatus> topics) {
 
@@ -17,17 +17,17 @@ public record SyncStatus(BackendInfo backend, List<TopicStatus> topics) {
         topics = List.copyOf(topics);
     }
 
-    /** Calls that wait for their outcome, over all topics. */
+    /** Returns the number of writes that wait for their outcome, across all topics. */
     public long pendingUpdates() {
         return topics.stream().mapToLong(TopicStatus::pendingUpdates).sum();
     }
 
-    /** Topics that are followed. */
+    /** Returns the number of topics that have a local view. */
     public long followedTopics() {
         return topics.stream().filter(TopicStatus::isFollowed).count();
     }
 
-    /** Topics that are followed and not current. */
+    /** Returns the topics whose local view is not current. */
     public List<TopicStatus> notCurrent() {
         return topics.stream()
                 .filter(topic -> topic.feed() != null && !topic.feed().isCurrent())
@@ -35,15 +35,15 @@ public record SyncStatus(BackendInfo backend, List<TopicStatus> topics) {
     }
 
     /**
-     * One topic.
+     * The status of one topic.
      *
-     * @param version the newest version this service knows
-     * @param value the newest value it knows, or {@code null}; for operators who are allowed to see values
-     * @param feed how the local view stands, or {@code null} if the topic is not followed
-     * @param position how far the local view has got, or {@code null} if the topic is not followed
-     * @param currentAsOf when the view was last known to be current, or {@code null} if it is current, never was, or is
-     *     not followed
-     * @param pendingUpdates calls that wait for their outcome
+     * @param version the newest version that this service knows
+     * @param value the newest known value, or {@code null}. Show it only to operators who may see values
+     * @param feed the status of the local view, or {@code null} if there is no view
+     * @param position the version that the local view has reached, or {@code null} if there is no view
+     * @param currentAsOf when the view was last known to be current, or {@code null} if the view is current, was never
+     *     current or does not exist
+     * @param pendingUpdates the number of writes that wait for their outcome
      */
     public record TopicStatus(
             String name,
@@ -60,20 +60,20 @@ public record SyncStatus(BackendInfo backend, List<TopicStatus> topics) {
             listeners = List.copyOf(listeners);
         }
 
-        /** Whether a local view of the topic is kept. */
+        /** Returns whether the service keeps a local view of the topic. */
         public boolean isFollowed() {
             return feed != null;
         }
     }
 
     /**
-     * One listener.
+     * The status of one listener.
      *
-     * @param name what it was registered as, or its class
-     * @param lag changes published and not yet delivered to it
-     * @param delivered calls that returned
-     * @param failed calls that threw
-     * @param resets how often it was reset
+     * @param name the listener's registered name, or the name of its class
+     * @param lag the number of published changes that the listener has not yet received
+     * @param delivered the number of calls that returned normally
+     * @param failed the number of calls that threw an exception
+     * @param resets the number of resets
      */
     public record ListenerStatus(String name, Delivery delivery, long lag, long delivered, long failed, long resets) {}
 }

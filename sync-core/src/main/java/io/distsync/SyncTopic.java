@@ -7,8 +7,8 @@ import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 
 /**
- * Names the topic whose state is of the annotated type, so that the type alone identifies it. If the type has a
- * constructor without arguments (of any visibility), what it makes is the initial value.
+ * Binds the annotated type to a topic, so the type alone identifies that topic. If the type has a no-argument
+ * constructor of any visibility, that constructor creates the initial value.
  */
 @Documented
 @Target(ElementType.TYPE)

@@ -4,13 +4,13 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Follows calls on their way to the store, and their changes to the listeners on other nodes. What a call says of itself
- * ({@link Span#headers()}) travels with its changes. Methods are called on the threads that do the work, so they must be quick,
- * must not block and must not throw.
+ * Traces writes from the caller to the store and on to the listeners of other nodes. The {@linkplain Span#headers()
+ * headers} of a call are propagated with its changes. The service calls these methods on its working threads, so they
+ * must return quickly, must not block and must not throw.
  */
 public interface SyncTracing {
 
-    /** Follows nothing, and lets the service take the shorter ways. */
+    /** Traces nothing, which allows the service to use its fast paths. */
     SyncTracing NONE = new SyncTracing() {
         @Override
         public boolean isEnabled() {
@@ -18,13 +18,13 @@ public interface SyncTracing {
         }
     };
 
-    /** Whether anything is to be followed at all. */
+    /** Returns whether the service should trace. */
     default boolean isEnabled() {
         return true;
     }
 
     /**
-     * A call begins that may change its topic. On the thread of the caller; it may end on any other.
+     * Starts the span of a write, on the caller's thread. The span may end on any thread.
      *
      * @param operation {@code update}, {@code send}, {@code delete}, {@code compare_and_set} or {@code commit}
      */
@@ -33,22 +33,22 @@ public interface SyncTracing {
     }
 
     /**
-     * A commit is handed to the store; each attempt by itself. On any thread.
+     * Starts the span of a commit, on any thread. Each retry has its own span.
      *
-     * @param first the span of the first call it carries
-     * @param calls how many it carries
+     * @param first the span of the first call in the commit
+     * @param calls the number of calls in the commit
      */
     default Span commit(String topic, Span first, int calls) {
         return Span.NONE;
     }
 
     /**
-     * Calls a listener, on this thread.
+     * Calls a listener on the current thread.
      *
-     * @param listener its name
-     * @param headers of the change it is told, of the first that has any if there are several; empty for a state that is not
-     *     told as a change
-     * @param call does it; to be run once, and what it throws is to be passed on
+     * @param listener the listener's name
+     * @param headers the headers of the first delivered change that has headers. Empty if the listener receives a state
+     *     instead of a change
+     * @param call the listener call. Implementations must run it exactly once and propagate its exceptions
      */
     default void deliver(String topic, String listener, Map<String, String> headers, Call call) throws Exception {
         call.run();
@@ -57,32 +57,32 @@ public interface SyncTracing {
     /** A call of a listener. */
     @FunctionalInterface
     interface Call {
-        /** Calls it. */
+        /** Calls the listener. */
         void run() throws Exception;
     }
 
-    /** Something that takes time. */
+    /** A traced unit of work. */
     interface Span {
 
-        /** Says nothing. */
+        /** A span that records nothing and has no headers. */
         Span NONE = new Span() {};
 
         /**
-         * Headers that travel with the changes of this call. They are taken in the order of the map; one that would break a limit
-         * of {@link io.distsync.version.Limits#checkHeaders} is left out, and the others travel. So the most important ones come
-         * first.
+         * Returns the headers to propagate with the changes of this call. The service takes them in the map's order and
+         * skips each header that would break a limit of {@link io.distsync.version.Limits#checkHeaders}. Put the most
+         * important headers first.
          */
         default Map<String, String> headers() {
             return Map.of();
         }
 
         /**
-         * It is over. Called once.
+         * Ends the span. The service calls this method once.
          *
-         * @param outcome of a call {@code applied}, {@code conflict} (a comparison that failed), {@code not_applied}, {@code
-         *     unknown} or {@code failed} (by an argument or a function); of a commit {@code committed}, {@code conflict}, {@code too_old} or
-         *     {@code failed}
-         * @param failure what the caller is told, if it failed
+         * @param outcome for a call: {@code applied}, {@code conflict} (a failed comparison), {@code not_applied},
+         *     {@code unknown} or {@code failed} (a bad argument or an exception from the function). For a commit:
+         *     {@code committed}, {@code conflict}, {@code too_old} or {@code failed}
+         * @param failure the exception, or {@code null} if there was none
          */
         default void end(String outcome, @Nullable Throwable failure) {}
     }

@@ -13,12 +13,12 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A topic is the name of one synchronised state or collection, with the type of its values and how it is kept. It is
- * the unit of ordering and of atomicity. Immutable; the {@code with} methods return copies.
+ * Describes one synchronised state or collection: its name, its value type and its storage options. A topic is the unit
+ * of ordering and atomicity. Instances are immutable, and the {@code with} methods return copies.
  *
- * <p>Values must be immutable (records are). The library hands the same object to everybody and never copies it.
+ * <p>Values must be immutable too, because the library passes the same object to all readers without copying it.
  *
- * @param <T> type of the state, or of the values of a map
+ * @param <T> the type of the state, or of the values of a map
  */
 public final class Topic<T> {
 
@@ -27,9 +27,9 @@ public final class Topic<T> {
     private final @Nullable Supplier<? extends T> initial;
     private final boolean conflated;
     private final TopicOptions options;
-    private final boolean retentionChosen;
+    private final boolean hasOwnRetention;
 
-    /** Made with the first question, like the hash code of a {@link String}. */
+    /** Computed lazily with a benign race, like the hash code of a {@link String}. */
     private @Nullable String givenName;
 
     private Topic(
@@ -38,17 +38,17 @@ public final class Topic<T> {
             @Nullable Supplier<? extends T> initial,
             boolean conflated,
             TopicOptions options,
-            boolean retentionChosen) {
+            boolean hasOwnRetention) {
         this.name = Limits.checkTopic(name);
         this.type = Objects.requireNonNull(type, "type");
         this.initial = initial;
         this.conflated = conflated;
         this.options = options;
-        this.retentionChosen = retentionChosen;
+        this.hasOwnRetention = hasOwnRetention;
     }
 
     /**
-     * A topic without an initial value.
+     * Returns a topic without an initial value.
      *
      * @throws IllegalArgumentException if the name is not a valid topic name
      */
@@ -56,15 +56,15 @@ public final class Topic<T> {
         return new Topic<>(name, type, null, false, TopicOptions.defaults(), false);
     }
 
-    /** A topic whose values are of a generic type; the caller vouches that {@code T} is that type. */
+    /** Returns a topic with a generic value type. The caller must ensure that {@code T} is that type. */
     public static <T> Topic<T> ofGeneric(String name, Type type) {
         return new Topic<>(name, type, null, false, TopicOptions.defaults(), false);
     }
 
     /**
-     * The topic named by the type's {@link SyncTopic} annotation.
+     * Returns the topic that the type's {@link SyncTopic} annotation names.
      *
-     * @throws IllegalArgumentException if the type is not annotated, or the name is not a valid topic name
+     * @throws IllegalArgumentException if the type is not annotated, or if the name is not a valid topic name
      */
     public static <T> Topic<T> of(Class<T> type) {
         SyncTopic annotation = type.getAnnotation(SyncTopic.class);
@@ -83,65 +83,70 @@ public final class Topic<T> {
     }
 
     /**
-     * A topic of another name, kept the same way: one type, many topics ({@code "room:42"}).
+     * Returns a copy with another name, so one definition can serve many topics such as {@code "room:42"}.
      *
      * @throws IllegalArgumentException if the name is not a valid topic name
      */
     public Topic<T> withName(String other) {
-        return new Topic<>(other, type, initial, conflated, options, retentionChosen);
+        return new Topic<>(other, type, initial, conflated, options, hasOwnRetention);
     }
 
     /**
-     * The same topic with an initial value: what the state is while nothing is stored. Called on each use. Of several
-     * initial values for one name a service keeps that of the topic it was used with first; a first use without any makes
-     * it refuse later ones.
+     * Returns a copy with an initial value, which is the state while nothing is stored. The supplier is called each
+     * time the value is needed.
+     *
+     * <p>A service keeps the supplier from its first use of a topic name. If that first topic had no initial value, the
+     * service rejects later topics of that name that declare an initial value.
      */
     public Topic<T> withInitial(Supplier<? extends T> value) {
-        return new Topic<>(name, type, Objects.requireNonNull(value, "value"), conflated, options, retentionChosen);
+        return new Topic<>(name, type, Objects.requireNonNull(value, "value"), conflated, options, hasOwnRetention);
     }
 
     /**
-     * The same topic, but updates that one node combines may share one revision: only the last of them is stored and
-     * broadcast, and all their callers get its version. Each function is still applied once, in order.
+     * Returns a copy in which the updates of one batch may share a revision. Only the last value is stored and
+     * broadcast, and all callers receive its version. Each function is still applied once, in order.
      */
     public Topic<T> withConflation() {
-        return new Topic<>(name, type, initial, true, options, retentionChosen);
+        return new Topic<>(name, type, initial, true, options, hasOwnRetention);
     }
 
-    /** The same topic with another retention of its log. */
+    /** Returns a copy with the given log retention. */
     public Topic<T> withRetention(TopicOptions.Retention retention) {
         return new Topic<>(name, type, initial, conflated, options.withRetention(retention), true);
     }
 
-    /** The same topic, but its log names changed keys without their values: for large values that few nodes read. */
+    /** Returns a copy whose log records keys without values. Use it for large values that few nodes read. */
     public Topic<T> withKeysOnlyLog() {
-        return new Topic<>(name, type, initial, conflated, options.withLogPayloads(false), retentionChosen);
+        return new Topic<>(name, type, initial, conflated, options.withLogPayloads(false), hasOwnRetention);
     }
 
-    /** The same topic, but dropped as a whole when it was not used for so long; for rooms, locks and the like. */
+    /**
+     * Returns a copy that the store deletes entirely after the given idle time. Use it for short-lived topics such as
+     * rooms or locks.
+     */
     public Topic<T> withIdleExpiry(Duration idle) {
-        return new Topic<>(name, type, initial, conflated, options.withIdleMillis(idle.toMillis()), retentionChosen);
+        return new Topic<>(name, type, initial, conflated, options.withIdleMillis(idle.toMillis()), hasOwnRetention);
     }
 
     public String name() {
         return name;
     }
 
-    /** The name for people, on one line: that of a lock, for example, as it was given and not as the store has it. */
+    /** Returns the name for messages and meters: on one line, and without the escaping that the store uses. */
     String givenName() {
-        String known = givenName;
-        if (known == null) {
-            known = Text.printable(TopicName.given(name));
-            givenName = known;
+        String cached = givenName;
+        if (cached == null) {
+            cached = Text.printable(TopicName.given(name));
+            givenName = cached;
         }
-        return known;
+        return cached;
     }
 
     public Type type() {
         return type;
     }
 
-    /** Whether updates may share a revision. */
+    /** Returns whether updates may share a revision. */
     public boolean conflated() {
         return conflated;
     }
@@ -150,14 +155,14 @@ public final class Topic<T> {
         return options;
     }
 
-    /** The topic with the retention of its service, unless it has chosen one itself. */
+    /** Applies the service's default retention, unless the topic sets its own. */
     Topic<T> withDefaultRetention(TopicOptions.Retention retention) {
-        return retentionChosen || options.retention().equals(retention)
+        return hasOwnRetention || options.retention().equals(retention)
                 ? this
                 : new Topic<>(name, type, initial, conflated, options.withRetention(retention), false);
     }
 
-    /** Makes the initial value, or returns {@code null} if the topic declares none. */
+    /** Creates the initial value, or returns {@code null} if the topic declares none. */
     @Nullable
     T initial() {
         if (initial == null) {
@@ -166,8 +171,8 @@ public final class Topic<T> {
         return Objects.requireNonNull(initial.get(), () -> "initial value of topic '" + name + "' must not be null");
     }
 
-    /** Whether a service that keeps this topic may also be used with the other one: it would be kept the same way. */
-    boolean serves(Topic<?> other) {
+    /** Returns whether a service that already uses this definition also accepts the other definition. */
+    boolean accepts(Topic<?> other) {
         return (initial != null || other.initial == null)
                 && name.equals(other.name)
                 && type.equals(other.type)

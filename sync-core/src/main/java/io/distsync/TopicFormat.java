@@ -16,10 +16,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The format of one topic's values: makes what users see of what the store holds, and the reverse, and names the topic
- * when it cannot.
+ * Converts between one topic's stored payloads and the values that applications see. Adds the topic's name to errors.
  *
- * @param limits what the backend takes
+ * @param limits whether the backend serializes values, and its size limit
  */
 record TopicFormat<T>(Topic<T> topic, SharedFormats.Shared<T> values, BackendInfo limits) implements PayloadFormat<T> {
 
@@ -43,10 +42,11 @@ record TopicFormat<T>(Topic<T> topic, SharedFormats.Shared<T> values, BackendInf
     }
 
     /**
-     * The payload of a value; encoded already if the backend wants bytes.
+     * Returns the payload of a value. Encodes the value immediately if the backend stores bytes.
      *
-     * @param replaced what an update puts the value in the place of; {@code null} if it does not depend on that
-     * @throws IllegalArgumentException if it alone is over the limit of a commit, or cannot be encoded
+     * @param replaced the payload that an update replaces, or {@code null} if the value does not depend on a stored
+     *     value
+     * @throws IllegalArgumentException if the value exceeds the size limit of a commit or cannot be encoded
      * @throws io.distsync.error.NotAppliedException if the update would remove properties that the type does not know
      */
     Payload payload(T value, @Nullable Payload replaced) {
@@ -73,11 +73,11 @@ record TopicFormat<T>(Topic<T> topic, SharedFormats.Shared<T> values, BackendInf
     }
 
     /**
-     * Refuses a commit that is too large to be sent.
+     * Checks the total size of a commit's payloads.
      *
-     * @throws IllegalArgumentException if these payloads together are over the limit of a commit
+     * @throws IllegalArgumentException if the total exceeds the limit
      */
-    void requireSmall(List<Mutation> mutations) {
+    void requireWithinSizeLimit(List<Mutation> mutations) {
         if (!limits.serializes()) {
             return;
         }
@@ -92,16 +92,16 @@ record TopicFormat<T>(Topic<T> topic, SharedFormats.Shared<T> values, BackendInf
         }
     }
 
-    /** The same failure, with the change it was met at. */
+    /** Wraps the failure in an exception that also names the version. */
     static UndecodableStateException at(Version version, UndecodableStateException reason) {
         return new UndecodableStateException("revision " + version + " of " + reason.getMessage(), reason);
     }
 
     /**
-     * The value an update of an entry starts from.
+     * Returns the value to pass to an update function.
      *
-     * @throws AbsentStateException if there is none, and no initial one
-     * @throws UndecodableStateException if it cannot be decoded
+     * @throws AbsentStateException if the entry is absent and the topic has no initial value
+     * @throws UndecodableStateException if the payload cannot be decoded
      */
     T startingValue(String key, @Nullable Payload payload) {
         if (payload != null) {
@@ -116,8 +116,8 @@ record TopicFormat<T>(Topic<T> topic, SharedFormats.Shared<T> values, BackendInf
         return initial;
     }
 
-    /** Nothing, since the change of that version. */
-    @SuppressWarnings("NullAway") // a Versioned that is not present may hold no value
+    /** Returns the state of an entry that has been absent since the given version. */
+    @SuppressWarnings("NullAway") // the value of an absent entry may be null
     Versioned<T> absent(Version version) {
         return new Versioned<>(topic.initial(), version, false);
     }
@@ -126,7 +126,7 @@ record TopicFormat<T>(Topic<T> topic, SharedFormats.Shared<T> values, BackendInf
         return new Versioned<>(entry.payload().value(this), entry.version(), true);
     }
 
-    /** What a change left behind; of a topic that logs keys only, a written value is missing. */
+    /** Returns the entry's state after the change. A put has a null value if the topic logs keys only. */
     @SuppressWarnings("NullAway")
     Versioned<T> versioned(Change change) {
         Payload payload = change.payload();

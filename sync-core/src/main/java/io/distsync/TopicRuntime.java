@@ -17,19 +17,19 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** What one service has of one topic: its pipeline and, while somebody holds a handle, its replica. */
+/** A service's state for one topic: the update pipeline and, while a handle is open, the replica. */
 final class TopicRuntime<T> {
 
     /*
-     * Threads. The monitor guards the coming and going of the replica; it is never held while the backend is called, nor
-     * by a callback of it.
+     * Threads. The monitor guards the creation and removal of the replica. It is never held during a call to the
+     * backend or during a callback from the backend.
      */
 
     private static final Logger log = LoggerFactory.getLogger(TopicRuntime.class);
-    private static final String SINGLE = "";
+    private static final String STATE_KEY = "";
 
     private final UpdatePipeline<T> pipeline;
-    private final Members<AutoCloseable> open = new Members<>();
+    private final Members<AutoCloseable> openHandles = new Members<>();
     private @Nullable Replica<T> replica;
 
     TopicRuntime(Topic<T> topic, ServiceContext context) {
@@ -56,58 +56,57 @@ final class TopicRuntime<T> {
     // --- the single state -------------------------------------------------------------------------------------------
 
     Versioned<T> update(UnaryOperator<T> update) {
-        return pipeline.update(SINGLE, update, LeaseRule.keep());
+        return pipeline.update(STATE_KEY, update, LeaseRule.keep());
     }
 
     CompletableFuture<Versioned<T>> updateAsync(UnaryOperator<T> update) {
-        return new Operations.Update<>(pipeline, SINGLE, update, LeaseRule.keep()).start();
+        return new Operations.Update<>(pipeline, STATE_KEY, update, LeaseRule.keep()).start();
     }
 
     Versioned<T> send(T state) {
-        return sending(state).run();
+        return sendOperation(state).run();
     }
 
     CompletableFuture<Versioned<T>> sendAsync(T state) {
-        return sending(state).start();
+        return sendOperation(state).start();
     }
 
-    private Operation<T, Versioned<T>> sending(T state) {
-        return new Operations.Send<>(pipeline, SINGLE, nonNull(state), LeaseRule.none());
+    private Operation<T, Versioned<T>> sendOperation(T state) {
+        return new Operations.Send<>(pipeline, STATE_KEY, nonNull(state), LeaseRule.none());
     }
 
     CasResult<T> compareAndSet(Version expected, T state) {
-        return comparing(expected, state).run();
+        return compareAndSetOperation(expected, state).run();
     }
 
     CompletableFuture<CasResult<T>> compareAndSetAsync(Version expected, T state) {
-        return comparing(expected, state).start();
+        return compareAndSetOperation(expected, state).start();
     }
 
-    private Operation<T, CasResult<T>> comparing(Version expected, T state) {
+    private Operation<T, CasResult<T>> compareAndSetOperation(Version expected, T state) {
         Objects.requireNonNull(expected, "expected");
-        return new Operations.CompareAndSet<>(pipeline, SINGLE, expected, nonNull(state), LeaseRule.keep());
+        return new Operations.CompareAndSet<>(pipeline, STATE_KEY, expected, nonNull(state), LeaseRule.keep());
     }
 
     boolean delete() {
-        return new Operations.Delete<>(pipeline, SINGLE).run();
+        return new Operations.Delete<>(pipeline, STATE_KEY).run();
     }
 
     CompletableFuture<Boolean> deleteAsync() {
-        return new Operations.Delete<>(pipeline, SINGLE).start();
+        return new Operations.Delete<>(pipeline, STATE_KEY).start();
     }
 
     Optional<Versioned<T>> fetch() {
-        return fetching(SINGLE).run();
+        return fetchOperation(STATE_KEY).run();
     }
 
     CompletableFuture<Optional<Versioned<T>>> fetchAsync() {
-        return fetching(SINGLE).start();
+        return fetchOperation(STATE_KEY).start();
     }
 
-    // --- for maps too -----------------------------------------------------------------------------------------------
+    // --- shared with maps -------------------------------------------------------------------------------------------
 
-    /** Reads one entry from the store. */
-    Operation<T, Optional<Versioned<T>>> fetching(String key) {
+    Operation<T, Optional<Versioned<T>>> fetchOperation(String key) {
         return new ReadOperation<T, Page, Optional<Versioned<T>>>(
                 pipeline,
                 () -> context().backend().read(topic().name(), Selection.keys(key)),
@@ -143,17 +142,17 @@ final class TopicRuntime<T> {
         return new DefaultSyncMap<>(this);
     }
 
-    /** Keeps something that has to be closed with the service. */
+    /** Registers a handle to be closed with the service. */
     <C extends AutoCloseable> C track(C closeable) {
-        open.add(closeable);
+        openHandles.add(closeable);
         return closeable;
     }
 
     void untrack(AutoCloseable closeable) {
-        open.remove(closeable);
+        openHandles.remove(closeable);
     }
 
-    /** The replica, which begins to follow if nobody held it; each call needs one {@link #release}. */
+    /** Returns the replica, and subscribes it on first use. Each call needs one matching {@link #release}. */
     Replica<T> acquire() {
         if (!topic().options().logPayloads()) {
             throw new IllegalArgumentException("topic '" + topic().givenName()
@@ -209,17 +208,17 @@ final class TopicRuntime<T> {
         Version version = pipeline.cache().head();
         Object value = null;
         FeedStatus feed = null;
-        Version fed = null;
+        Version position = null;
         Instant asOf = null;
         if (view != null) {
-            fed = view.position();
-            version = fed.isNewerThan(version) ? fed : version;
+            position = view.position();
+            version = position.isNewerThan(version) ? position : version;
             value = view.current().value();
             feed = view.status();
             asOf = view.currentAsOf();
         }
         List<SyncStatus.ListenerStatus> listeners = new ArrayList<>();
-        for (AutoCloseable each : open.list()) {
+        for (AutoCloseable each : openHandles.list()) {
             if (each instanceof ListenerHolder holder) {
                 listeners.addAll(holder.listeners());
             }
@@ -230,7 +229,7 @@ final class TopicRuntime<T> {
                 version,
                 value,
                 feed,
-                fed,
+                position,
                 asOf,
                 pipeline.pendingCount(),
                 listeners);
@@ -246,10 +245,10 @@ final class TopicRuntime<T> {
 
     void close() {
         pipeline.close();
-        closeAll(open.list());
+        closeAll(openHandles.list());
     }
 
-    /** Closes what callers have left open. */
+    /** Closes each handle and logs any failure. */
     void closeAll(Collection<AutoCloseable> handles) {
         for (AutoCloseable each : List.copyOf(handles)) {
             try {
@@ -258,7 +257,7 @@ final class TopicRuntime<T> {
                 LogEvent.HANDLE_NOT_CLOSED
                         .on(log)
                         .setCause(e)
-                        .log("topic '{}': a handle could not be closed", topic().givenName());
+                        .log("Failed to close a handle of topic '{}'", topic().givenName());
             }
         }
     }

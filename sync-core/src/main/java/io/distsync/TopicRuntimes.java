@@ -10,47 +10,52 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a service has of the topics it has used, by name. Of topics that the store drops when they are idle there may be any
- * number, one for each order, say; such a one is kept for as long as somebody uses it: has a map, a handle or a follower of
- * it, or an operation under way. All others are kept for good.
+ * The {@link TopicRuntime}s of a service, by topic name.
+ *
+ * <p>An application may use any number of topics with an idle expiry, for example one topic per order. Their runtimes
+ * are weakly referenced and live only while a map, handle, subscription or pending operation uses them. All other
+ * runtimes live as long as the service.
  */
 final class TopicRuntimes {
 
     /*
-     * Threads. The map is shared; a topic is made within its compute. The garbage collector finds what nobody uses any more. The
-     * next call that makes a topic or lists them all removes its name.
+     * Threads. Any thread may call any method. A runtime is created inside ConcurrentHashMap.compute. After the garbage
+     * collector clears a reference, the next call that creates or lists runtimes removes its name.
      */
 
-    private final ConcurrentHashMap<String, Slot> slots = new ConcurrentHashMap<>();
-    private final ReferenceQueue<TopicRuntime<?>> unused = new ReferenceQueue<>();
+    private final ConcurrentHashMap<String, RuntimeReference> references = new ConcurrentHashMap<>();
+    private final ReferenceQueue<TopicRuntime<?>> cleared = new ReferenceQueue<>();
 
-    private static final class Slot extends WeakReference<@Nullable TopicRuntime<?>> {
+    private static final class RuntimeReference extends WeakReference<@Nullable TopicRuntime<?>> {
 
         private final String name;
 
-        @SuppressWarnings("UnusedVariable") // for the garbage collector
-        private final @Nullable TopicRuntime<?> kept;
+        @SuppressWarnings("UnusedVariable") // prevents garbage collection
+        private final @Nullable TopicRuntime<?> pinned;
 
-        Slot(TopicRuntime<?> runtime, ReferenceQueue<TopicRuntime<?>> unused) {
-            super(runtime, unused);
+        RuntimeReference(TopicRuntime<?> runtime, ReferenceQueue<TopicRuntime<?>> cleared) {
+            super(runtime, cleared);
             name = runtime.topic().name();
-            kept = runtime.topic().options().idleMillis() == Long.MAX_VALUE ? runtime : null;
+            pinned = runtime.topic().options().idleMillis() == Long.MAX_VALUE ? runtime : null;
         }
     }
 
     @Nullable
     TopicRuntime<?> get(String name) {
-        Slot slot = slots.get(name);
-        return slot == null ? null : slot.get();
+        RuntimeReference reference = references.get(name);
+        return reference == null ? null : reference.get();
     }
 
-    /** The one of that name; made if there is none. */
-    TopicRuntime<?> get(String name, Supplier<TopicRuntime<?>> maker) {
-        forgetUnused();
+    /** Returns the topic's runtime, and creates it if necessary. */
+    TopicRuntime<?> get(String name, Supplier<TopicRuntime<?>> factory) {
+        removeCleared();
         while (true) {
-            TopicRuntime<?> runtime = slots.compute(
+            TopicRuntime<?> runtime = references
+                    .compute(
                             name,
-                            (same, slot) -> slot == null || slot.get() == null ? new Slot(maker.get(), unused) : slot)
+                            (key, reference) -> reference == null || reference.get() == null
+                                    ? new RuntimeReference(factory.get(), cleared)
+                                    : reference)
                     .get();
             if (runtime != null) {
                 return runtime;
@@ -58,23 +63,22 @@ final class TopicRuntimes {
         }
     }
 
-    private void forgetUnused() {
-        for (Reference<?> each = unused.poll(); each != null; each = unused.poll()) {
-            Slot slot = (Slot) each;
-            slots.remove(slot.name, slot);
+    private void removeCleared() {
+        for (Reference<?> each = cleared.poll(); each != null; each = cleared.poll()) {
+            RuntimeReference reference = (RuntimeReference) each;
+            references.remove(reference.name, reference);
         }
     }
 
-    /** How many names are remembered. */
     int size() {
-        forgetUnused();
-        return slots.size();
+        removeCleared();
+        return references.size();
     }
 
     List<TopicRuntime<?>> all() {
-        forgetUnused();
-        return slots.values().stream()
-                .<TopicRuntime<?>>map(Slot::get)
+        removeCleared();
+        return references.values().stream()
+                .<TopicRuntime<?>>map(RuntimeReference::get)
                 .filter(Objects::nonNull)
                 .toList();
     }

@@ -1,4 +1,4 @@
-/** Versioned shared state: the service, its topics, and what applications hold of them. */
+/** Versioned shared state: the service, its topics, and the views and maps that applications use. */
 @NullMarked
 package io.distsync;
 

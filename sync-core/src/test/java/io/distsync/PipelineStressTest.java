@@ -10,7 +10,7 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.RepeatedTest;
 import org.junit.jupiter.api.Timeout;
 
-/** Many callers on one topic of a store whose answers come from another thread. */
+/** Runs many callers against one topic of a store that replies on another thread. */
 @Timeout(120)
 class PipelineStressTest {
 
@@ -19,16 +19,16 @@ class PipelineStressTest {
 
     @RepeatedTest(5)
     @DisplayName("S33: every update of 50 threads is applied once, with one commit in flight at a time")
-    void everyUpdateOnce() {
-        AtomicInteger underWay = new AtomicInteger();
-        AtomicInteger most = new AtomicInteger();
+    void everyUpdateIsAppliedOnce() {
+        AtomicInteger inFlight = new AtomicInteger();
+        AtomicInteger maxInFlight = new AtomicInteger();
         ExecutorService wire = Executors.newSingleThreadExecutor(work -> new Thread(work, "wire"));
         Fault arrival = (commit, store) -> {
-            underWay.decrementAndGet();
+            inFlight.decrementAndGet();
             return store.apply(commit);
         };
         Fault slow = (commit, store) -> {
-            most.accumulateAndGet(underWay.incrementAndGet(), Math::max);
+            maxInFlight.accumulateAndGet(inFlight.incrementAndGet(), Math::max);
             return Fault.over(wire, arrival).play(commit, store);
         };
         try (Nodes nodes = new Nodes(new ScriptedFixture(connection -> connection.always(slow)))) {
@@ -43,7 +43,7 @@ class PipelineStressTest {
 
             assertThat(node.fetchLatest(topic).orElseThrow().value()).isEqualTo(Counter.of(CALLERS * UPDATES));
             assertThat(nodes.head(topic).revision()).isEqualTo(CALLERS * UPDATES);
-            assertThat(most).hasValue(1);
+            assertThat(maxInFlight).hasValue(1);
         } finally {
             wire.shutdown();
         }

@@ -14,7 +14,7 @@ class PropagatedHeadersTest {
     private final Map<String, String> headers = new LinkedHashMap<>();
 
     @Test
-    void headersWithinTheLimitsTravel() {
+    void headersWithinTheLimitsArePropagated() {
         headers.put("traceparent", TRACE);
         headers.put("tracestate", "vendor=value");
         assertThat(PropagatedHeaders.of(headers)).isEqualTo(headers);
@@ -30,7 +30,7 @@ class PropagatedHeadersTest {
     }
 
     @Test
-    void firstHeadersComeFirstIfThereAreTooMany() {
+    void earlierHeadersWinIfThereAreTooMany() {
         headers.put("traceparent", TRACE);
         for (int i = 0; i < Limits.MAX_HEADERS; i++) {
             headers.put("field-" + i, "");

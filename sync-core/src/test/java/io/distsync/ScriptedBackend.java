@@ -39,8 +39,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One node's connection to a real store, with faults on command: requests and replies are lost, held back, repeated or
- * refused, feeds lag, the whole connection breaks. Payloads cross it as bytes.
+ * One node's connection to a store, with fault injection. A test can lose, hold, duplicate or reject commits, delay
+ * feeds and break the connection. Payloads cross the connection as bytes.
  */
 final class ScriptedBackend implements SyncBackend {
 
@@ -49,8 +49,8 @@ final class ScriptedBackend implements SyncBackend {
     private final Deque<Fault> script = new ArrayDeque<>();
     private final AtomicInteger reads = new AtomicInteger();
     private final List<Commit> attempts = new CopyOnWriteArrayList<>();
-    private final Set<Feed> feeds = ConcurrentHashMap.newKeySet();
-    private Fault otherwise = Fault.pass();
+    private final Set<ScriptedFeed> feeds = ConcurrentHashMap.newKeySet();
+    private Fault defaultFault = Fault.pass();
     private boolean cut;
     private volatile @Nullable Instant cutSince;
     private boolean held;
@@ -62,89 +62,89 @@ final class ScriptedBackend implements SyncBackend {
 
     // --- the script -------------------------------------------------------------------------------------------------
 
-    /** What happens to the next commits, one each; those after them pass. */
+    /** Applies one fault to each of the next commits, in order. */
     synchronized void next(Fault... faults) {
         script.addAll(List.of(faults));
     }
 
-    /** What happens to every commit from now on. */
+    /** Applies the fault to all further commits. */
     synchronized void always(Fault fault) {
         script.clear();
-        otherwise = fault;
+        defaultFault = fault;
     }
 
-    /** The commits that were tried, repeats included. */
+    /** Returns the attempted commits, including retries. */
     List<Commit> attempts() {
         return List.copyOf(attempts);
     }
 
-    /** How many reads were tried. */
+    /** Returns the number of attempted reads. */
     int reads() {
         return reads.get();
     }
 
-    /** Breaks the connection: operations fail, feeds fall silent and say so. */
+    /** Breaks the connection. Operations fail, and feeds stop and report that they are stale. */
     synchronized void cut() {
         if (!cut) {
             cut = true;
             cutSince = TimeSource.system().instant();
-            feeds.forEach(Feed::cut);
+            feeds.forEach(ScriptedFeed::cut);
         }
     }
 
-    /** Mends the connection: feeds go on where they stopped. */
+    /** Restores the connection. Feeds resume at their last position. */
     synchronized void heal() {
         if (cut) {
             cut = false;
             cutSince = null;
-            feeds.forEach(Feed::connect);
+            feeds.forEach(ScriptedFeed::connect);
         }
     }
 
-    /** Holds back what feeds bring. */
+    /** Buffers the events of all feeds instead of delivering them. */
     synchronized void holdFeeds() {
         held = true;
         feeds.forEach(feed -> feed.hold(true));
     }
 
-    /** Delivers what was held back. */
+    /** Delivers the buffered events and stops buffering. */
     synchronized void releaseFeeds() {
         held = false;
         feeds.forEach(feed -> feed.hold(false));
     }
 
-    /** Delivers one thing that was held back, in each feed. */
+    /** Delivers one buffered event of each feed. */
     void releaseOne() {
-        feeds.forEach(Feed::deliverOne);
+        feeds.forEach(ScriptedFeed::deliverOne);
     }
 
-    /** Something that happens to a commit on its way. */
+    /** Intercepts a commit between the node and the store. */
     interface Fault {
 
         CompletionStage<CommitResult> play(Commit commit, Function<Commit, CompletionStage<CommitResult>> store);
 
-        /** Nothing special. */
+        /** Forwards the commit unchanged. */
         static Fault pass() {
             return (commit, store) -> store.apply(commit);
         }
 
-        /** Never sent. */
+        /** Fails without sending the commit. */
         static Fault unavailable() {
             return (commit, store) ->
                     CompletableFuture.failedFuture(new BackendUnavailableException("scripted: not connected"));
         }
 
-        /** Sent and lost on the way there. */
+        /** Loses the commit before it reaches the store. */
         static Fault requestLost() {
             return (commit, store) -> unknown();
         }
 
-        /** Applied, and the reply is lost. */
+        /** Applies the commit and loses the reply. */
         static Fault replyLost() {
             return (commit, store) -> store.apply(commit).thenCompose(result -> unknown());
         }
 
-        /** Something happens first. */
+        /** Runs the event before the given fault. */
         static Fault after(Runnable event, Fault then) {
             return (commit, store) -> {
                 event.run();
@@ -152,7 +152,7 @@ final class ScriptedBackend implements SyncBackend {
             };
         }
 
-        /** Something happens between the store's doing and the reply. */
+        /** Runs the event after the given fault, before the node sees the reply. */
         static Fault followedBy(Fault first, Runnable event) {
             return (commit, store) -> {
                 CompletionStage<CommitResult> stage = first.play(commit, store);
@@ -161,12 +161,12 @@ final class ScriptedBackend implements SyncBackend {
             };
         }
 
-        /** Arrives twice; the second reply is the one that is seen. */
+        /** Delivers the commit twice and returns the second reply. */
         static Fault duplicated() {
             return (commit, store) -> store.apply(commit).thenCompose(result -> store.apply(commit));
         }
 
-        /** The store no longer knows whether it has seen it. */
+        /** Replies that the commit is older than the store's request memory. */
         static Fault tooOld() {
             return (commit, store) -> store.apply(new Commit(
                             commit.topic(),
@@ -179,13 +179,13 @@ final class ScriptedBackend implements SyncBackend {
                     .thenApply(result -> new CommitResult.TooOld(result.head()));
         }
 
-        /** Commits reach the store one after another by this thread, which brings the replies, too. */
+        /** Delivers the commit and its reply on the given executor. */
         static Fault over(Executor wire, Fault then) {
             return (commit, store) -> CompletableFuture.supplyAsync(() -> then.play(commit, store), wire)
                     .thenCompose(Function.identity());
         }
 
-        /** Refused for good. */
+        /** Fails the commit with the given exception. */
         static Fault refused(RuntimeException reason) {
             return (commit, store) -> CompletableFuture.failedFuture(reason);
         }
@@ -195,7 +195,7 @@ final class ScriptedBackend implements SyncBackend {
         }
     }
 
-    /** Holds a commit back before it reaches the store, until it is let go. */
+    /** Holds a commit before it reaches the store, until the test releases it. */
     static final class Held implements Fault {
 
         private final Fault then;
@@ -227,21 +227,21 @@ final class ScriptedBackend implements SyncBackend {
         }
     }
 
-    /** Its reply is "unknown" at once, while the commit is still on its way and arrives when told to. */
+    /** Reports an unknown outcome immediately, and delivers the commit when the test calls {@link #arrive}. */
     static final class Delayed implements Fault {
 
-        private final CompletableFuture<Supplier<CompletionStage<CommitResult>>> onItsWay = new CompletableFuture<>();
+        private final CompletableFuture<Supplier<CompletionStage<CommitResult>>> delivery = new CompletableFuture<>();
 
         @Override
         public CompletionStage<CommitResult> play(
                 Commit commit, Function<Commit, CompletionStage<CommitResult>> store) {
-            onItsWay.complete(() -> store.apply(commit));
+            delivery.complete(() -> store.apply(commit));
             return Fault.unknown();
         }
 
-        /** Lets it arrive; returns what the store answers. */
+        /** Delivers the commit and returns the store's reply. */
         CommitResult arrive() {
-            return Nodes.join(Nodes.join(onItsWay).get());
+            return Nodes.join(Nodes.join(delivery).get());
         }
     }
 
@@ -256,7 +256,7 @@ final class ScriptedBackend implements SyncBackend {
                 return unavailable();
             }
             Fault scripted = script.poll();
-            fault = scripted == null ? otherwise : scripted;
+            fault = scripted == null ? defaultFault : scripted;
         }
         return fault.play(encoded(commit), store::commit);
     }
@@ -270,7 +270,7 @@ final class ScriptedBackend implements SyncBackend {
     @Override
     public CompletionStage<Page> read(String topic, Selection selection) {
         reads.incrementAndGet();
-        return isCut() ? unavailable() : store.read(topic, selection).thenApply(ScriptedBackend::reread);
+        return isCut() ? unavailable() : store.read(topic, selection).thenApply(ScriptedBackend::serialized);
     }
 
     @Override
@@ -285,12 +285,12 @@ final class ScriptedBackend implements SyncBackend {
 
     @Override
     public Subscription follow(String topic, Version after, Scope scope, ChangeListener listener) {
-        Feed feed = new Feed(topic, after, scope, listener);
+        ScriptedFeed feed = new ScriptedFeed(topic, after, scope, listener);
         synchronized (this) {
             feeds.add(feed);
             feed.hold(held);
             if (cut) {
-                feed.say(FeedState.STALE);
+                feed.report(FeedState.STALE);
             } else {
                 feed.connect();
             }
@@ -305,10 +305,9 @@ final class ScriptedBackend implements SyncBackend {
 
     @Override
     public void close() {
-        feeds.forEach(Feed::close);
+        feeds.forEach(ScriptedFeed::close);
     }
 
-    /** Feeds that are open. */
     int openFeeds() {
         return feeds.size();
     }
@@ -325,9 +324,9 @@ final class ScriptedBackend implements SyncBackend {
         List<Mutation> mutations = new ArrayList<>();
         for (Mutation mutation : commit.mutations()) {
             if (mutation instanceof Mutation.Put put) {
-                mutations.add(Mutation.put(put.key(), reread(put.payload()), put.lease()));
+                mutations.add(Mutation.put(put.key(), serialized(put.payload()), put.lease()));
             } else if (mutation instanceof Mutation.PutSequential put) {
-                mutations.add(Mutation.putSequential(put.prefix(), reread(put.payload()), put.lease()));
+                mutations.add(Mutation.putSequential(put.prefix(), serialized(put.payload()), put.lease()));
             } else {
                 mutations.add(mutation);
             }
@@ -343,24 +342,27 @@ final class ScriptedBackend implements SyncBackend {
                 commit.headers());
     }
 
-    private static Page reread(Page page) {
+    private static Page serialized(Page page) {
         List<Entry> entries = page.entries().stream()
-                .map(entry -> new Entry(entry.key(), reread(entry.payload()), entry.version(), entry.leaseId()))
+                .map(entry -> new Entry(entry.key(), serialized(entry.payload()), entry.version(), entry.leaseId()))
                 .toList();
         return new Page(page.head(), entries, page.more());
     }
 
-    private static Payload reread(Payload payload) {
+    private static Payload serialized(Payload payload) {
         return Payload.ofBytes(payload.bytes());
     }
 
-    /** One subscription: remembers its position, so that it can go on after the connection broke. */
-    private final class Feed implements Subscription, ChangeListener {
+    /**
+     * One subscription of a {@link ScriptedBackend}. It tracks its position, so it can resume after a broken
+     * connection.
+     */
+    private final class ScriptedFeed implements Subscription, ChangeListener {
 
         private final String topic;
         private final Scope scope;
         private final ChangeListener listener;
-        private final Deque<Runnable> mailbox = new ArrayDeque<>();
+        private final Deque<Runnable> buffer = new ArrayDeque<>();
         private @Nullable Thread delivering;
         private boolean held;
         private boolean closed;
@@ -368,7 +370,7 @@ final class ScriptedBackend implements SyncBackend {
         private volatile boolean complete;
         private volatile Subscription connection = () -> {};
 
-        Feed(String topic, Version after, Scope scope, ChangeListener listener) {
+        ScriptedFeed(String topic, Version after, Scope scope, ChangeListener listener) {
             this.topic = topic;
             this.position = after;
             this.complete = !after.isAbsent();
@@ -377,23 +379,23 @@ final class ScriptedBackend implements SyncBackend {
         }
 
         void connect() {
-            say(FeedState.RESYNCING);
-            // A snapshot of nothing leaves no position but the beginning: from there on the log tells everything.
+            report(FeedState.RESYNCING);
+            // A snapshot of an empty topic has no position, so the feed resumes at the beginning of the log.
             boolean fromTheBeginning = complete && position.isAbsent();
             connection = store.follow(topic, position, fromTheBeginning ? Scope.log() : scope, this);
         }
 
         void cut() {
             connection.close();
-            say(FeedState.STALE);
+            report(FeedState.STALE);
         }
 
-        void say(FeedState state) {
+        void report(FeedState state) {
             deliver(() -> listener.onState(state));
         }
 
         void hold(boolean hold) {
-            synchronized (mailbox) {
+            synchronized (buffer) {
                 held = hold;
             }
             drain(Integer.MAX_VALUE, false);
@@ -407,7 +409,7 @@ final class ScriptedBackend implements SyncBackend {
         public void onSnapshot(Page page) {
             position = page.head();
             complete = !page.more();
-            deliver(() -> listener.onSnapshot(reread(page)));
+            deliver(() -> listener.onSnapshot(serialized(page)));
         }
 
         @Override
@@ -424,28 +426,28 @@ final class ScriptedBackend implements SyncBackend {
 
         @Override
         public void onState(FeedState state) {
-            say(state);
+            report(state);
         }
 
         private void deliver(Runnable call) {
-            synchronized (mailbox) {
+            synchronized (buffer) {
                 if (closed) {
                     return;
                 }
-                mailbox.add(call);
+                buffer.add(call);
             }
             drain(Integer.MAX_VALUE, false);
         }
 
-        /** Delivers what is in the mailbox, on one thread at a time. */
+        /** Delivers buffered events on one thread at a time. */
         private void drain(int limit, boolean evenIfHeld) {
             for (int i = 0; i < limit; i++) {
                 Runnable call;
-                synchronized (mailbox) {
+                synchronized (buffer) {
                     if (delivering != null || (held && !evenIfHeld)) {
                         return;
                     }
-                    call = mailbox.poll();
+                    call = buffer.poll();
                     if (call == null) {
                         return;
                     }
@@ -454,9 +456,9 @@ final class ScriptedBackend implements SyncBackend {
                 try {
                     call.run();
                 } finally {
-                    synchronized (mailbox) {
+                    synchronized (buffer) {
                         delivering = null;
-                        mailbox.notifyAll();
+                        buffer.notifyAll();
                     }
                 }
             }
@@ -466,12 +468,12 @@ final class ScriptedBackend implements SyncBackend {
         public void close() {
             feeds.remove(this);
             connection.close();
-            synchronized (mailbox) {
+            synchronized (buffer) {
                 closed = true;
-                mailbox.clear();
+                buffer.clear();
                 while (delivering != null && delivering != Thread.currentThread()) {
                     try {
-                        mailbox.wait();
+                        buffer.wait();
                     } catch (InterruptedException e) {
                         Thread.currentThread().interrupt();
                         return;

@@ -2,7 +2,7 @@ package io.distsync;
 
 import io.distsync.counter.CounterConformance;
 
-/** Counters on a store that lies behind a connection: feeds lag, connections break. */
+/** Runs the counter suite on a {@link ScriptedBackend}, which can delay feeds and break connections. */
 class ScriptedCounterConformanceTest extends CounterConformance {
 
     @Override

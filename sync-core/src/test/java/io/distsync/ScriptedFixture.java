@@ -7,7 +7,7 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.function.Consumer;
 
-/** A local backend as a store that every node reaches over a connection of its own. */
+/** An in-memory store that each node reaches through its own {@link ScriptedBackend}. */
 final class ScriptedFixture implements ServiceFixture {
 
     static final int MAX_PAYLOAD_BYTES = 20_000;
@@ -21,7 +21,7 @@ final class ScriptedFixture implements ServiceFixture {
         this(connection -> {});
     }
 
-    /** @param connected is given each connection, to play faults on it */
+    /** Creates a fixture that passes each new connection to the consumer, which can then inject faults. */
     ScriptedFixture(Consumer<ScriptedBackend> connected) {
         this.connected = connected;
     }

@@ -2,7 +2,7 @@ package io.distsync;
 
 import io.distsync.lock.LockConformance;
 
-/** Locks on a store that lies behind a connection: feeds lag, connections break. */
+/** Runs the lock suite on a {@link ScriptedBackend}, which can delay feeds and break connections. */
 class ScriptedLockConformanceTest extends LockConformance {
 
     @Override

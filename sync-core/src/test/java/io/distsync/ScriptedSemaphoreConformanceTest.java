@@ -2,7 +2,7 @@ package io.distsync;
 
 import io.distsync.semaphore.SemaphoreConformance;
 
-/** Semaphores on a store that lies behind a connection: feeds lag, connections break. */
+/** Runs the semaphore suite on a {@link ScriptedBackend}, which can delay feeds and break connections. */
 class ScriptedSemaphoreConformanceTest extends SemaphoreConformance {
 
     @Override

@@ -1,6 +1,6 @@
 package io.distsync;
 
-/** The service on a store that lies behind a connection: payloads are bytes, feeds lag, connections break. */
+/** Runs the service suite on a {@link ScriptedBackend}, which serializes payloads and can inject faults. */
 class ScriptedSyncServiceConformanceTest extends SyncServiceConformance {
 
     @Override

@@ -65,7 +65,7 @@ class SettersTest {
     }
 
     @Test
-    void otherTypesAreNot() {
+    void typesWithoutSettersAreNotReported() {
         service.sync(Topic.of("record", Immutable.class)).close();
         service.sync(Topic.of("text", String.class)).close();
         service.sync(Topic.<List<String>>ofGeneric("list", List.class)).close();

@@ -56,7 +56,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Timeout(60)
 class SyncServiceFaultTest {
 
-    private static final Duration SHORT = Duration.ofMillis(300);
+    private static final Duration SHORT_TIMEOUT = Duration.ofMillis(300);
 
     private final List<ScriptedBackend> connections = new ArrayList<>();
     private Nodes nodes;
@@ -87,7 +87,7 @@ class SyncServiceFaultTest {
                 connections.forEach(connection -> connection.always(Fault.pass()));
                 assertThat(connections)
                         .allSatisfy(connection -> assertThat(connection.openFeeds())
-                                .as("feeds left")
+                                .as("open feeds")
                                 .isZero());
                 fixture.close();
             }
@@ -99,7 +99,7 @@ class SyncServiceFaultTest {
         nodes.close();
     }
 
-    /** The operations that write, each with the value it leaves behind when applied once to a stored 10. */
+    /** The kinds of write, each with the result of applying it once to a stored 10. */
     private enum Write {
         UPDATE(11) {
             @Override
@@ -139,10 +139,10 @@ class SyncServiceFaultTest {
             }
         };
 
-        private final @Nullable Long left;
+        private final @Nullable Long expected;
 
-        Write(@Nullable Integer left) {
-            this.left = left == null ? null : left.longValue();
+        Write(@Nullable Integer expected) {
+            this.expected = expected == null ? null : expected.longValue();
         }
 
         abstract CompletableFuture<?> start(SyncService node, Topic<Counter> topic);
@@ -150,18 +150,18 @@ class SyncServiceFaultTest {
         void assertAppliedOnce(SyncService node, Topic<Counter> topic) {
             Long stored =
                     node.fetchLatest(topic).map(state -> state.value().value()).orElse(null);
-            assertThat(stored).isEqualTo(left);
+            assertThat(stored).isEqualTo(expected);
         }
     }
 
     @ParameterizedTest
     @EnumSource(Write.class)
-    @DisplayName("S13, S29: reply lost after the commit: the repeat gets the first outcome, one change")
+    @DisplayName("S13, S29: the retry after a lost reply returns the first outcome and creates no second change")
     void replyLost(Write write) {
         SyncService node = nodes.open();
         Topic<Counter> topic = nodes.counters();
         Version before = nodes.rival(topic, Counter.of(10));
-        last().next(Fault.replyLost());
+        connection().next(Fault.replyLost());
         join(write.start(node, topic));
         write.assertAppliedOnce(node, topic);
         assertThat(nodes.head(topic).revision()).isEqualTo(before.revision() + 1);
@@ -171,12 +171,18 @@ class SyncServiceFaultTest {
 
     @ParameterizedTest
     @EnumSource(Write.class)
-    @DisplayName("S13, S29: several replies lost, and the request before them: applied once")
+    @DisplayName("S13, S29: a write is applied once after a lost request and several lost replies")
     void severalRepliesLost(Write write) {
         SyncService node = nodes.open();
         Topic<Counter> topic = nodes.counters();
         Version before = nodes.rival(topic, Counter.of(10));
-        last().next(Fault.requestLost(), Fault.replyLost(), Fault.unavailable(), Fault.replyLost(), Fault.duplicated());
+        connection()
+                .next(
+                        Fault.requestLost(),
+                        Fault.replyLost(),
+                        Fault.unavailable(),
+                        Fault.replyLost(),
+                        Fault.duplicated());
         join(write.start(node, topic));
         write.assertAppliedOnce(node, topic);
         assertThat(nodes.head(topic).revision()).isEqualTo(before.revision() + 1);
@@ -185,12 +191,12 @@ class SyncServiceFaultTest {
 
     @ParameterizedTest
     @EnumSource(Write.class)
-    @DisplayName("S27: commits of others between mine and its repeat: still the first outcome")
-    void othersBetweenCommitAndRepeat(Write write) {
+    @DisplayName("S27: a retry returns the first outcome even if other nodes committed in between")
+    void otherCommitsBeforeTheRetry(Write write) {
         SyncService node = nodes.open();
         Topic<Counter> topic = nodes.counters();
         nodes.rival(topic, Counter.of(10));
-        last().next(Fault.followedBy(Fault.replyLost(), () -> {
+        connection().next(Fault.followedBy(Fault.replyLost(), () -> {
             nodes.rival(topic, "other", Counter.of(1));
             nodes.rival(topic, Counter.of(1_000));
         }));
@@ -207,18 +213,18 @@ class SyncServiceFaultTest {
         }
         assertThat(node.fetchLatest(topic).orElseThrow().value()).isEqualTo(Counter.of(1_000));
         assertThat(nodes.head(topic).revision()).isEqualTo(4);
-        // What the pipeline believes after that is confirmed before it counts.
+        // The cached state is stale, and the check of the next commit must detect that.
         assertThat(node.optimisticUpdate(topic, state -> state.plus(1)).value()).isEqualTo(Counter.of(1_001));
     }
 
     @Test
-    @DisplayName("S29: an add repeated after a lost reply is applied once")
-    void addRepeated() {
+    @DisplayName("S29: an add that is retried after a lost reply is applied once")
+    void retriedAddIsAppliedOnce() {
         SyncService node = nodes.open();
         Topic<Long> topic = Topic.of(nodes.newName(), Long.class);
         SyncMap<Long> map = node.map(topic);
         for (int i = 0; i < 10; i++) {
-            last().next(Fault.replyLost());
+            connection().next(Fault.replyLost());
             assertThat(map.commit(commit -> commit.add("sum", 5)).isCommitted()).isTrue();
         }
         assertThat(map.get("sum").orElseThrow().value()).isEqualTo(50L);
@@ -226,12 +232,12 @@ class SyncServiceFaultTest {
 
     @ParameterizedTest
     @EnumSource(Write.class)
-    @DisplayName("S28: a repeat older than the request memory: unknown, never applied again")
-    void repeatOlderThanTheMemory(Write write) {
+    @DisplayName("S28: a retry that is older than the request memory fails as outcome unknown and is not applied again")
+    void retryOlderThanTheRequestMemory(Write write) {
         SyncService node = nodes.open();
         Topic<Counter> topic = nodes.counters().withRetention(TopicOptions.Retention.changes(256));
         nodes.rival(topic, Counter.of(10));
-        last().next(Fault.followedBy(Fault.replyLost(), () -> nodes.rivalBurst(topic, 2_000, 9_999)));
+        connection().next(Fault.followedBy(Fault.replyLost(), () -> nodes.rivalBurst(topic, 2_000, 9_999)));
         assertThat(failureOf(() -> write.start(node, topic))).isInstanceOf(OutcomeUnknownException.class);
         assertThat(node.fetchLatest(topic).orElseThrow().value()).isEqualTo(Counter.of(9_999));
         assertThat(nodes.head(topic).revision()).isEqualTo(2_002);
@@ -239,12 +245,12 @@ class SyncServiceFaultTest {
 
     @ParameterizedTest
     @EnumSource(Write.class)
-    @DisplayName("S28: a first attempt that is too old was certainly not applied, and is made anew")
+    @DisplayName("S28: a first attempt that is too old was not applied and is retried")
     void firstAttemptTooOld(Write write) {
         SyncService node = nodes.open();
         Topic<Counter> topic = nodes.counters();
         nodes.rival(topic, Counter.of(10));
-        last().next(Fault.tooOld());
+        connection().next(Fault.tooOld());
         join(write.start(node, topic));
         write.assertAppliedOnce(node, topic);
         assertThat(nodes.head(topic).revision()).isEqualTo(2);
@@ -252,42 +258,42 @@ class SyncServiceFaultTest {
 
     @ParameterizedTest
     @EnumSource(Write.class)
-    @DisplayName("S13: an outcome that stays unknown until the deadline is reported as unknown, and not earlier")
+    @DisplayName("S13: an unknown outcome is reported only at the deadline")
     void unknownUntilTheDeadline(Write write) {
-        SyncService node = nodes.open(builder -> builder.timeout(SHORT));
+        SyncService node = nodes.open(builder -> builder.timeout(SHORT_TIMEOUT));
         Topic<Counter> topic = nodes.counters();
         nodes.rival(topic, Counter.of(10));
         long start = System.nanoTime();
-        last().always(Fault.replyLost());
+        connection().always(Fault.replyLost());
         assertThat(failureOf(() -> write.start(node, topic))).isInstanceOf(OutcomeUnknownException.class);
-        assertThat(Duration.ofNanos(System.nanoTime() - start)).isGreaterThanOrEqualTo(SHORT);
-        assertThat(requests()).as("it was tried again").hasSizeGreaterThan(1);
+        assertThat(Duration.ofNanos(System.nanoTime() - start)).isGreaterThanOrEqualTo(SHORT_TIMEOUT);
+        assertThat(requests()).as("attempts, including retries").hasSizeGreaterThan(1);
         assertThat(requests().stream().distinct()).hasSize(1);
-        last().always(Fault.pass());
+        connection().always(Fault.pass());
         write.assertAppliedOnce(node, topic);
         assertThat(nodes.head(topic).revision()).isEqualTo(2);
     }
 
     @ParameterizedTest
     @EnumSource(Write.class)
-    @DisplayName("S13: a store that was never reached until the deadline: not applied")
+    @DisplayName("S13: a write fails as not applied if the store is unavailable until the deadline")
     void unavailableUntilTheDeadline(Write write) {
-        SyncService node = nodes.open(builder -> builder.timeout(SHORT));
+        SyncService node = nodes.open(builder -> builder.timeout(SHORT_TIMEOUT));
         Topic<Counter> topic = nodes.counters();
         Version before = nodes.rival(topic, Counter.of(10));
-        last().always(Fault.unavailable());
+        connection().always(Fault.unavailable());
         assertThat(failureOf(() -> write.start(node, topic))).isInstanceOf(NotAppliedException.class);
-        last().always(Fault.pass());
+        connection().always(Fault.pass());
         assertThat(node.optimisticUpdate(topic, state -> state).version()).isEqualTo(before);
     }
 
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
-    @DisplayName("API: a call that ran out of time names the topic, the store, since when it is away, and the reason")
-    void deadlineSaysWhy(boolean reads) {
-        SyncService node = nodes.open(builder -> builder.timeout(SHORT));
+    @DisplayName("API: a timeout names the topic, the store, the start of the outage and the cause")
+    void timeoutNamesTheCause(boolean reads) {
+        SyncService node = nodes.open(builder -> builder.timeout(SHORT_TIMEOUT));
         Topic<Counter> topic = nodes.counters();
-        last().cut();
+        connection().cut();
         assertThat(failureOf(() -> reads ? node.fetchLatestAsync(topic) : node.sendAsync(topic, Counter.of(1))))
                 .isInstanceOf(DeadlineExceededException.class)
                 .hasMessageStartingWith("topic '" + topic.name() + "' in scripted: no outcome within 300 ms;"
@@ -295,13 +301,13 @@ class SyncServiceFaultTest {
                 .hasMessageEndingWith("; it was not sent")
                 .cause()
                 .isInstanceOf(BackendUnavailableException.class);
-        last().heal();
+        connection().heal();
         assertThat(node.send(topic, Counter.of(2)).value()).isEqualTo(Counter.of(2));
     }
 
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
-    @DisplayName("API: a fenced update ends within the timeout, everything it does for its attempts included")
+    @DisplayName("API: the timeout of a fenced update covers all of its steps")
     void fencedUpdateEndsInTime(boolean waits) {
         Duration timeout = Duration.ofSeconds(10);
         AtomicLong skipped = new AtomicLong();
@@ -320,9 +326,9 @@ class SyncServiceFaultTest {
         SyncService node = nodes.open(builder -> builder.timeout(timeout).time(skipping));
         Topic<Counter> topic = nodes.counters();
         Version token = new Version(1, 7, 0);
-        last().always(Fault.unavailable());
+        connection().always(Fault.unavailable());
         UnaryOperator<Counter> slow = state -> {
-            skipped.addAndGet(timeout.minus(SHORT).toNanos());
+            skipped.addAndGet(timeout.minus(SHORT_TIMEOUT).toNanos());
             return state.plus(1);
         };
         long start = system.nanos();
@@ -335,12 +341,12 @@ class SyncServiceFaultTest {
 
     @ParameterizedTest
     @EnumSource(Write.class)
-    @DisplayName("S13: a store that is away for a moment: applied once, nobody notices")
+    @DisplayName("S13: a write succeeds and is applied once after a brief outage")
     void unavailableForAMoment(Write write) {
         SyncService node = nodes.open();
         Topic<Counter> topic = nodes.counters();
         nodes.rival(topic, Counter.of(10));
-        last().next(Fault.unavailable(), Fault.unavailable(), Fault.unavailable());
+        connection().next(Fault.unavailable(), Fault.unavailable(), Fault.unavailable());
         join(write.start(node, topic));
         write.assertAppliedOnce(node, topic);
         assertThat(nodes.head(topic).revision()).isEqualTo(2);
@@ -348,13 +354,13 @@ class SyncServiceFaultTest {
 
     @ParameterizedTest
     @EnumSource(Write.class)
-    @DisplayName("S13: a commit that is still on its way when its repeat was applied changes nothing when it arrives")
+    @DisplayName("S13: a delayed commit changes nothing if its retry was already applied")
     void lateArrival(Write write) {
         SyncService node = nodes.open();
         Topic<Counter> topic = nodes.counters();
         nodes.rival(topic, Counter.of(10));
         Delayed delayed = new Delayed();
-        last().next(delayed);
+        connection().next(delayed);
         join(write.start(node, topic));
         delayed.arrive();
         write.assertAppliedOnce(node, topic);
@@ -363,15 +369,15 @@ class SyncServiceFaultTest {
 
     @ParameterizedTest
     @EnumSource(Write.class)
-    @DisplayName("S13: what was reported unknown may arrive late, once; the pipeline then computes on it")
+    @DisplayName("S13: a write with an unknown outcome may be applied late, once, and later updates see it")
     void arrivalAfterTheDeadline(Write write) {
-        SyncService node = nodes.open(builder -> builder.timeout(SHORT));
+        SyncService node = nodes.open(builder -> builder.timeout(SHORT_TIMEOUT));
         Topic<Counter> topic = nodes.counters();
         nodes.rival(topic, Counter.of(10));
         Delayed delayed = new Delayed();
-        last().always(delayed);
+        connection().always(delayed);
         assertThat(failureOf(() -> write.start(node, topic))).isInstanceOf(OutcomeUnknownException.class);
-        last().always(Fault.pass());
+        connection().always(Fault.pass());
         delayed.arrive();
         write.assertAppliedOnce(node, topic);
         assertThat(nodes.head(topic).revision()).isEqualTo(2);
@@ -381,29 +387,31 @@ class SyncServiceFaultTest {
     }
 
     @Test
-    @DisplayName("S13: a first attempt that arrives after its repeat lost against a newer version is not applied")
+    @DisplayName("S13: a delayed commit is not applied after its retry conflicted with a newer version")
     void lateArrivalAfterAConflict() {
         SyncService node = nodes.open();
         Topic<Counter> topic = nodes.counters();
         nodes.rival(topic, Counter.of(10));
         node.optimisticUpdate(topic, state -> state);
         Delayed delayed = new Delayed();
-        last().next(delayed, Fault.after(() -> nodes.rival(topic, Counter.of(100)), Fault.pass()));
+        connection().next(delayed, Fault.after(() -> nodes.rival(topic, Counter.of(100)), Fault.pass()));
 
         assertThat(node.optimisticUpdate(topic, state -> state.plus(1)).value()).isEqualTo(Counter.of(101));
         nodes.rivalDelete(topic);
         delayed.arrive();
 
-        assertThat(node.fetchLatest(topic)).as("applied a second time").isEmpty();
+        assertThat(node.fetchLatest(topic))
+                .as("the state after the delayed commit")
+                .isEmpty();
     }
 
     @Test
-    @DisplayName("S13: a first attempt that expects nothing may come true after its repeat lost: unknown, applied once")
+    @DisplayName("S13: a delayed commit that expects an absent entry has an unknown outcome after its retry conflicts")
     void lateArrivalOnAnAbsentState() {
         SyncService node = nodes.open();
         Topic<Counter> topic = nodes.counters();
         Delayed delayed = new Delayed();
-        last().next(delayed, Fault.after(() -> nodes.rival(topic, Counter.of(100)), Fault.pass()));
+        connection().next(delayed, Fault.after(() -> nodes.rival(topic, Counter.of(100)), Fault.pass()));
 
         assertThat(failureOf(() -> node.optimisticUpdateAsync(topic, state -> state.plus(1))))
                 .isInstanceOf(OutcomeUnknownException.class);
@@ -415,62 +423,62 @@ class SyncServiceFaultTest {
 
     @Test
     @Timeout(30)
-    @DisplayName("an answer that comes just when its caller leaves the pipeline to the store is taken in before the"
-            + " deadline")
-    void answerIsNotOverlooked() {
+    @DisplayName("a reply that arrives while the pipeline suspends is processed before the deadline")
+    void replyDuringSuspensionIsProcessed() {
         SyncService node = nodes.open(builder -> builder.timeout(Duration.ofMinutes(1)));
         Topic<Counter> topic = nodes.counters();
-        last().next(
-                        Fault.unavailable(), // so that the caller goes on after the pause
-                        (commit, store) -> new Overlooked<>(
+        connection()
+                .next(
+                        Fault.unavailable(), // makes the waiting caller resume the pipeline after the back-off
+                        (commit, store) -> new RacingFuture<>(
                                 store.apply(commit).toCompletableFuture().join()));
         assertThat(node.optimisticUpdate(topic, state -> state.plus(1)).value()).isEqualTo(Counter.of(1));
     }
 
-    /** Complete, but found so only at the second look. */
-    private static final class Overlooked<R> extends CompletableFuture<R> {
+    /** A completed future whose first {@code isDone} call returns {@code false}. */
+    private static final class RacingFuture<R> extends CompletableFuture<R> {
 
-        private final AtomicBoolean looked = new AtomicBoolean();
+        private final AtomicBoolean polled = new AtomicBoolean();
 
-        Overlooked(R result) {
+        RacingFuture(R result) {
             complete(result);
         }
 
         @Override
         public boolean isDone() {
-            return looked.getAndSet(true) && super.isDone();
+            return polled.getAndSet(true) && super.isDone();
         }
     }
 
     @Test
-    @DisplayName("S13: a refusal for good reaches the caller as it is and is not tried again")
-    void refusedForGood() {
+    @DisplayName("S13: a permanent rejection reaches the caller unchanged and is not retried")
+    void permanentRejectionIsNotRetried() {
         SyncService node = nodes.open();
         Topic<Counter> topic = nodes.counters();
         RejectedException reason = new RejectedException("scripted: a foreign layout");
-        last().next(Fault.refused(reason));
+        connection().next(Fault.refused(reason));
         assertThat(catchThrowable(() -> node.send(topic, Counter.of(1)))).isSameAs(reason);
         assertThat(requests()).hasSize(1);
         assertThat(node.send(topic, Counter.of(2)).value()).isEqualTo(Counter.of(2));
     }
 
     @Test
-    @DisplayName("S13: a refusal after an attempt of unknown outcome is unknown, not a refusal")
-    void refusedAfterUnknown() {
+    @DisplayName("S13: a rejected retry of a commit without a reply fails as outcome unknown")
+    void rejectedRetryIsUnknown() {
         SyncService node = nodes.open();
         Topic<Counter> topic = nodes.counters();
-        last().next(Fault.replyLost(), Fault.refused(new RejectedException("scripted")));
+        connection().next(Fault.replyLost(), Fault.refused(new RejectedException("scripted")));
         assertThat(failureOf(() -> node.sendAsync(topic, Counter.of(1)))).isInstanceOf(OutcomeUnknownException.class);
         assertThat(node.fetchLatest(topic).orElseThrow().value()).isEqualTo(Counter.of(1));
         assertThat(node.optimisticUpdate(topic, state -> state.plus(1)).value()).isEqualTo(Counter.of(2));
     }
 
     @Test
-    @DisplayName("S13: a backend that fails in a way it does not declare leaves the outcome unknown")
+    @DisplayName("S13: an undeclared exception from the backend leaves the outcome unknown")
     void undeclaredFailure() {
         SyncService node = nodes.open();
         Topic<Counter> topic = nodes.counters();
-        last().next(Fault.refused(new IllegalStateException("scripted bug")));
+        connection().next(Fault.refused(new IllegalStateException("scripted bug")));
         assertThat(failureOf(() -> node.sendAsync(topic, Counter.of(1))))
                 .isInstanceOf(OutcomeUnknownException.class)
                 .hasRootCauseMessage("scripted bug");
@@ -478,12 +486,14 @@ class SyncServiceFaultTest {
     }
 
     @Test
-    @DisplayName("S12: a storm of conflicts ends with the budget: typed error with the version that won last")
+    @DisplayName("S12: an exhausted conflict budget yields a ConflictException with the latest version")
     void conflictStorm() {
         SyncService node = nodes.open(builder -> builder.maxConflicts(5));
         Topic<Counter> topic = nodes.counters();
         AtomicInteger rivals = new AtomicInteger();
-        last().always(Fault.after(() -> nodes.rival(topic, Counter.of(100 + rivals.incrementAndGet())), Fault.pass()));
+        connection()
+                .always(Fault.after(
+                        () -> nodes.rival(topic, Counter.of(100 + rivals.incrementAndGet())), Fault.pass()));
         Throwable failure = failureOf(() -> node.optimisticUpdateAsync(topic, state -> state.plus(1)));
         assertThat(failure).isInstanceOf(ConflictException.class);
         assertThat(((ConflictException) failure).current()).isEqualTo(nodes.head(topic));
@@ -491,23 +501,24 @@ class SyncServiceFaultTest {
     }
 
     @Test
-    @DisplayName("S12: who loses after a pause tries again at once, for then he knows what is there")
-    void noPauseAfterAPause() {
+    @DisplayName("S12: a conflict after a back-off is retried immediately, while the returned state is fresh")
+    void conflictAfterBackoffIsRetriedImmediately() {
         SyncService node = nodes.open();
         Topic<Counter> topic = nodes.counters();
         nodes.rival(topic, Counter.of(1));
         AtomicInteger attempts = new AtomicInteger();
         AtomicLong before = new AtomicLong();
-        last().always(Fault.after(
-                () -> {
-                    boolean isPaused =
-                            System.nanoTime() - before.get() > 900_000; // the shortest pause is a millisecond
-                    if (attempts.incrementAndGet() <= 4 || isPaused) {
-                        nodes.rival(topic, Counter.of(100)); // others write all the time
-                    }
-                    before.set(System.nanoTime());
-                },
-                Fault.pass()));
+        connection()
+                .always(Fault.after(
+                        () -> {
+                            boolean isPaused =
+                                    System.nanoTime() - before.get() > 900_000; // the shortest back-off is 1 ms
+                            if (attempts.incrementAndGet() <= 4 || isPaused) {
+                                nodes.rival(topic, Counter.of(100)); // other nodes write continuously
+                            }
+                            before.set(System.nanoTime());
+                        },
+                        Fault.pass()));
 
         assertThat(node.optimisticUpdateAsync(topic, state -> state.plus(1)))
                 .succeedsWithin(Duration.ofSeconds(10))
@@ -516,31 +527,31 @@ class SyncServiceFaultTest {
     }
 
     @Test
-    @DisplayName("S12: a conflict brings the winner's state, so the next try needs no read")
-    void conflictBringsTheState() {
+    @DisplayName("S12: a conflict returns the current state, so the retry needs no read")
+    void conflictReturnsTheState() {
         SyncService node = nodes.open();
         Topic<Counter> topic = nodes.counters();
         node.send(topic, Counter.of(1));
-        last().next(Fault.after(() -> nodes.rival(topic, Counter.of(100)), Fault.pass()));
+        connection().next(Fault.after(() -> nodes.rival(topic, Counter.of(100)), Fault.pass()));
         assertThat(node.optimisticUpdate(topic, state -> state.plus(1)).value()).isEqualTo(Counter.of(101));
-        assertThat(last().reads()).isZero();
+        assertThat(connection().reads()).isZero();
     }
 
     @Test
-    @DisplayName("S12, S25: a conflict makes combined updates run again, in order, each once more")
+    @DisplayName("S12, S25: after a conflict, each update of the batch runs once more, in order")
     void conflictOfCombinedUpdates() {
         SyncService node = nodes.open();
         Topic<Counter> topic = nodes.counters();
         node.send(topic, Counter.ZERO);
         Held held = new Held();
-        last().next(held);
+        connection().next(held);
         CompletableFuture<?> first = node.sendAsync(topic, Counter.of(0));
         held.awaitArrival();
         List<CompletableFuture<Versioned<Counter>>> updates = IntStream.range(0, 20)
                 .mapToObj(i ->
                         node.optimisticUpdateAsync(topic, state -> state.plus(1).noting(i + ",")))
                 .toList();
-        last().next(Fault.after(() -> nodes.rival(topic, Counter.of(1_000)), Fault.pass()));
+        connection().next(Fault.after(() -> nodes.rival(topic, Counter.of(1_000)), Fault.pass()));
         held.release();
         join(first);
         String notes = IntStream.range(0, 20).mapToObj(i -> i + ",").reduce("", String::concat);
@@ -553,7 +564,7 @@ class SyncServiceFaultTest {
 
     @ParameterizedTest
     @EnumSource(Write.class)
-    @DisplayName("S26: the outcome of a no-op or an exception whose confirmation was lost is confirmed again")
+    @DisplayName("S26: a no-op whose confirmation was lost is confirmed again")
     void confirmationLost(Write rival) {
         SyncService node = nodes.open();
         SyncService other = nodes.open();
@@ -575,13 +586,13 @@ class SyncServiceFaultTest {
     }
 
     @Test
-    @DisplayName("S26: an exception computed while the feed lagged is not released")
+    @DisplayName("S26: an exception that a function threw on a stale view does not reach the caller")
     void exceptionOnALaggingView() {
         SyncService node = nodes.open();
         Topic<Counter> topic = nodes.counters();
         try (DistributedSync<Counter> handle = node.sync(topic)) {
             node.send(topic, Counter.of(1));
-            last().holdFeeds();
+            connection().holdFeeds();
             nodes.rival(topic, Counter.of(5));
             assertThat(handle.get()).isEqualTo(Counter.of(1));
             Versioned<Counter> result = node.optimisticUpdate(topic, state -> {
@@ -594,12 +605,12 @@ class SyncServiceFaultTest {
             CasResult<Counter> compared =
                     node.compareAndSet(topic, handle.versioned().version(), Counter.of(7));
             assertThat(compared.isCommitted()).isTrue();
-            last().releaseFeeds();
+            connection().releaseFeeds();
         }
     }
 
     @Test
-    @DisplayName("S26: a compare is decided by the store, not by what the node believes")
+    @DisplayName("S26: the store decides a compare-and-set, not the node's cache")
     void compareOnALaggingView() {
         SyncService node = nodes.open();
         Topic<Counter> topic = nodes.counters();
@@ -607,23 +618,23 @@ class SyncServiceFaultTest {
         Version second = nodes.rival(topic, Counter.of(2));
         CasResult<Counter> result = node.compareAndSet(topic, second, Counter.of(3));
         assertThat(result.isCommitted())
-                .as("the node did not know of the version")
+                .as("committed with a current version that the node had not seen")
                 .isTrue();
         Version fourth = nodes.rival(topic, Counter.of(4));
         CasResult<Counter> stale = node.compareAndSet(topic, result.current().version(), Counter.of(5));
         assertThat(stale.isCommitted())
-                .as("the node believed that this is current")
+                .as("committed with a stale cached version")
                 .isFalse();
         assertThat(stale.current()).isEqualTo(new Versioned<>(Counter.of(4), fourth, true));
     }
 
     @Test
-    @DisplayName("S19: interrupt while the commit is on its way: unknown, applied at most once, flag stays set")
-    void interruptUnderWay() {
+    @DisplayName("S19: an interrupt during a commit yields outcome unknown and keeps the interrupt flag")
+    void interruptInFlight() {
         SyncService node = nodes.open();
         Topic<Counter> topic = nodes.counters();
         Held held = new Held();
-        last().next(held);
+        connection().next(held);
         ConcurrentLinkedQueue<Boolean> flags = new ConcurrentLinkedQueue<>();
         Together.Running<?> update = Together.start("update", () -> {
             try {
@@ -641,12 +652,12 @@ class SyncServiceFaultTest {
     }
 
     @Test
-    @DisplayName("S19: an interrupted caller is withdrawn from a commit that was refused, its neighbours are not")
-    void interruptBetweenAttempts() {
+    @DisplayName("S19: an interrupt withdraws a queued update and leaves the other queued updates")
+    void interruptWhileQueued() {
         SyncService node = nodes.open();
         Topic<Counter> topic = nodes.counters();
         Held held = new Held();
-        last().next(held);
+        connection().next(held);
         CompletableFuture<?> first = node.sendAsync(topic, Counter.ZERO);
         held.awaitArrival();
         Together.Running<?> waiting =
@@ -661,12 +672,12 @@ class SyncServiceFaultTest {
     }
 
     @Test
-    @DisplayName("API: a future cancelled while its commit is on its way says unknown, and cancel returns false")
-    void cancelUnderWay() {
+    @DisplayName("API: cancelling an update in flight returns false and yields outcome unknown")
+    void cancelInFlight() {
         SyncService node = nodes.open();
         Topic<Counter> topic = nodes.counters();
         Held held = new Held();
-        last().next(held);
+        connection().next(held);
         CompletableFuture<Versioned<Counter>> update = node.optimisticUpdateAsync(topic, state -> state.plus(1));
         held.awaitArrival();
         assertThat(update.cancel(true)).isFalse();
@@ -677,12 +688,12 @@ class SyncServiceFaultTest {
     }
 
     @Test
-    @DisplayName("API: a fenced update cancelled while its commit is on its way says unknown, and cancel returns false")
-    void cancelFencedUnderWay() {
+    @DisplayName("API: cancelling a fenced update in flight returns false and yields outcome unknown")
+    void cancelFencedUpdateInFlight() {
         SyncService node = nodes.open();
         Topic<Counter> topic = nodes.counters();
         Held held = new Held();
-        last().next(held);
+        connection().next(held);
         CompletableFuture<Versioned<Counter>> update =
                 node.fencedUpdateAsync(topic, "lock", new Version(1, 7, 0), state -> state.plus(1));
         held.awaitArrival();
@@ -693,49 +704,50 @@ class SyncServiceFaultTest {
     }
 
     @Test
-    @DisplayName("API: a future cancelled before its commit is made again was not applied and never is")
+    @DisplayName("API: an update that is cancelled while the store is unavailable is never applied")
     void cancelBetweenAttempts() {
         SyncService node = nodes.open();
         Topic<Counter> topic = nodes.counters();
         CompletableFuture<CompletableFuture<Versioned<Counter>>> own = new CompletableFuture<>();
         AtomicInteger sent = new AtomicInteger();
-        last().always(Fault.after(
-                () -> {
-                    if (sent.incrementAndGet() == 3) {
-                        // refused twice by now; between two attempts it may be withdrawn
-                        join(own).cancel(false);
-                    }
-                },
-                Fault.unavailable()));
+        connection()
+                .always(Fault.after(
+                        () -> {
+                            if (sent.incrementAndGet() == 3) {
+                                // two attempts have already failed as not applied
+                                join(own).cancel(false);
+                            }
+                        },
+                        Fault.unavailable()));
         CompletableFuture<Versioned<Counter>> update = node.optimisticUpdateAsync(topic, state -> state.plus(1));
         own.complete(update);
         Throwable failure = failureOf(() -> update);
         assertThat(failure).isInstanceOfAny(CancellationException.class, OutcomeUnknownException.class);
-        last().always(Fault.pass());
+        connection().always(Fault.pass());
         long stored = node.optimisticUpdate(topic, state -> state).value().value();
         assertThat(stored).isZero();
     }
 
     @Test
-    @DisplayName("API: when the last caller gave up on an unknown commit, it is not repeated for ever")
-    void abandonedCommitIsNotRepeated() {
-        SyncService node = nodes.open(builder -> builder.timeout(SHORT));
+    @DisplayName("API: retries of a commit without a reply stop after its last caller has timed out")
+    void abandonedCommitIsNotRetried() {
+        SyncService node = nodes.open(builder -> builder.timeout(SHORT_TIMEOUT));
         Topic<Counter> topic = nodes.counters();
-        last().always(Fault.requestLost());
+        connection().always(Fault.requestLost());
         assertThat(failureOf(() -> node.sendAsync(topic, Counter.of(1)))).isInstanceOf(OutcomeUnknownException.class);
         eventually(() -> assertThat(node.status().pendingUpdates()).isZero());
-        last().always(Fault.pass());
+        connection().always(Fault.pass());
         assertThat(node.fetchLatest(topic)).isEmpty();
         assertThat(node.send(topic, Counter.of(2)).version().revision()).isEqualTo(1);
     }
 
     @Test
-    @DisplayName("API: operations behind an unknown commit wait for it, within their own deadline")
+    @DisplayName("API: queued operations wait until the outcome of the previous commit is known")
     void queueBehindAnUnknownCommit() {
         SyncService node = nodes.open();
         Topic<Counter> topic = nodes.counters();
         Held held = new Held();
-        last().next(Fault.replyLost(), held);
+        connection().next(Fault.replyLost(), held);
         CompletableFuture<Versioned<Counter>> first = node.optimisticUpdateAsync(topic, state -> state.plus(1));
         held.awaitArrival();
         CompletableFuture<Versioned<Counter>> second = node.optimisticUpdateAsync(topic, state -> state.plus(10));
@@ -747,12 +759,12 @@ class SyncServiceFaultTest {
     }
 
     @Test
-    @DisplayName("API: close with a commit on its way: unknown when the grace period is over")
-    void closeWithACommitOnItsWay() {
+    @DisplayName("API: close reports a commit that outlasts the grace period as outcome unknown")
+    void closeWithACommitInFlight() {
         SyncService node = nodes.open(builder -> builder.shutdownGrace(Duration.ofMillis(100)));
         Topic<Counter> topic = nodes.counters();
         Held held = new Held();
-        last().next(held);
+        connection().next(held);
         CompletableFuture<?> sent = node.sendAsync(topic, Counter.of(1));
         held.awaitArrival();
         CompletableFuture<?> queued = node.sendAsync(topic, Counter.of(2));
@@ -764,12 +776,12 @@ class SyncServiceFaultTest {
     }
 
     @Test
-    @DisplayName("API: close waits for the reply of a commit on its way")
+    @DisplayName("API: close waits for the reply to a commit in flight")
     void closeWaitsForTheReply() {
         SyncService node = nodes.open();
         Topic<Counter> topic = nodes.counters();
         Held held = new Held();
-        last().next(held);
+        connection().next(held);
         CompletableFuture<Versioned<Counter>> sent = node.sendAsync(topic, Counter.of(1));
         held.awaitArrival();
         Together.Running<?> closing = Together.start("closing", () -> {
@@ -783,27 +795,27 @@ class SyncServiceFaultTest {
     }
 
     @Test
-    @DisplayName("API: a handle opened after a write shows it although its feed has brought nothing yet")
+    @DisplayName("API: a handle opened after a write shows the write before the feed delivers it")
     void handleOpenedWhileTheFeedLags() {
         SyncService node = nodes.open();
         Topic<Counter> topic = nodes.counters();
         Versioned<Counter> written = node.send(topic, Counter.of(1));
-        last().holdFeeds();
+        connection().holdFeeds();
         try (DistributedSync<Counter> handle = node.sync(topic)) {
             assertThat(handle.versioned()).isEqualTo(written);
-            last().releaseFeeds();
+            connection().releaseFeeds();
             Nodes.awaitCurrent(handle);
             assertThat(handle.versioned()).isEqualTo(written);
         }
     }
 
     @Test
-    @DisplayName("API: a snapshot that was read before a node's own write does not take it back")
-    void olderSnapshotDoesNotTakeBackAWrite() {
+    @DisplayName("API: an older snapshot does not revert a node's own write")
+    void olderSnapshotDoesNotRevertAWrite() {
         SyncService node = nodes.open();
         Topic<Counter> topic = nodes.counters();
         nodes.rival(topic, "old", Counter.of(1));
-        last().holdFeeds();
+        connection().holdFeeds();
         try (SyncMap<Counter> map = node.map(topic);
                 MapReplica<Counter> replica = map.replica();
                 DistributedSync<Counter> handle = node.sync(topic)) {
@@ -815,37 +827,37 @@ class SyncServiceFaultTest {
                 assertThat(replica.get("old")).as("after %s deliveries", i).isEmpty();
                 assertThat(replica.entries()).containsOnlyKeys("", "new");
                 assertThat(handle.get()).isEqualTo(Counter.of(3));
-                last().releaseOne();
+                connection().releaseOne();
             }
-            last().releaseFeeds();
+            connection().releaseFeeds();
             eventually(() -> assertThat(replica.version()).isEqualTo(nodes.head(topic)));
             assertThat(replica.entries()).containsOnlyKeys("", "new");
         }
     }
 
     @Test
-    @DisplayName("API: meters count commits, conflicts, and what was not applied or stayed unknown")
+    @DisplayName("API: meters count commits, conflicts, writes that were not applied and unknown outcomes")
     void metrics() {
         CountingMetrics metrics = new CountingMetrics();
-        SyncService node =
-                nodes.open(builder -> builder.metrics(metrics).timeout(SHORT).maxConflicts(2));
+        SyncService node = nodes.open(
+                builder -> builder.metrics(metrics).timeout(SHORT_TIMEOUT).maxConflicts(2));
         Topic<Counter> topic = nodes.counters();
         node.send(topic, Counter.of(1));
         assertThat(metrics.count("committed")).isEqualTo(1);
-        last().next(Fault.after(() -> nodes.rival(topic, Counter.of(5)), Fault.pass()));
+        connection().next(Fault.after(() -> nodes.rival(topic, Counter.of(5)), Fault.pass()));
         node.optimisticUpdate(topic, state -> state.plus(1));
         assertThat(metrics.count("conflict")).isEqualTo(1);
-        last().always(Fault.requestLost());
+        connection().always(Fault.requestLost());
         failureOf(() -> node.sendAsync(topic, Counter.of(2)));
         eventually(() -> assertThat(metrics.count("unknown")).isEqualTo(1));
-        last().always(Fault.unavailable());
+        connection().always(Fault.unavailable());
         failureOf(() -> node.sendAsync(topic, Counter.of(2)));
         eventually(() -> assertThat(metrics.count("notApplied")).isEqualTo(1));
         assertThat(metrics.count("committed")).isEqualTo(2);
     }
 
     @Test
-    @DisplayName("API: meters that throw spoil no update, and the topic goes on")
+    @DisplayName("API: a meter that throws fails no update, and the topic remains usable")
     void metersThatThrow() {
         SyncMetrics broken = new SyncMetrics() {
             @Override
@@ -866,8 +878,8 @@ class SyncServiceFaultTest {
     }
 
     @Test
-    @DisplayName("API: meters count an update that found nothing to start from, in a store that answers at once too")
-    void metricsOfAnUpdateThatFindsNothing() {
+    @DisplayName("API: meters count an update of an absent state as not applied, also in local mode")
+    void updateOfAbsentStateCountsAsNotApplied() {
         CountingMetrics metrics = new CountingMetrics();
         Topic<Counter> topic = nodes.uninitialised();
         try (LocalSyncBackend store = LocalSyncBackend.create();
@@ -882,7 +894,7 @@ class SyncServiceFaultTest {
     }
 
     @Test
-    @DisplayName("S1, S13: counters add up under random faults: acknowledged ones all, unknown ones at most once")
+    @DisplayName("S1, S13: under random faults, acknowledged updates are applied once and unknown updates at most once")
     void countersAddUpUnderRandomFaults() {
         long seed = System.nanoTime();
         SyncService[] node = {nodes.open(), nodes.open()};
@@ -929,25 +941,25 @@ class SyncServiceFaultTest {
         assertThat(nodes.head(topic).revision()).isEqualTo(stored);
     }
 
-    /** The connection of the newest node. */
-    private ScriptedBackend last() {
+    /** Returns the connection of the most recently opened node. */
+    private ScriptedBackend connection() {
         return connections.get(connections.size() - 1);
     }
 
     private List<RequestId> requests() {
-        return last().attempts().stream().map(Commit::request).toList();
+        return connection().attempts().stream().map(Commit::request).toList();
     }
 
     private static final class CountingMetrics implements SyncMetrics {
 
         private final Map<String, Integer> counts = new ConcurrentHashMap<>();
 
-        int count(String what) {
-            return counts.getOrDefault(what, 0);
+        int count(String meter) {
+            return counts.getOrDefault(meter, 0);
         }
 
-        private void add(String what, int count) {
-            counts.merge(what, count, Integer::sum);
+        private void add(String meter, int count) {
+            counts.merge(meter, count, Integer::sum);
         }
 
         @Override

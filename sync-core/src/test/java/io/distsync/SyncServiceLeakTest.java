@@ -20,7 +20,7 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Opens and closes whatever can be opened, hundreds of times: no thread is left, and nothing is kept in memory. */
+/** Opens and closes each kind of resource hundreds of times, and checks that no thread or object leaks. */
 @Timeout(120)
 class SyncServiceLeakTest {
 
@@ -35,7 +35,7 @@ class SyncServiceLeakTest {
     }
 
     @Test
-    @DisplayName("API: services leave no thread and no object behind")
+    @DisplayName("API: closed services leak no threads or objects")
     void services() {
         List<WeakReference<?>> services = new ArrayList<>();
         for (int i = 0; i < 300; i++) {
@@ -54,7 +54,7 @@ class SyncServiceLeakTest {
     }
 
     @Test
-    @DisplayName("API: services that own their backend leave no thread")
+    @DisplayName("API: closed services that own their backend leak no threads")
     void localServices() {
         for (int i = 0; i < 100; i++) {
             try (SyncService service = SyncService.local()) {
@@ -74,11 +74,11 @@ class SyncServiceLeakTest {
     }
 
     @Test
-    @DisplayName("API: handles leave nothing in the service that made them")
+    @DisplayName("API: a service does not retain closed handles")
     void handles() {
         try (SyncService service = SyncService.using(store)) {
             service.send(TOPIC, Counter.of(1));
-            assertLeavesNothing(500, () -> {
+            assertNoLeak(500, () -> {
                 DistributedSync<Counter> handle = service.sync(TOPIC);
                 assertThat(handle.get()).isEqualTo(Counter.of(1));
                 handle.close();
@@ -89,29 +89,29 @@ class SyncServiceLeakTest {
     }
 
     @Test
-    @DisplayName("API: handles leave nothing while another keeps the view alive")
-    void handlesOfALivingView() {
+    @DisplayName("API: a view that stays open does not retain closed handles")
+    void handlesOfAnOpenView() {
         try (SyncService service = SyncService.using(store);
-                DistributedSync<Counter> living = service.sync(TOPIC)) {
-            assertLeavesNothing(500, () -> {
+                DistributedSync<Counter> openHandle = service.sync(TOPIC)) {
+            assertNoLeak(500, () -> {
                 DistributedSync<Counter> handle = service.sync(TOPIC);
                 handle.onChange(change -> {});
                 service.send(TOPIC, Counter.of(2));
                 handle.close();
                 return handle;
             });
-            assertThat(living.get()).isEqualTo(Counter.of(2));
+            assertThat(openHandle.get()).isEqualTo(Counter.of(2));
             assertThat(service.status().topics().get(0).listeners()).isEmpty();
         }
     }
 
     @Test
-    @DisplayName("API: listeners leave nothing in their handle")
+    @DisplayName("API: a handle does not retain closed listeners")
     void listeners() {
         try (SyncService service = SyncService.using(store);
                 DistributedSync<Counter> handle = service.sync(TOPIC)) {
             for (Delivery delivery : Delivery.values()) {
-                assertLeavesNothing(500, () -> {
+                assertNoLeak(500, () -> {
                     Recorder<Counter> listener = new Recorder<>();
                     Subscription subscription = handle.onChange(delivery, listener);
                     service.optimisticUpdate(TOPIC, state -> state.plus(1));
@@ -124,12 +124,12 @@ class SyncServiceLeakTest {
     }
 
     @Test
-    @DisplayName("API: cancelled subscribers leave nothing in the publisher")
+    @DisplayName("API: a publisher does not retain cancelled subscribers")
     void subscribers() {
         try (SyncService service = SyncService.using(store);
                 DistributedSync<Counter> handle = service.sync(TOPIC)) {
             service.send(TOPIC, Counter.of(1));
-            assertLeavesNothing(500, () -> {
+            assertNoLeak(500, () -> {
                 CancellingSubscriber subscriber = new CancellingSubscriber();
                 handle.publisher().subscribe(subscriber);
                 return subscriber;
@@ -138,10 +138,10 @@ class SyncServiceLeakTest {
     }
 
     @Test
-    @DisplayName("API: maps, replicas and followers leave nothing in their service")
+    @DisplayName("API: a service does not retain closed maps, replicas or subscriptions")
     void maps() {
         try (SyncService service = SyncService.using(store)) {
-            assertLeavesNothing(300, () -> {
+            assertNoLeak(300, () -> {
                 SyncMap<Counter> map = service.map(TOPIC);
                 MapRecorder<Counter> listener = new MapRecorder<>();
                 map.follow(Scope.log(), Version.ABSENT, listener);
@@ -155,10 +155,10 @@ class SyncServiceLeakTest {
     }
 
     @Test
-    @DisplayName("API: functions, futures and timers of finished operations are not kept")
+    @DisplayName("API: a service does not retain the functions, futures or timers of finished operations")
     void operations() {
         try (SyncService service = SyncService.using(store)) {
-            assertLeavesNothing(1_000, () -> {
+            assertNoLeak(1_000, () -> {
                 byte[] captured = new byte[1_000];
                 CompletableFuture<Versioned<Counter>> update =
                         service.optimisticUpdateAsync(TOPIC, state -> state.plus(captured.length));
@@ -170,8 +170,8 @@ class SyncServiceLeakTest {
     }
 
     @Test
-    @DisplayName("API: threads that were made for blocked listeners go when they are no longer needed")
-    void threadsGoAgain() {
+    @DisplayName("API: extra threads for blocked listeners end when they are idle")
+    void extraThreadsEnd() {
         try (SyncService service = SyncService.using(store);
                 DistributedSync<Counter> handle = service.sync(TOPIC)) {
             Gate gate = new Gate();
@@ -190,8 +190,8 @@ class SyncServiceLeakTest {
         }
     }
 
-    /** Does it often, and asserts that what it returns can be collected and the number of threads stays flat. */
-    private static void assertLeavesNothing(int times, Supplier<Object> work) {
+    /** Repeats the work, and asserts that its results can be collected and that the thread count stays low. */
+    private static void assertNoLeak(int times, Supplier<Object> work) {
         List<WeakReference<?>> leftovers = new ArrayList<>();
         for (int i = 0; i < times; i++) {
             leftovers.add(new WeakReference<>(work.get()));
@@ -200,7 +200,7 @@ class SyncServiceLeakTest {
         assertCollected(leftovers);
     }
 
-    /** The last few may still be on the stack of an idle worker. */
+    /** Tolerates a few survivors, which may still be on the stack of an idle worker. */
     private static void assertCollected(List<WeakReference<?>> references) {
         eventually(() -> {
             System.gc();
@@ -212,16 +212,16 @@ class SyncServiceLeakTest {
         });
     }
 
-    /** Cancels with the first item. */
+    /** Cancels its subscription on the first item. */
     private static final class CancellingSubscriber implements Flow.Subscriber<Versioned<Counter>> {
 
         private final CompletableFuture<Flow.Subscription> subscription =
                 new CompletableFuture<Flow.Subscription>().orTimeout(30, TimeUnit.SECONDS);
 
         @Override
-        public void onSubscribe(Flow.Subscription mine) {
-            subscription.complete(mine);
-            mine.request(1);
+        public void onSubscribe(Flow.Subscription granted) {
+            subscription.complete(granted);
+            granted.request(1);
         }
 
         @Override

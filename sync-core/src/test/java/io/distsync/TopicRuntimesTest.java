@@ -17,7 +17,7 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** Topics without number: what nobody uses is not kept, and what somebody uses is. */
+/** Tests that a service drops unused topics with an idle expiry and retains all other topics. */
 class TopicRuntimesTest {
 
     private static final Topic<Counter> ROOM =
@@ -36,27 +36,27 @@ class TopicRuntimesTest {
                 .toList();
     }
 
-    private void awaitForgotten(int left) {
+    private void awaitAtMostTopics(int count) {
         await().atMost(Duration.ofSeconds(20)).untilAsserted(() -> {
             System.gc();
-            assertThat(topics()).hasSizeLessThanOrEqualTo(left);
+            assertThat(topics()).hasSizeLessThanOrEqualTo(count);
         });
     }
 
     @Test
-    void locksOfManyNamesLeaveNothing() {
+    void topicsOfReleasedLocksAreDropped() {
         try (SyncLocks locks = SyncLocks.using(service)) {
             for (int i = 0; i < 2_000; i++) {
                 locks.withLock("order:" + i, Duration.ofSeconds(5), grant -> "shipped");
             }
-            awaitForgotten(0);
+            awaitAtMostTopics(0);
             String again = locks.withLock("order:7", Duration.ofSeconds(5), grant -> "again");
             assertThat(again).isEqualTo("again");
         }
     }
 
     @Test
-    void namesThatNobodyUsesAreNotRemembered() {
+    void namesOfCollectedRuntimesAreRemoved() {
         TopicRuntimes runtimes = new TopicRuntimes();
         ServiceContext context = ServiceContext.create(
                 "names",
@@ -85,37 +85,37 @@ class TopicRuntimesTest {
     }
 
     @Test
-    void aTopicThatTheStoreKeepsIsKept() {
+    void topicWithoutIdleExpiryIsRetained() {
         service.send(ROOM.withName("room:1"), Counter.of(1));
         service.send(Topic.of("kept", Counter.class), Counter.of(1));
-        awaitForgotten(1);
+        awaitAtMostTopics(1);
         assertThat(topics()).containsExactly("kept");
     }
 
     @Test
-    void whoeverListensKeepsIt() throws Exception {
-        CountDownLatch told = new CountDownLatch(1);
-        CountDownLatch toldOfRoom = new CountDownLatch(1);
-        listen(told, toldOfRoom);
+    void topicWithAListenerIsRetained() throws Exception {
+        CountDownLatch stateDelivered = new CountDownLatch(1);
+        CountDownLatch mapDelivered = new CountDownLatch(1);
+        listen(stateDelivered, mapDelivered);
         service.send(ROOM.withName("room:other"), Counter.of(1));
-        awaitForgotten(2);
+        awaitAtMostTopics(2);
         assertThat(topics()).containsExactlyInAnyOrder("room:1", "room:2");
 
         service.send(ROOM.withName("room:1"), Counter.of(7));
         service.send(ROOM.withName("room:2"), Counter.of(7));
-        assertThat(told.await(20, TimeUnit.SECONDS)).isTrue();
-        assertThat(toldOfRoom.await(20, TimeUnit.SECONDS)).isTrue();
+        assertThat(stateDelivered.await(20, TimeUnit.SECONDS)).isTrue();
+        assertThat(mapDelivered.await(20, TimeUnit.SECONDS)).isTrue();
     }
 
-    /** Forgets handle and map, but not what they listen to. */
-    private void listen(CountDownLatch told, CountDownLatch toldOfRoom) {
+    /** Registers two listeners without keeping a reference to their handle or map. */
+    private void listen(CountDownLatch stateDelivered, CountDownLatch mapDelivered) {
         DistributedSync<Counter> handle = service.sync(ROOM.withName("room:1"));
         var unused = handle.onChange(state -> {
             if (state.value().equals(Counter.of(7))) {
-                told.countDown();
+                stateDelivered.countDown();
             }
         });
         var unusedToo = service.map(ROOM.withName("room:2"))
-                .follow(Scope.entries(), Version.ABSENT, changes -> toldOfRoom.countDown());
+                .follow(Scope.entries(), Version.ABSENT, changes -> mapDelivered.countDown());
     }
 }

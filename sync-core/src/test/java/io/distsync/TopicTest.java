@@ -24,7 +24,7 @@ class TopicTest {
         assertThat(Topic.of(Named.class).initial()).isEqualTo(new Named(3));
         assertThat(Topic.of(Bare.class).initial()).isNull();
         assertThat(Topic.of("explicit", Named.class).initial())
-                .as("an explicit topic says for itself")
+                .as("an explicit topic ignores the constructor")
                 .isNull();
     }
 
@@ -46,8 +46,8 @@ class TopicTest {
     }
 
     @Test
-    @SuppressWarnings("NullAway") // breaking the contract is the point
-    void aNullInitialValueIsRefused() {
+    @SuppressWarnings("NullAway") // the test violates the contract on purpose
+    void aNullInitialValueIsRejected() {
         Topic<Counter> topic = Topic.of("null", Counter.class).withInitial(() -> null);
         assertThatThrownBy(topic::initial)
                 .isInstanceOf(NullPointerException.class)
@@ -55,7 +55,7 @@ class TopicTest {
     }
 
     @Test
-    void aTypeWithoutAnnotationIsRefusedWithAWayOut() {
+    void aTypeWithoutAnnotationIsRejectedWithAHint() {
         assertThatThrownBy(() -> Topic.of(Counter.class))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContaining("@SyncTopic")
@@ -63,7 +63,7 @@ class TopicTest {
     }
 
     @Test
-    void aBadNameIsRefused() {
+    void anInvalidNameIsRejected() {
         assertThatThrownBy(() -> Topic.of("a b", Counter.class)).isInstanceOf(IllegalArgumentException.class);
         assertThatThrownBy(() -> Topic.of(BadlyNamed.class)).isInstanceOf(IllegalArgumentException.class);
     }
@@ -86,22 +86,22 @@ class TopicTest {
     }
 
     @Test
-    void aTopicServesOthersThatAreKeptTheSameWay() {
+    void aTopicAcceptsAnEqualDefinition() {
         Topic<Counter> topic = Topic.of("topic", Counter.class);
-        assertThat(topic.serves(Topic.of("topic", Counter.class))).isTrue();
-        assertThat(topic.serves(Topic.of("other", Counter.class))).isFalse();
-        assertThat(topic.serves(Topic.of("topic", String.class))).isFalse();
-        assertThat(topic.serves(topic.withConflation())).isFalse();
-        assertThat(topic.serves(topic.withKeysOnlyLog())).isFalse();
+        assertThat(topic.accepts(Topic.of("topic", Counter.class))).isTrue();
+        assertThat(topic.accepts(Topic.of("other", Counter.class))).isFalse();
+        assertThat(topic.accepts(Topic.of("topic", String.class))).isFalse();
+        assertThat(topic.accepts(topic.withConflation())).isFalse();
+        assertThat(topic.accepts(topic.withKeysOnlyLog())).isFalse();
     }
 
     @Test
-    void aTopicWithoutInitialValueDoesNotServeOneThatReliesOnIt() {
+    void anInitialValueCannotBeAddedLater() {
         Topic<Counter> bare = Topic.of("topic", Counter.class);
         Topic<Counter> started = bare.withInitial(() -> Counter.ZERO);
-        assertThat(bare.serves(started)).isFalse();
-        assertThat(started.serves(bare)).isTrue();
-        assertThat(started.serves(bare.withInitial(() -> Counter.ZERO))).isTrue();
+        assertThat(bare.accepts(started)).isFalse();
+        assertThat(started.accepts(bare)).isTrue();
+        assertThat(started.accepts(bare.withInitial(() -> Counter.ZERO))).isTrue();
     }
 
     @Test
@@ -116,7 +116,7 @@ class TopicTest {
     }
 
     @Test
-    void textNamesTopicAndType() {
+    void toStringNamesTopicAndType() {
         assertThat(Topic.of("topic", Counter.class)).hasToString("Topic[topic, io.distsync.Counter]");
     }
 

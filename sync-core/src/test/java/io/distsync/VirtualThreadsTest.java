@@ -32,13 +32,13 @@ import org.junit.jupiter.api.condition.EnabledForJreRange;
 import org.junit.jupiter.api.condition.JRE;
 
 /**
- * Callers that are virtual threads: by the thousand where there are such threads, and on every JDK what would keep them on the
- * threads that carry them. Before JDK 24 that is a call that waits while it has a monitor, or in one.
+ * Runs thousands of callers on virtual threads, if the JDK has them. On every JDK, checks that no caller would pin its
+ * carrier thread. Before JDK 24, a thread is pinned if it waits on a monitor or while it holds a monitor.
  */
 @Timeout(300)
 class VirtualThreadsTest {
 
-    private static final Duration PATIENCE = Duration.ofMinutes(2);
+    private static final Duration TIMEOUT = Duration.ofMinutes(2);
     private static final String CALLER = "caller";
     private static final int CALLERS = 5_000;
     private static final int WAITING = 1_000;
@@ -51,7 +51,7 @@ class VirtualThreadsTest {
     @EnabledForJreRange(min = JRE.JAVA_21)
     void thousandsOfVirtualThreadsInLocalMode() throws Exception {
         try (LocalSyncBackend store = LocalSyncBackend.create()) {
-            callersComeThrough(store, virtualThreads());
+            assertAllCallersFinish(store, virtualThreads());
         }
     }
 
@@ -62,69 +62,70 @@ class VirtualThreadsTest {
         try (RedisServer redis = RedisServer.start(Durability.NONE);
                 SyncBackend store =
                         RedisSyncBackend.builder(RedisURI.create(redis.uri())).build()) {
-            callersComeThrough(store, virtualThreads());
+            assertAllCallersFinish(store, virtualThreads());
         }
     }
 
     @ServerTest
     @Test
-    void nobodyWaitsWithAMonitorOrInOne() throws Exception {
-        Set<String> kept = ConcurrentHashMap.newKeySet();
-        AtomicLong seen = new AtomicLong();
+    void noCallerWouldPinItsCarrier() throws Exception {
+        Set<String> pinned = ConcurrentHashMap.newKeySet();
+        AtomicLong samples = new AtomicLong();
         try (RedisServer redis = RedisServer.start(Durability.NONE);
                 SyncBackend store =
                         RedisSyncBackend.builder(RedisURI.create(redis.uri())).build()) {
-            Thread watching = new Thread(() -> watch(kept, seen), "watching");
+            Thread watching = new Thread(() -> watch(pinned, samples), "watching");
             watching.start();
             try {
-                callersComeThrough(
+                assertAllCallersFinish(
                         store, Executors.newFixedThreadPool(100, work -> new Thread(work, CALLER)), 2_000, 50, 60);
             } finally {
                 watching.interrupt();
                 watching.join();
             }
         }
-        assertThat(seen).as("waiting callers that were looked at").hasPositiveValue();
-        assertThat(kept).isEmpty();
+        assertThat(samples).as("samples of waiting callers").hasPositiveValue();
+        assertThat(pinned).isEmpty();
     }
 
-    /** Looks at the callers until it is interrupted. */
-    private static void watch(Set<String> kept, AtomicLong seen) {
+    /** Samples the callers until the current thread is interrupted, and collects the callers that would be pinned. */
+    private static void watch(Set<String> pinned, AtomicLong samples) {
         while (!Thread.currentThread().isInterrupted()) {
             for (ThreadInfo thread : ManagementFactory.getThreadMXBean().dumpAllThreads(true, false)) {
                 boolean waits = thread.getThreadState() == Thread.State.WAITING
                         || thread.getThreadState() == Thread.State.TIMED_WAITING;
-                boolean ours = thread.getThreadName().equals(CALLER);
-                if (waits && ours) {
-                    seen.incrementAndGet();
+                boolean isCaller = thread.getThreadName().equals(CALLER);
+                if (waits && isCaller) {
+                    samples.incrementAndGet();
                     if (thread.getLockedMonitors().length > 0
                             || thread.getStackTrace()[0].getClassName().equals("java.lang.Object")
                             || thread.getStackTrace()[1].getClassName().equals("java.lang.Object")) {
-                        kept.add(thread.toString());
+                        pinned.add(thread.toString());
                     }
                 }
             }
         }
     }
 
-    private static void callersComeThrough(SyncBackend store, ExecutorService callers) throws Exception {
-        callersComeThrough(store, callers, CALLERS, WAITING, LOCKING);
+    private static void assertAllCallersFinish(SyncBackend store, ExecutorService callers) throws Exception {
+        assertAllCallersFinish(store, callers, CALLERS, WAITING, LOCKING);
     }
 
-    private static void callersComeThrough(
+    private static void assertAllCallersFinish(
             SyncBackend store, ExecutorService callers, int updating, int waiting, int locking) throws Exception {
-        AtomicLong heard = new AtomicLong();
-        try (SyncService service = SyncService.builder(store).timeout(PATIENCE).build();
+        AtomicLong lastDelivered = new AtomicLong();
+        try (SyncService service = SyncService.builder(store).timeout(TIMEOUT).build();
                 SyncLocks locks = SyncLocks.using(service);
                 SyncSemaphores semaphores = SyncSemaphores.using(service);
                 DistributedSync<Counter> view = service.sync(TOPIC)) {
-            view.onChange(Delivery.LATEST, change -> heard.set(change.value().value()));
+            view.onChange(
+                    Delivery.LATEST, change -> lastDelivered.set(change.value().value()));
             List<Future<?>> waits = new ArrayList<>();
             for (int i = 0; i < waiting; i++) {
                 waits.add(callers.submit(() -> {
                     try (DistributedSync<Counter> own = service.sync(TOPIC.withName("gong"))) {
                         while (!own.versioned().present()) {
-                            assertThat(own.changed(PATIENCE)).isTrue();
+                            assertThat(own.changed(TIMEOUT)).isTrue();
                         }
                     }
                     return null;
@@ -136,34 +137,34 @@ class VirtualThreadsTest {
             }
             int[] unguarded = new int[1];
             AtomicInteger inside = new AtomicInteger();
-            AtomicInteger most = new AtomicInteger();
-            SyncSemaphore slots = semaphores.semaphore("slots", PERMITS);
+            AtomicInteger maxInside = new AtomicInteger();
+            SyncSemaphore semaphore = semaphores.semaphore("slots", PERMITS);
             for (int i = 0; i < locking; i++) {
-                work.add(callers.submit(() -> locks.withLock("job", PATIENCE, grant -> ++unguarded[0])));
-                work.add(callers.submit(() -> slots.withPermit(PATIENCE, permit -> {
-                    most.accumulateAndGet(inside.incrementAndGet(), Math::max);
+                work.add(callers.submit(() -> locks.withLock("job", TIMEOUT, grant -> ++unguarded[0])));
+                work.add(callers.submit(() -> semaphore.withPermit(TIMEOUT, permit -> {
+                    maxInside.accumulateAndGet(inside.incrementAndGet(), Math::max);
                     return inside.decrementAndGet();
                 })));
             }
             for (Future<?> each : work) {
-                each.get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
+                each.get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
             }
             service.send(TOPIC.withName("gong"), Counter.of(1));
             for (Future<?> each : waits) {
-                each.get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
+                each.get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
             }
             assertThat(view.get().value()).isEqualTo(updating);
             assertThat(unguarded[0]).isEqualTo(locking);
-            assertThat(most).hasValueLessThanOrEqualTo(PERMITS);
-            await().atMost(PATIENCE).until(() -> heard.get() == updating);
+            assertThat(maxInside).hasValueLessThanOrEqualTo(PERMITS);
+            await().atMost(TIMEOUT).until(() -> lastDelivered.get() == updating);
         } finally {
             callers.shutdownNow();
-            assertThat(callers.awaitTermination(PATIENCE.toSeconds(), TimeUnit.SECONDS))
+            assertThat(callers.awaitTermination(TIMEOUT.toSeconds(), TimeUnit.SECONDS))
                     .isTrue();
         }
     }
 
-    /** By name: the tests are compiled for JDK 17. */
+    /** Uses reflection, because the tests are compiled for JDK 17. */
     private static ExecutorService virtualThreads() throws ReflectiveOperationException {
         return (ExecutorService)
                 Executors.class.getMethod("newVirtualThreadPerTaskExecutor").invoke(null);

@@ -7,56 +7,56 @@ import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A store of topics: small, independently ordered keyspaces, each with a log of its changes.
+ * Provides access to a store of topics. A topic is a small, independently ordered keyspace with a log of its changes.
  *
- * <p>Five operations carry everything distsync offers; a new ability is added as a default method or a second
- * interface, never as a sixth abstract method. All of them are safe to call from any thread, none of them blocks. A
- * stage may complete on the calling thread (the local backend always does) or on a thread of the client library, so a
- * dependent action must be short and must not block.
+ * <p>All features of distsync build on five operations. New capabilities are added as default methods or as separate
+ * interfaces, never as abstract methods. The operations are thread-safe and do not block. A stage may complete on the
+ * calling thread, as it always does in the local backend, or on a thread of the client library. Dependent actions must
+ * therefore be short and must not block.
  *
- * <p><b>Failures.</b> A stage fails with a {@link io.distsync.error.NotAppliedException} when this attempt certainly
- * had no effect, with an {@link io.distsync.error.OutcomeUnknownException} when it may have had one. A backend makes
- * one attempt for each call and never retries by itself: repeating the same {@link Commit} is the caller's business
- * and harmless, because the store remembers the outcome of each request id. Malformed arguments are {@link
- * IllegalArgumentException}s, thrown before any I/O.
+ * <p><b>Failures.</b> A stage fails with {@link io.distsync.error.NotAppliedException} if the attempt certainly had no
+ * effect, and with {@link io.distsync.error.OutcomeUnknownException} if it may have had an effect. A backend makes one
+ * attempt per call and never retries. The caller can safely resend the same {@link Commit}, because the store remembers
+ * the outcome of each request id. Malformed arguments cause an {@link IllegalArgumentException} before any I/O.
  *
- * <p><b>Order.</b> Commits of one topic are linearizable, reads included. A commit is atomic with its broadcast: at no
- * moment, crash included, is a state committed whose change will never reach the followers. Nothing is promised
- * between two topics.
+ * <p><b>Order.</b> The commits and reads of one topic are linearizable. A commit is atomic with its broadcast: every
+ * committed change eventually reaches the subscriptions, even after a crash. There is no order between topics.
  */
 public interface SyncBackend extends AutoCloseable {
 
     /**
-     * Reads entries as of one moment (linearizable). Costs what it returns, not what the topic holds. Several pages of
-     * a range are read at several moments; they add up to a consistent state with the changes since the first page's
-     * head, each applied only where it is newer than the entry held.
+     * Reads entries at a single point in time (linearizable). The cost depends on the size of the result, not on the
+     * size of the topic.
+     *
+     * <p>Each page of a range is read at a different time. To obtain a consistent state, apply the changes since the
+     * first page's head, and skip each change that is not newer than the entry that was read.
      */
     CompletionStage<Page> read(String topic, Selection selection);
 
-    /** Applies all of the commit, or nothing of it. See {@link Commit} and {@link CommitResult}. */
+    /** Applies the commit atomically. See {@link Commit} and {@link CommitResult}. */
     CompletionStage<CommitResult> commit(Commit commit);
 
     /**
-     * Returns the changes after a position, oldest first, as {@link History.Changes}; or {@link History.Gone} if that
-     * position was trimmed, lies ahead of the log, or is not on the present chain of links. A page holds whole commits
-     * only: at most {@code limit} changes, except that a single commit is never cut.
+     * Returns the changes after a position, oldest first, as {@link History.Changes}. Returns {@link History.Gone} if
+     * the position was trimmed, lies ahead of the log or is not on the current chain of links. A page holds whole
+     * commits only. It exceeds {@code limit} changes only if a single commit does.
      *
-     * @param after {@link Version#ABSENT} for the beginning of the topic
+     * @param after the position, or {@link Version#ABSENT} for the beginning of the topic
      */
     CompletionStage<History> history(String topic, Version after, int limit);
 
     /**
-     * Calls the listener with what happens in the topic after the position, until the subscription is closed. Returns
-     * at once; what cannot be reached now is waited for, and {@link FeedState} says so.
+     * Delivers the topic's changes after a position to the listener, until the subscription is closed. Returns
+     * immediately. If the store is unreachable, the subscription waits and reports this through its {@link FeedState}.
      *
-     * @param after where to go on; {@link Version#ABSENT} asks for a snapshot first (scopes entries and keys) or for
-     *     the log from its beginning (scope log)
+     * @param after the position to resume from. {@link Version#ABSENT} starts with a snapshot in the entries and keys
+     *     scopes, and at the beginning of the log in the log scope
      */
     Subscription follow(String topic, Version after, Scope scope, ChangeListener listener);
 
     /**
-     * Gives each lease its full time to live again, without a change, and returns those that are gone: expired,
-     * deleted, replaced or never granted. A lease that is due is gone, even if its expiry was not yet noticed.
+     * Resets each lease to its full time to live, without creating a change. Returns the leases that are gone: expired,
+     * deleted, replaced or never granted. A lease past its deadline is gone even if no sweep has removed it yet.
      */
     CompletionStage<List<Lease>> keepAlive(Collection<Lease> leases);
 
@@ -72,12 +72,12 @@ public interface SyncBackend extends AutoCloseable {
         return null;
     }
 
-    /** What the service needs to know of this store before it sends anything; must not block. */
+    /** Returns the limits and the connection status of the store. Must not block. */
     default BackendInfo info() {
         return BackendInfo.of(getClass().getSimpleName());
     }
 
-    /** Ends every subscription and frees what the backend owns. Operations after that fail as not applied. */
+    /** Ends all subscriptions and releases the backend's resources. Later operations fail as not applied. */
     @Override
     void close();
 }
