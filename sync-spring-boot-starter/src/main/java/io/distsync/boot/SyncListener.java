@@ -8,10 +8,10 @@ import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 
 /**
- * Makes a method of a bean a listener of a topic.
+ * Marks a bean method as a listener of a topic.
  *
- * <p>The method returns nothing and takes the state, or {@code Versioned} of it, and optionally the {@code Version} as
- * a second parameter:
+ * <p>The method must return {@code void}. Its first parameter is the state, optionally wrapped in {@code Versioned}. An
+ * optional second parameter receives the {@code Version}:
  *
  * <pre>{@code
  * @SyncListener
@@ -21,20 +21,39 @@ import java.lang.annotation.Target;
  * void show(Versioned<Room> room) { … }
  * }</pre>
  *
- * <p><b>What it is told.</b> The present state first, if there is one, and then changes in order; calls of one listener
- * never overlap, and versions strictly increase unless history itself was reset. Calls come on threads of the service
- * made for listeners and may block. A delete is delivered as the topic's initial value; take {@code Versioned} and ask
- * {@code present()} to tell it from a write. If the topic has no initial value, a delete is {@code null} for a state
- * parameter marked {@code @Nullable}, and not delivered to one that is not.
+ * <p><b>Delivery.</b> The method first receives the current state, if one exists, and then the changes in order. Calls
+ * to one listener never overlap, and versions strictly increase between resets. Calls run on the service's listener
+ * threads and may block.
  *
- * <p><b>Which methods.</b> Any visibility, inherited ones included, as many as the bean has. A method which a proxy can
- * intercept is called through it, so that aspects apply; one which it cannot (private, final, or not in the interface of
- * an interface proxy) is called on the target. The bean is looked up for each call: a lazy bean is created by the first
- * one, a prototype is created anew each time. Beans whose class the container cannot tell before it creates them are not
- * searched.
+ * <p><b>Repeated calls.</b> The method should be idempotent, because it can be called again with the same state:
  *
- * <p><b>When.</b> Listeners start when all singletons are ready and before the web server takes requests; they stop after
- * it has served its last, and before the service closes. See {@link SyncListenerRegistry} to start and stop one by hand.
+ * <ul>
+ * <li>After a <em>reset</em>, a listener with {@link Delivery#EVERY} receives the current state, even if it has already
+ * received that version. A reset occurs when the listener lags by more than {@code sync.listener.buffer} changes, when
+ * the log no longer contains changes that this node missed, or when the store loses or rewinds its history. The meter
+ * {@code sync.listener.resets} counts resets.
+ * <li>After a <em>restart</em> of the listener, the context or the application, the method again receives the current
+ * state first.
+ * <li><em>Every node</em> calls its own listeners, so the method runs once per node for the same change.
+ * </ul>
+ *
+ * <p>An annotated method cannot distinguish a reset from a change. To skip duplicates, compare the {@code Version} with
+ * the last one received. To handle resets separately, register a listener that overrides {@link
+ * io.distsync.SyncListenerCallbacks#onReset}.
+ *
+ * <p><b>Deletes.</b> A delete is delivered as the topic's initial value. To distinguish it from a write, declare a
+ * {@code Versioned} parameter and check {@code present()}. If the topic has no initial value, a {@code @Nullable} state
+ * parameter receives {@code null}, and a method with a non-null state parameter is not called.
+ *
+ * <p><b>Methods and proxies.</b> A bean may declare or inherit any number of listener methods of any visibility. Calls
+ * go through the bean's proxy, so aspects apply. If the proxy cannot intercept the method because it is private, final,
+ * or missing from the interfaces of a JDK proxy, calls go directly to the target. Each call looks up the bean: the
+ * first call creates a lazy bean, and every call creates a new prototype. A bean is not scanned if the container cannot
+ * determine its class without creating it.
+ *
+ * <p><b>Lifecycle.</b> Listeners start after all singletons are ready and before the web server accepts requests. They
+ * stop after the web server has served its last request and before the service closes. Use {@link SyncListenerRegistry}
+ * to start or stop a listener manually.
  */
 @Documented
 @Target({ElementType.METHOD, ElementType.ANNOTATION_TYPE})
@@ -42,27 +61,30 @@ import java.lang.annotation.Target;
 public @interface SyncListener {
 
     /**
-     * The topic's name; if empty, the one of the state type's {@code @SyncTopic}. May contain placeholders ({@code
-     * ${…}}) and expressions ({@code #{…}}). If the context has a {@code Topic} bean of that name, it is used with its
-     * initial value and options.
+     * The name of the topic. Defaults to the name in the {@code @SyncTopic} annotation of the state type. May contain
+     * placeholders ({@code ${…}}) and expressions ({@code #{…}}). If a {@code Topic} bean describes this topic, its
+     * initial value and options apply.
      */
     String topic() default "";
 
-    /** Whether to be told every change, or the newest state only. */
+    /** Whether the method receives every change or only the latest state. */
     Delivery delivery() default Delivery.EVERY;
 
     /**
-     * Names the listener in status, logs and the {@link SyncListenerRegistry}; unique in the context. If empty, the
-     * bean's name and the method's. May contain placeholders and expressions.
+     * The id of the listener in status reports, logs and the {@link SyncListenerRegistry}. Must be unique in the
+     * context. Defaults to {@code beanName.methodName}. May contain placeholders and expressions.
      */
     String id() default "";
 
-    /** What happens after a call that threw, or a change that could not be decoded. */
+    /** The action to take when the method throws or a change cannot be decoded. */
     ErrorHandling errorHandling() default ErrorHandling.LOG_AND_CONTINUE;
 
-    /** Name of a {@link SyncListenerErrorHandler} bean that decides instead of {@link #errorHandling()}. */
+    /** The name of a {@link SyncListenerErrorHandler} bean. Takes precedence over {@link #errorHandling()}. */
     String errorHandler() default "";
 
-    /** {@code false} to leave the start to {@link SyncListenerRegistry#start}. May contain placeholders and expressions. */
+    /**
+     * Whether the listener starts with the context. If {@code false}, start it with {@link SyncListenerRegistry#start}.
+     * May contain placeholders and expressions.
+     */
     String autoStartup() default "true";
 }
