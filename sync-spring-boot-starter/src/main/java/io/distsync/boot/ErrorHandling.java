@@ -1,11 +1,11 @@
 package io.distsync.boot;
 
-/** What becomes of a listener after a failed delivery; the failure is logged and counted either way. */
+/** The action that a listener takes after a failed delivery. The failure is always logged and counted. */
 public enum ErrorHandling {
 
-    /** Goes on with the next change. The failed one is not repeated. */
+    /** Continues with the next change. The failed delivery is not retried. */
     LOG_AND_CONTINUE,
 
-    /** Stops the listener until {@link SyncListenerRegistry#start} or the next start of the context. */
+    /** Stops the listener until {@link SyncListenerRegistry#start} is called or the context restarts. */
     STOP_LISTENER
 }

@@ -8,8 +8,8 @@ import java.lang.annotation.Target;
 import org.springframework.core.annotation.AliasFor;
 
 /**
- * Makes a method of a bean run only where this application leads. The application stands for the election from the time its
- * context is ready until it stops.
+ * Runs a bean method only on the node that leads an election. The application is a candidate from the time its context
+ * is ready until the context stops.
  *
  * <pre>{@code
  * @Scheduled(fixedDelay = 1_000)
@@ -17,33 +17,36 @@ import org.springframework.core.annotation.AliasFor;
  * void importNext() { … }
  * }</pre>
  *
- * <p><b>Which calls.</b> Those that come through the bean's proxy, so not those of the bean to itself. A method that no proxy
- * can intercept (private, final, static, or not in the interface of an interface proxy) ends the start.
+ * <p><b>Proxies.</b> The annotation applies only to calls through the bean's proxy, not to self-invocation. Startup
+ * fails if the proxy cannot intercept the method because it is private, final, static, or missing from the interfaces
+ * of a JDK proxy.
  *
- * <p><b>What is looked at.</b> Whether this process leads when the method is called, without I/O. Only the first call after the
- * start waits for the first election, for as long as {@code sync.timeout}. The term may end while the method runs: what takes
- * effect elsewhere has to check the token of {@link SyncLeadership#current()}. The look comes before a lock of {@link SyncLocked}
- * is taken and before a transaction is begun, and within {@code @Async} and {@code @Retryable}.
+ * <p><b>Leadership check.</b> Each call checks, without I/O, whether this node is the leader. Only the first call after
+ * startup waits for the first election, for at most {@code sync.timeout}. The term may end while the method runs, so
+ * external systems must check the fencing token of {@link SyncLeadership#current()}.
  *
- * <p>{@code Mono}, {@code Future} and other types that stand for a later result end the start, except {@code CompletionStage}
- * and {@code CompletableFuture}.
+ * <p><b>Advice order.</b> The check runs before {@link SyncLocked} acquires its lock and before a transaction begins.
+ * It runs inside {@code @Async} and {@code @Retryable}.
+ *
+ * <p><b>Return types.</b> {@code CompletionStage} and {@code CompletableFuture} are supported. Other asynchronous
+ * types, such as {@code Mono} and {@code Future}, make startup fail.
  */
 @Documented
 @Target({ElementType.METHOD, ElementType.ANNOTATION_TYPE})
 @Retention(RetentionPolicy.RUNTIME)
 public @interface LeaderOnly {
 
-    /** {@link #name()}. */
+    /** Alias for {@link #name()}. */
     @AliasFor("name")
     String value() default "";
 
-    /** The election; may contain placeholders ({@code ${…}}). */
+    /** The name of the election. May contain placeholders ({@code ${…}}). */
     @AliasFor("value")
     String name() default "";
 
     /**
-     * What becomes of a call where this process does not lead: it is skipped, because each node makes it and one is to do the
-     * work; or it throws {@link NotLeaderException}.
+     * Whether a call on a node that is not the leader is skipped or throws {@link NotLeaderException}. The default
+     * skips the call, because every node typically triggers the same job.
      */
     OnBusy otherwise() default OnBusy.SKIP;
 }

@@ -3,8 +3,8 @@ package io.distsync.boot;
 import io.distsync.election.LeaderTerm;
 
 /**
- * The event that this process leads in an election of a {@link LeaderOnly} method. Listeners are called as {@link
- * io.distsync.election.LeadershipListener#elected} is: if one throws, the term ends.
+ * Event published when this node becomes the leader in the election of a {@link LeaderOnly} method. Event listeners
+ * follow the contract of {@link io.distsync.election.LeadershipListener#elected}: if a listener throws, the term ends.
  */
 public record LeadershipGranted(LeaderTerm term) {
 

@@ -4,8 +4,8 @@ import io.distsync.election.LeaderTerm;
 import io.distsync.election.RevocationReason;
 
 /**
- * The event that a term is over. Comes once for each {@link LeadershipGranted}, after its listeners have returned; while
- * those of this one are called, this process does not stand for election.
+ * Event published when a term of this node ends. It follows each {@link LeadershipGranted} exactly once, after the
+ * listeners of that event have returned. This node is not a candidate while the listeners of this event run.
  */
 public record LeadershipRevoked(LeaderTerm term, RevocationReason reason) {
 

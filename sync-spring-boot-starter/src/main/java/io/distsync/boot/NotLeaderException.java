@@ -2,7 +2,7 @@ package io.distsync.boot;
 
 import io.distsync.error.NotAppliedException;
 
-/** This process does not lead, so that a {@link LeaderOnly} method was not called. */
+/** Thrown when a {@link LeaderOnly} method was not invoked because this node is not the leader. */
 public final class NotLeaderException extends NotAppliedException {
 
     private static final long serialVersionUID = 1L;

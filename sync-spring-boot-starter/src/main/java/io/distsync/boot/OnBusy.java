@@ -1,17 +1,17 @@
 package io.distsync.boot;
 
-/** What becomes of a call of a {@link SyncLocked} method while others have the lock, or of a {@link LeaderOnly} method elsewhere. */
+/**
+ * The result of calling a {@link SyncLocked} method whose lock is busy, or a {@link LeaderOnly} method on a node that
+ * is not the leader.
+ */
 public enum OnBusy {
 
     /**
-     * It throws {@link io.distsync.lock.LockNotAcquiredException} or {@link NotLeaderException}, or returns a stage that fails
-     * with it.
+     * Throws {@link io.distsync.lock.LockNotAcquiredException} or {@link NotLeaderException}. A method that returns a
+     * stage returns a failed stage instead.
      */
     THROW,
 
-    /**
-     * It returns without the method having been called: {@code null}, an empty {@code Optional}, or a stage completed with
-     * {@code null}.
-     */
+    /** Skips the method and returns {@code null}, an empty {@code Optional}, or a stage completed with {@code null}. */
     SKIP
 }

@@ -3,16 +3,20 @@ package io.distsync.boot;
 import io.distsync.election.LeaderTerm;
 import java.util.Optional;
 
-/** Knows the elections of {@link LeaderOnly} methods. Safe to share between threads. */
+/** Provides the terms of this node in the elections of {@link LeaderOnly} methods. Thread-safe. */
 public interface SyncLeadership {
 
-    /** The term of this process, while it leads for certain; empty also if no method names the election. Does no I/O. */
+    /**
+     * Returns the term of this node if it is certain to be the leader. The result is also empty if no method uses the
+     * election. Performs no I/O.
+     */
     Optional<LeaderTerm> term(String election);
 
     /**
-     * The term the innermost {@link LeaderOnly} method of this thread was called in. It may be over by now.
+     * Returns the term in which the current thread entered its innermost {@link LeaderOnly} method. The term may have
+     * ended since then.
      *
-     * @throws IllegalStateException if this thread is in no such method
+     * @throws IllegalStateException if the current thread is not in a {@code LeaderOnly} method
      */
     LeaderTerm current();
 }

@@ -1,14 +1,16 @@
 package io.distsync.boot;
 
-/** Decides how a listener goes on after a failed delivery. */
+/** Decides whether a listener continues after a failed delivery. */
 @FunctionalInterface
 public interface SyncListenerErrorHandler {
 
     /**
-     * Called on the listener's thread, before its next delivery. If it throws, the listener goes on.
+     * Returns the action to take. Runs on the listener's thread before the next delivery. If this method throws, the
+     * listener continues.
      *
-     * @param listenerId the listener's id
-     * @param error what the method threw, or {@link io.distsync.error.UndecodableStateException}
+     * @param listenerId the id of the listener
+     * @param error the exception that the listener method threw, or an {@link
+     *     io.distsync.error.UndecodableStateException}
      */
     ErrorHandling handle(String listenerId, Throwable error);
 }

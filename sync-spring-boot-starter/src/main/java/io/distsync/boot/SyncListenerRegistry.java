@@ -2,31 +2,30 @@ package io.distsync.boot;
 
 import java.util.Set;
 
-/** Knows the {@link SyncListener} methods of a context and of its parents. Safe to share between threads. */
+/** Starts and stops the {@link SyncListener} methods of a context and its parents. Thread-safe. */
 public interface SyncListenerRegistry {
 
-    /** The ids of all listeners, running or not. */
+    /** Returns the ids of all listeners, including stopped listeners. */
     Set<String> ids();
 
     /**
-     * Whether the listener is running.
+     * Returns whether the listener is running.
      *
-     * @throws IllegalArgumentException if there is no such listener
+     * @throws IllegalArgumentException if no listener has this id
      */
     boolean isRunning(String id);
 
     /**
-     * Starts the listener, which is told the present state first; nothing happens if it is running.
+     * Starts the listener unless it is already running. The listener first receives the current state.
      *
-     * @throws IllegalArgumentException if there is no such listener
+     * @throws IllegalArgumentException if no listener has this id
      */
     void start(String id);
 
     /**
-     * Stops the listener and waits for a call under way, unless that call is the caller; nothing happens if it is not
-     * running.
+     * Stops the listener if it is running. Waits for a call in progress, unless the listener is stopping itself.
      *
-     * @throws IllegalArgumentException if there is no such listener
+     * @throws IllegalArgumentException if no listener has this id
      */
     void stop(String id);
 }

@@ -8,7 +8,7 @@ import java.lang.annotation.Target;
 import org.springframework.core.annotation.AliasFor;
 
 /**
- * Makes a method of a bean run while its caller holds a lock: in one call at a time in the whole cluster.
+ * Runs a bean method under a distributed lock, so that only one call per lock name runs at a time across all nodes.
  *
  * <pre>{@code
  * @SyncLocked("order:#{#id}")
@@ -19,61 +19,68 @@ import org.springframework.core.annotation.AliasFor;
  * void report() { … }
  * }</pre>
  *
- * <p><b>Which calls.</b> Those that come through the bean's proxy, so not those of the bean to itself. A method that no proxy
- * can intercept (private, final, static, or not in the interface of an interface proxy) ends the start.
+ * <p><b>Proxies.</b> The annotation applies only to calls through the bean's proxy, not to self-invocation. Startup
+ * fails if the proxy cannot intercept the method because it is private, final, static, or missing from the interfaces
+ * of a JDK proxy.
  *
- * <p><b>For how long.</b> Until the method returns or throws; if it returns a {@code CompletionStage} or {@code
- * CompletableFuture}, until that completes (cancelling what the caller has does not end the work, nor the lock). Other types that
- * stand for a later result (reactive ones, {@code Future}) end the start.
+ * <p><b>Release.</b> The lock is released when the method returns or throws. If the method returns a {@code
+ * CompletionStage} or {@code CompletableFuture}, the lock is released when that stage completes. Cancelling the
+ * caller's future neither stops the work nor releases the lock. Other asynchronous return types, such as reactive types
+ * and {@code Future}, make startup fail.
  *
- * <p><b>Transactions and retries.</b> The lock is around the transaction of {@code @Transactional}, so it is released after the
- * commit. If the method takes part in a transaction of its caller, the lock is kept until that has ended; calls of the same thread
- * for the same lock enter at once until then. The lock is within {@code @Async} and {@code @Retryable}, so each attempt takes it
- * anew.
+ * <p><b>Transactions and retries.</b> The lock encloses {@code @Transactional}, so it is released after the commit. If
+ * the method joins its caller's transaction, the lock is held until that transaction ends. Until then, the same thread
+ * re-enters the lock without waiting. {@code @Async} and {@code @Retryable} enclose the lock, so each attempt acquires
+ * it again.
  *
- * <p><b>Nested calls.</b> A thread that is in a method with the lock has it: a call of a method with the same name of a lock
- * enters at once, with the same token. Other threads wait, those the method starts as well.
+ * <p><b>Nested calls.</b> The lock is reentrant. A nested call with the same lock name on the same thread proceeds
+ * immediately with the same fencing token. Other threads wait, including threads that the method starts.
  *
- * <p>The grant with its fencing token is in {@link SyncLockedGrants} meanwhile. A lock may be lost while the method runs
- * (see {@link io.distsync.lock.LockGrant}); that is logged, and the method's result stands.
+ * <p><b>Fencing.</b> {@link SyncLockedGrants} provides the grant and its fencing token during the call. A lock can be
+ * lost while the method runs (see {@link io.distsync.lock.LockGrant}). The loss is logged, and the caller still
+ * receives the method's result.
  *
- * <p>All attributes but {@link #onBusy} may contain placeholders ({@code ${…}}). Durations are texts such as {@code 500ms}, {@code 5s} or {@code
- * PT5S}.
+ * <p>All attributes except {@link #onBusy} may contain placeholders ({@code ${…}}). Durations have a format such as
+ * {@code 500ms}, {@code 5s} or {@code PT5S}.
  */
 @Documented
 @Target({ElementType.METHOD, ElementType.ANNOTATION_TYPE})
 @Retention(RetentionPolicy.RUNTIME)
 public @interface SyncLocked {
 
-    /** {@link #name()}. */
+    /** Alias for {@link #name()}. */
     @AliasFor("name")
     String value() default "";
 
     /**
-     * The lock: a text with expressions in {@code #{…}} over the arguments, by name ({@code #id}) or position ({@code #p0},
-     * {@code #a0}), {@code #root} ({@code method}, {@code args}, {@code target}, {@code targetClass}) and beans ({@code
-     * @clock}). An expression that gives {@code null} fails the call.
+     * The name of the lock. May contain SpEL expressions ({@code #{…}}). An expression can refer to arguments by name
+     * ({@code #id}) or position ({@code #p0}, {@code #a0}), to {@code #root} ({@code method}, {@code args}, {@code
+     * target}, {@code targetClass}) and to beans ({@code @clock}). The call fails if an expression evaluates to {@code
+     * null}.
      */
     @AliasFor("value")
     String name() default "";
 
     /**
-     * For how long to wait while others have the lock. If empty, five seconds when the call throws then: as with {@code
-     * synchronized}, calls are expected to run one after the other, but nobody waits for ever. No time when it skips: a job
-     * that waited for that of another node would do its work again.
+     * The maximum time to wait for the lock. With {@link OnBusy#THROW}, the default is five seconds: calls run one
+     * after another, as with {@code synchronized}, but never wait indefinitely. With {@link OnBusy#SKIP}, the default
+     * is zero, because a job that waited for another node would repeat that node's work.
      */
     String waitFor() default "";
 
-    /** How long the lock stays with a node that has crashed; if empty, {@code sync.lock.lease}. */
+    /** The time after which the lock of a crashed node expires. Defaults to {@code sync.lock.lease}. */
     String lease() default "";
 
-    /** What happens if others had the lock for all that time. */
+    /** The action to take if the lock is still busy after {@link #waitFor()}. */
     OnBusy onBusy() default OnBusy.THROW;
 
     /**
-     * For how long after the lock was taken it counts as busy for this and other methods with this attribute, on all nodes,
-     * even if the method has long returned, or its node has ended. For jobs that each node's clock starts: a clock that is
-     * late would otherwise run a short job again. Nobody waits for the end of that time. If empty, no time.
+     * The minimum hold time, measured from acquisition. During this time, the lock is busy on all nodes for every
+     * method that sets this attribute, even if the method has returned or its node has stopped. Callers do not wait for
+     * this time to elapse. By default, there is no minimum.
+     *
+     * <p>Use this attribute for scheduled jobs. Without it, a node whose clock is behind could run a short job a second
+     * time.
      */
     String atLeastFor() default "";
 }

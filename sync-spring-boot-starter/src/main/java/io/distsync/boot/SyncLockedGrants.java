@@ -2,14 +2,14 @@ package io.distsync.boot;
 
 import io.distsync.lock.LockGrant;
 
-/** Knows the grants that {@link SyncLocked} methods run with. Safe to share between threads. */
+/** Provides the lock grants of running {@link SyncLocked} methods. Thread-safe. */
 public interface SyncLockedGrants {
 
     /**
-     * The grant the innermost {@link SyncLocked} method of this thread runs with. It is for looking only: whoever goes on in
-     * another thread keeps it for the token, and does not close it.
+     * Returns the grant of the innermost {@link SyncLocked} method on the current thread. The caller may pass the grant
+     * to another thread to read the fencing token there, but must not close it.
      *
-     * @throws IllegalStateException if this thread is in no such method
+     * @throws IllegalStateException if the current thread is not in a {@code SyncLocked} method
      */
     LockGrant current();
 }

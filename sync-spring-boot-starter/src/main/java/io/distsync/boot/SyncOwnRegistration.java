@@ -3,15 +3,15 @@ package io.distsync.boot;
 import io.distsync.registry.Registration;
 
 /**
- * Knows the registration of this application, made if {@code sync.registry.register} is set. With it, weight, metadata and
- * status are changed while the application runs. Safe to share between threads.
+ * Provides the registration of this application when {@code sync.registry.register} is enabled. Use the registration to
+ * change weight, metadata and status at runtime. Thread-safe.
  */
 public interface SyncOwnRegistration {
 
     /**
-     * The registration. The application closes it at its end.
+     * Returns the registration. It is closed automatically when the application shuts down.
      *
-     * @throws IllegalStateException if the web server is not up yet
+     * @throws IllegalStateException if the web server has not started yet
      */
     Registration current();
 }

@@ -1,4 +1,4 @@
-/** What Spring applications use in their own code: listener methods and their control. */
+/** Annotations, events and interfaces for listeners, locks, elections and registration in Spring applications. */
 @NullMarked
 package io.distsync.boot;
 

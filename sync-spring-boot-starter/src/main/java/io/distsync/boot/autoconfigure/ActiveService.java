@@ -6,12 +6,13 @@ import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.ObjectProvider;
 
 /**
- * The service that handles, listeners, locks and all other beans of the starter work on. It is that of the application. Only if a
- * test replaces the {@link SyncService} bean by a mock, the two differ, and the beans of the starter still have a service that works.
+ * Holds the service that the starter's own beans use, such as handles, listeners and locks. This is normally the
+ * application's {@link SyncService} bean. If a test replaces that bean with a mock, this holder keeps the real service,
+ * so the starter's beans still work.
  */
 public final class ActiveService {
 
-    /** The same in each context, so that a child context uses its own. */
+    /** The bean name. It is the same in every context, so the bean of a child context hides the bean of its parent. */
     static final String NAME = "syncActiveService";
 
     private final SyncService service;
@@ -20,8 +21,10 @@ public final class ActiveService {
         this.service = service;
     }
 
-    /** The one of the parent context, if that has the same {@link SyncService} bean. */
-    static ActiveService given(SyncService service, @Nullable BeanFactory parent) {
+    /**
+     * Wraps an externally defined service. Reuses the parent context's holder if the parent has the same service bean.
+     */
+    static ActiveService external(SyncService service, @Nullable BeanFactory parent) {
         if (parent != null && parent.getBeanProvider(SyncService.class).getIfUnique() == service) {
             return parent.getBeanProvider(ActiveService.class).getIfAvailable(() -> new ActiveService(service));
         }
@@ -29,13 +32,13 @@ public final class ActiveService {
     }
 
     /**
-     * The service for beans that an application may also have without {@link SyncAutoConfiguration}.
+     * Returns the active service, or the given service if {@link SyncAutoConfiguration} is not in use.
      *
-     * @param service the bean of the application
+     * @param service the application's service bean
      */
     public static SyncService of(ObjectProvider<ActiveService> active, SyncService service) {
-        ActiveService known = active.getIfUnique();
-        return known == null ? service : known.service();
+        ActiveService holder = active.getIfUnique();
+        return holder == null ? service : holder.service();
     }
 
     public SyncService service() {

@@ -18,19 +18,20 @@ import org.springframework.core.type.AnnotationMetadata;
 import org.springframework.core.type.filter.AnnotationTypeFilter;
 
 /**
- * The types with {@link SyncTopic} in the packages of an application. Classes are read and not loaded.
+ * The types in the application's packages that are annotated with {@link SyncTopic}. The scan reads class files without
+ * loading them.
  *
- * @param topics the topic each names, known to be valid or not, by the name of the class
+ * @param topics the topic name for each class name, not yet validated
  */
 record AnnotatedTypes(Map<String, String> topics) {
 
-    /** Looks for them. */
+    /** Scans the auto-configuration packages. */
     static AnnotatedTypes find(BeanFactory beans, Environment environment, ResourceLoader resources) {
         Map<String, String> topics = new TreeMap<>();
         if (AutoConfigurationPackages.has(beans)) {
-            Search search = new Search(environment, resources);
+            TopicScanner scanner = new TopicScanner(environment, resources);
             AutoConfigurationPackages.get(beans)
-                    .forEach(name -> search.findCandidateComponents(name)
+                    .forEach(name -> scanner.findCandidateComponents(name)
                             .forEach(type -> topics.put(type.getBeanClassName(), topicOf(type))));
         }
         return new AnnotatedTypes(topics);
@@ -45,8 +46,8 @@ record AnnotatedTypes(Map<String, String> topics) {
     }
 
     /**
-     * Makes them a bean. An application that is processed ahead of time has found them then; a native image has no class
-     * path to search.
+     * Registers the scan result as a bean definition. With AOT processing, the scan therefore runs at build time. A
+     * native image has no class path to scan.
      */
     static final class Registrar implements ImportBeanDefinitionRegistrar {
 
@@ -71,10 +72,10 @@ record AnnotatedTypes(Map<String, String> topics) {
         }
     }
 
-    /** Takes every annotated type: a state may be an interface, and need not be one that could be a bean. */
-    private static final class Search extends ClassPathScanningCandidateComponentProvider {
+    /** Accepts every annotated type, including interfaces and other types that cannot be beans. */
+    private static final class TopicScanner extends ClassPathScanningCandidateComponentProvider {
 
-        Search(Environment environment, ResourceLoader resources) {
+        TopicScanner(Environment environment, ResourceLoader resources) {
             super(false, environment);
             setResourceLoader(resources);
             addIncludeFilter(new AnnotationTypeFilter(SyncTopic.class, false));

@@ -2,12 +2,12 @@ package io.distsync.boot.autoconfigure;
 
 import io.distsync.backend.SyncBackend;
 
-/** What stands between the service and its backend. */
+/** Decorates the backend of the service, for example with a circuit breaker. */
 interface BackendGuard {
 
-    /** Lets everything through. */
+    /** Returns the backend unchanged. */
     BackendGuard NONE = backend -> backend;
 
-    /** The backend as the service is to see it. What it stands on stays its owner's to close. */
+    /** Returns the decorated backend. The creator of the given backend remains responsible for closing it. */
     SyncBackend guard(SyncBackend backend);
 }

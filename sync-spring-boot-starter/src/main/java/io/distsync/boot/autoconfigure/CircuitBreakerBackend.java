@@ -41,34 +41,35 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A backend behind a circuit breaker. While the circuit is open, reads and commits fail at once with a {@link
- * NotAppliedException} that the service does not repeat; leases are renewed and topics followed as ever.
+ * Decorates a backend with a circuit breaker. While the circuit is open, reads and commits fail immediately with a
+ * {@link NotAppliedException}, which the service does not retry. Lease renewals and subscriptions are never blocked.
  */
 final class CircuitBreakerBackend implements SyncBackend {
 
     /*
-     * What counts. An answer is a stage that completes with a result, a conflict included. Silence is a stage that fails with
-     * BackendUnavailableException or OutcomeUnknownException. Everything else, a rejection for example, is neither.
+     * Outcomes. Any result, including a conflict, counts as a response. BackendUnavailableException and
+     * OutcomeUnknownException count as no response. Other failures, such as rejections, are ignored.
      *
-     * When it opens. The service repeats an attempt every few milliseconds, so failures in a row tell how many calls there
-     * are, and not for how long the store has been silent. An outage begins with the first silence and ends with the next
-     * answer; the breaker is told of silence only when the outage has lasted for `openAfter`.
+     * Opening. The service retries every few milliseconds, so the number of consecutive failures measures the call
+     * rate, not the length of an outage. An outage begins with the first request without a response and ends with the
+     * next response. Failures are reported to the breaker only after the outage has lasted for `openAfter`.
      *
-     * When it closes. From the beginning of an outage to its end the store is asked at each interval, so that an outage
-     * is never two failures far apart, and an application that asks nothing sees the circuit close. These probes read
-     * nothing, of the topic that failed first. Any other answer closes the circuit as well.
+     * Closing. During an outage, a probe runs at a fixed interval. Probes prevent two distant failures from counting as
+     * one long outage, and they close the circuit of an idle application. A probe is an empty read of the topic that
+     * failed first. A response to any other request also closes the circuit.
      *
-     * Others may open it too: an operator, or slow answers to an instance of the application. What that is called in health must
-     * not depend on who did it, so whoever finds it open takes note.
+     * External transitions. An operator can also open the circuit, as can the slow-call threshold of an
+     * application-defined breaker. Health must report all causes alike, so any thread that finds the circuit open
+     * records the time.
      *
-     * Threads. Stages complete on threads of the backend. `outage` and `openedAt` are set by compare-and-set by whoever
-     * finds that they begin or end. Probes run on the scheduler; each is followed by another as long as its outage is
-     * the present one, so there is one chain of them for an outage.
+     * Threads. Stages complete on backend threads. The thread that detects a transition updates `outage` or `openedAt`
+     * atomically. Probes run on the scheduler. Each probe schedules the next while its outage is current, so each
+     * outage has exactly one chain of probes.
      */
 
     private static final Logger log = LoggerFactory.getLogger(CircuitBreakerBackend.class);
 
-    private static final Set<State> PASSING = EnumSet.of(State.CLOSED, State.DISABLED, State.METRICS_ONLY);
+    private static final Set<State> PERMITTING_STATES = EnumSet.of(State.CLOSED, State.DISABLED, State.METRICS_ONLY);
 
     private final SyncBackend backend;
     private final CircuitBreaker breaker;
@@ -81,11 +82,11 @@ final class CircuitBreakerBackend implements SyncBackend {
     private volatile @Nullable Instant nextProbe;
 
     /**
-     * A guarded backend.
+     * Creates the decorator.
      *
-     * @param openAfter how long the store has to be silent before the breaker is told
-     * @param probeInterval time between two probes during an outage
-     * @param scheduler runs the probes; stays the caller's to close
+     * @param openAfter how long an outage must last before failures are reported to the breaker
+     * @param probeInterval the time between probes during an outage
+     * @param scheduler runs the probes; the caller must close it
      */
     CircuitBreakerBackend(
             SyncBackend backend,
@@ -102,7 +103,7 @@ final class CircuitBreakerBackend implements SyncBackend {
         this.time = time;
     }
 
-    // --- what is guarded --------------------------------------------------------------------------------------------
+    // --- guarded operations -----------------------------------------------------------------------------------------
 
     @Override
     public CompletionStage<Page> read(String topic, Selection selection) {
@@ -121,9 +122,9 @@ final class CircuitBreakerBackend implements SyncBackend {
 
     private <R> CompletionStage<R> guarded(String topic, Supplier<CompletionStage<R>> request) {
         if (!isPermitted()) {
-            return CompletableFuture.failedFuture(refusal());
+            return CompletableFuture.failedFuture(circuitOpenException());
         }
-        long begun = time.nanos();
+        long startNanos = time.nanos();
         CompletionStage<R> stage;
         try {
             stage = request.get();
@@ -132,7 +133,7 @@ final class CircuitBreakerBackend implements SyncBackend {
             throw e;
         }
         return stage.whenComplete((result, failure) -> {
-            if (!tell(topic, begun, failure)) {
+            if (!recordOutcome(topic, startNanos, failure)) {
                 breaker.releasePermission();
             }
         });
@@ -142,35 +143,38 @@ final class CircuitBreakerBackend implements SyncBackend {
         try {
             return breaker.tryAcquirePermission();
         } catch (IllegalStateTransitionException e) {
-            return true; // it was about to become half-open, and an answer closed it first
+            return true; // A response closed the circuit during its transition to half-open.
         }
     }
 
-    /** Not one of those the service repeats. */
-    private NotAppliedException refusal() {
+    /** Creates a plain {@link NotAppliedException}, which the service does not retry. */
+    private NotAppliedException circuitOpenException() {
         Instant unused = openSince();
-        Outage now = outage.get();
+        Outage current = outage.get();
         return new NotAppliedException(
                 "circuit breaker '" + breaker.getName() + "' is open"
-                        + (now == null ? "" : ": the store has not answered since " + now.since)
+                        + (current == null ? "" : ": the store has not responded since " + current.since)
                         + "; nothing was sent",
                 CallNotPermittedException.createCallNotPermittedException(breaker));
     }
 
-    // --- what passes ------------------------------------------------------------------------------------------------
+    // --- unguarded operations ---------------------------------------------------------------------------------------
 
-    /** A lease must not be lost because nobody has noticed yet that the store is back; and it is noticed by this. */
+    /**
+     * Renews leases even while the circuit is open, because the store may already have recovered. A successful renewal
+     * closes the circuit.
+     */
     @Override
     public CompletionStage<List<Lease>> keepAlive(Collection<Lease> leases) {
         if (leases.isEmpty()) {
             return backend.keepAlive(leases);
         }
         String topic = leases.iterator().next().topic();
-        long begun = time.nanos();
-        return backend.keepAlive(leases).whenComplete((gone, failure) -> tell(topic, begun, failure));
+        long startNanos = time.nanos();
+        return backend.keepAlive(leases).whenComplete((gone, failure) -> recordOutcome(topic, startNanos, failure));
     }
 
-    /** Feeds find their way back by themselves. */
+    /** Bypasses the breaker, because feeds reconnect automatically. */
     @Override
     public Subscription follow(String topic, Version after, Scope scope, ChangeListener listener) {
         return backend.follow(topic, after, scope, listener);
@@ -181,23 +185,23 @@ final class CircuitBreakerBackend implements SyncBackend {
         return backend.foresee(head, commit, mutation);
     }
 
-    /** What the backend says, and how the circuit stands. A store behind an open circuit has not been reached. */
+    /** Adds the circuit state to the backend's information. An open circuit marks the store as unreachable. */
     @Override
     public BackendInfo info() {
         BackendInfo info = backend.info();
         Map<String, String> details = new LinkedHashMap<>(info.details());
         details.put("circuitBreaker", breaker.getState().name());
         Instant opened = openSince();
-        Outage now = outage.get();
+        Outage current = outage.get();
         Instant retry = nextProbe;
         Instant unreachableSince = info.unreachableSince();
         if (opened != null) {
             details.put("circuitBreakerSince", opened.toString());
-            if (now != null && retry != null) {
+            if (current != null && retry != null) {
                 details.put("circuitBreakerRetryAt", retry.toString());
             }
             if (unreachableSince == null) {
-                unreachableSince = now == null ? opened : now.since;
+                unreachableSince = current == null ? opened : current.since;
             }
         }
         return new BackendInfo(
@@ -211,113 +215,123 @@ final class CircuitBreakerBackend implements SyncBackend {
 
     // --- outcomes ---------------------------------------------------------------------------------------------------
 
-    /** Takes note of an outcome, which stands whatever the breaker makes of it; false if that was not told. */
-    private boolean tell(String topic, long begun, @Nullable Throwable failure) {
-        long took = time.nanos() - begun;
+    /**
+     * Records an outcome and returns whether it was reported to the breaker. A failure of the breaker never changes the
+     * outcome.
+     */
+    private boolean recordOutcome(String topic, long startNanos, @Nullable Throwable failure) {
+        long elapsedNanos = time.nanos() - startNanos;
         try {
             if (failure == null) {
-                answered(took);
+                recordResponse(elapsedNanos);
                 return true;
             }
             Throwable cause =
                     failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure;
-            boolean isSilence =
+            boolean noResponse =
                     cause instanceof BackendUnavailableException || cause instanceof OutcomeUnknownException;
-            return isSilence && silent(topic, took, cause);
+            return noResponse && recordNoResponse(topic, elapsedNanos, cause);
         } catch (RuntimeException e) {
             LogEvent.CIRCUIT_FAILED
                     .on(log)
                     .setCause(e)
-                    .log("circuit breaker '{}' failed; calls are answered all the same", breaker.getName());
+                    .log(
+                            "Circuit breaker '{}' failed to record an outcome; the result of the call is not affected",
+                            breaker.getName());
             return true;
         }
     }
 
-    private void answered(long took) {
+    private void recordResponse(long elapsedNanos) {
         if (outage.get() != null) {
             outage.set(null);
         }
         if (breaker.getState() == State.OPEN) {
             breaker.transitionToClosedState();
         }
-        breaker.onSuccess(took, TimeUnit.NANOSECONDS);
+        breaker.onSuccess(elapsedNanos, TimeUnit.NANOSECONDS);
         Instant opened = openedAt.get();
-        if (opened != null && PASSING.contains(breaker.getState()) && openedAt.compareAndSet(opened, null)) {
-            LogEvent.CIRCUIT_CLOSED.on(log).log("circuit breaker '{}' is closed: the store answers", breaker.getName());
+        if (opened != null && PERMITTING_STATES.contains(breaker.getState()) && openedAt.compareAndSet(opened, null)) {
+            LogEvent.CIRCUIT_CLOSED
+                    .on(log)
+                    .log("Circuit breaker '{}' is closed: the store is responding again", breaker.getName());
         }
     }
 
-    private boolean silent(String topic, long took, Throwable cause) {
-        Outage now = begin(topic);
-        if (time.nanos() - now.sinceNanos < openAfter.toNanos()) {
+    private boolean recordNoResponse(String topic, long elapsedNanos, Throwable cause) {
+        Outage current = ensureOutage(topic);
+        if (time.nanos() - current.sinceNanos < openAfter.toNanos()) {
             return false;
         }
-        breaker.onError(took, TimeUnit.NANOSECONDS, cause);
+        breaker.onError(elapsedNanos, TimeUnit.NANOSECONDS, cause);
         Instant unused = openSince();
         if (outage.get() == null) {
-            var unusedToo = begin(topic); // it was over just before the circuit opened: let a probe find that out
+            // The outage ended just before the circuit opened; a probe will close it.
+            var unusedToo = ensureOutage(topic);
         }
         return true;
     }
 
-    /** Since when it is known that calls do not pass; {@code null} if they do. */
+    /**
+     * Returns when the circuit was first seen open, or {@code null} if it permits calls. Logs the first observation.
+     */
     private @Nullable Instant openSince() {
         State state = breaker.getState();
-        if (PASSING.contains(state)) {
+        if (PERMITTING_STATES.contains(state)) {
             return null;
         }
         if (state != State.HALF_OPEN && openedAt.compareAndSet(null, time.instant())) {
-            Outage now = outage.get();
+            Outage current = outage.get();
             LogEvent.CIRCUIT_OPEN
                     .on(log)
                     .log(
-                            "circuit breaker '{}' is open: {}",
+                            "Circuit breaker '{}' is open: {}",
                             breaker.getName(),
-                            now == null
-                                    ? "by hand, or by its own numbers"
-                                    : "the store has not answered since " + now.since);
+                            current == null
+                                    ? "it was opened manually or by its own thresholds"
+                                    : "the store has not responded since " + current.since);
         }
         return openedAt.get();
     }
 
-    /** The present outage, which may be a new one. */
-    private Outage begin(String topic) {
+    /** Returns the current outage. If there is none, starts an outage and its probes. */
+    private Outage ensureOutage(String topic) {
         while (true) {
-            Outage present = outage.get();
-            if (present != null) {
-                return present;
+            Outage existing = outage.get();
+            if (existing != null) {
+                return existing;
             }
-            Outage begun = new Outage(topic, time.nanos(), time.instant());
-            if (outage.compareAndSet(null, begun)) {
-                probeLater(begun);
-                return begun;
+            Outage started = new Outage(topic, time.nanos(), time.instant());
+            if (outage.compareAndSet(null, started)) {
+                scheduleProbe(started);
+                return started;
             }
         }
     }
 
     // --- probes -----------------------------------------------------------------------------------------------------
 
-    private void probeLater(Outage of) {
+    private void scheduleProbe(Outage probed) {
         nextProbe = time.instant().plus(probeInterval);
-        scheduler.schedule(() -> probe(of), probeInterval);
+        scheduler.schedule(() -> probe(probed), probeInterval);
     }
 
-    private void probe(Outage of) {
-        if (outage.get() != of) {
+    private void probe(Outage probed) {
+        if (outage.get() != probed) {
             return;
         }
-        probeLater(of);
+        scheduleProbe(probed);
         try {
             if (breaker.getState() == State.OPEN) {
                 breaker.transitionToHalfOpenState();
             }
         } catch (IllegalStateTransitionException e) {
-            return; // an answer closed it first
+            return; // A response has already closed the circuit.
         }
-        var unused = read(of.topic, Selection.none());
+        var unused = read(probed.topic, Selection.none());
     }
 
-    /** A time without an answer. */
+    /** A period without a response from the store. Compared by identity. */
     private static final class Outage {
 
         private final String topic;

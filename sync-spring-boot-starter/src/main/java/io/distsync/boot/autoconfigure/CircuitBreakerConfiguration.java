@@ -8,13 +8,13 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 
-/** The circuit breaker, if Resilience4j is there. */
+/** Configures the circuit breaker if Resilience4j is on the class path. */
 @Configuration(proxyBeanMethods = false)
 @ConditionalOnClass(CircuitBreaker.class)
 @ConditionalOnFlag(value = "sync.circuit-breaker.enabled", matchIfMissing = true)
 class CircuitBreakerConfiguration {
 
-    /** Closed after the service, which is built with it. */
+    /** The service depends on this bean, so the guard is closed after the service. */
     @Bean
     CircuitBreakerGuard syncCircuitBreakerGuard(
             SyncProperties properties, TimeSource time, ObjectProvider<CircuitBreakerRegistry> registry) {

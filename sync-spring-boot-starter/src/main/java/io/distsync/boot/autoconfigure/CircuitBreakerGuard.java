@@ -11,16 +11,16 @@ import io.github.resilience4j.circuitbreaker.CircuitBreakerRegistry;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
-/** Puts every backend that can be unreachable behind the circuit breaker {@value #NAME}. */
+/** Wraps every remote backend in the circuit breaker {@value #NAME}. */
 final class CircuitBreakerGuard implements BackendGuard, AutoCloseable {
 
-    /** Under which the application may have one of its own in its registry. */
+    /** The name of the breaker. The application may define its own breaker under this name. */
     static final String NAME = "sync";
 
     /**
-     * One failure that is told to the breaker opens it, and one answer closes it: when failures are told is decided by {@link
-     * CircuitBreakerBackend}. The wait is left at Resilience4j's 60 s. It matters only to a circuit that somebody opened by
-     * hand; otherwise an answer to a probe comes first.
+     * Opens after one reported failure and closes after one success. {@link CircuitBreakerBackend} decides when to
+     * report a failure. The wait in the open state keeps Resilience4j's default of 60 seconds. That wait affects only a
+     * manually opened circuit, because probes close the circuit after an outage.
      */
     static final CircuitBreakerConfig CONFIG = CircuitBreakerConfig.custom()
             .slidingWindow(1, 1, SlidingWindowType.COUNT_BASED)
@@ -34,13 +34,13 @@ final class CircuitBreakerGuard implements BackendGuard, AutoCloseable {
     private final TimeSource time;
     private final Scheduler scheduler = Scheduler.threaded("distsync-circuit-breaker");
 
-    /** @param registry of the application; an instance of that name in it is used with its own numbers */
+    /** @param registry the application's registry; an existing breaker named {@value #NAME} keeps its own thresholds */
     CircuitBreakerGuard(SyncProperties properties, @Nullable CircuitBreakerRegistry registry, TimeSource time) {
-        boolean isOwn = registry == null || registry.find(NAME).isEmpty();
+        boolean usesDefaultConfig = registry == null || registry.find(NAME).isEmpty();
         breaker = registry == null ? CircuitBreaker.of(NAME, CONFIG) : registry.circuitBreaker(NAME, CONFIG);
         Duration configured = properties.circuitBreaker().openAfter();
-        Duration patience = configured == null ? properties.timeout() : configured;
-        openAfter = isOwn ? patience : Duration.ZERO;
+        Duration outageThreshold = configured == null ? properties.timeout() : configured;
+        openAfter = usesDefaultConfig ? outageThreshold : Duration.ZERO;
         probeInterval = properties.heartbeat();
         this.time = time;
     }

@@ -3,20 +3,21 @@ package io.distsync.boot.autoconfigure;
 import java.util.List;
 import java.util.stream.Collectors;
 
-/** A mode was asked for without the client library it works with. */
+/** Thrown when the client library of the configured mode is not on the class path. */
 public final class ClientLibraryMissingException extends SyncConfigurationException {
 
     private static final long serialVersionUID = 1L;
 
     /**
-     * A mode without its library.
+     * Creates an exception for the given mode.
      *
-     * @param missingClass the class by which the library was looked for
+     * @param missingClass the name of the class that was not found
      */
     public ClientLibraryMissingException(SyncMode mode, String missingClass) {
         super(
                 "sync.mode is '" + mode
-                        + "', but the client library of this mode is not on the class path: there is no " + missingClass
+                        + "', but the client library of this mode is not on the class path: missing class "
+                        + missingClass
                         + ".",
                 "Add " + dependencies(mode.starters())
                         + ", or set sync.mode=local to keep the state in the memory of this process.");
@@ -27,7 +28,7 @@ public final class ClientLibraryMissingException extends SyncConfigurationExcept
                 .map(starter -> "org.springframework.boot:" + starter)
                 .collect(Collectors.joining(" and "));
         return starters.size() == 1
-                ? "the dependency " + names + " with everything it brings"
-                : "the dependencies " + names + ", both with everything they bring";
+                ? "the dependency " + names + " without exclusions"
+                : "the dependencies " + names + " without exclusions";
     }
 }

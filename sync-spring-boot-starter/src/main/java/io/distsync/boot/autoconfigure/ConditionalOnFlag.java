@@ -9,10 +9,12 @@ import java.lang.annotation.Target;
 import org.springframework.context.annotation.Conditional;
 
 /**
- * Matches if a boolean property is true as Spring Boot's binder reads it: {@code yes}, {@code on} and {@code 1} are true as well,
- * blanks around the value do not count, and an empty value is none. {@code @ConditionalOnBooleanProperty} compares the text with
- * {@code true} instead, so that a property could be true where it is bound and false where it decides. A value that the binder does
- * not read ends the start with its failure analysis.
+ * Matches if Spring Boot's binder converts a property to {@code true}. The binder also accepts {@code yes}, {@code on}
+ * and {@code 1}, ignores surrounding whitespace, and treats an empty value as unset. An invalid value fails startup
+ * with the binder's failure analysis.
+ *
+ * <p>{@code @ConditionalOnBooleanProperty} compares the text with {@code true} instead, so its result can contradict
+ * the bound value.
  */
 @Documented
 @Target({ElementType.TYPE, ElementType.METHOD})
@@ -24,10 +26,10 @@ public @interface ConditionalOnFlag {
     /** The name of the property in its canonical form, such as {@code sync.circuit-breaker.enabled}. */
     String value();
 
-    /** Whether a property that is not set counts as true. */
+    /** Whether the condition matches if the property is not set. */
     boolean matchIfMissing() default false;
 
-    /** Several flags, all of which have to be true. */
+    /** Container for repeated {@link ConditionalOnFlag} annotations. All of them must match. */
     @Documented
     @Target({ElementType.TYPE, ElementType.METHOD})
     @Retention(RetentionPolicy.RUNTIME)

@@ -6,12 +6,12 @@ import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 import org.springframework.context.annotation.Conditional;
 
-/** Matches in one mode, as Spring Boot's binder reads {@code sync.mode}. */
+/** Matches if Spring Boot's binder converts {@code sync.mode} to the given mode. */
 @Target(ElementType.TYPE)
 @Retention(RetentionPolicy.RUNTIME)
 @Conditional(OnModeCondition.class)
 @interface ConditionalOnMode {
 
-    /** The mode. */
+    /** The required mode. */
     SyncMode value();
 }

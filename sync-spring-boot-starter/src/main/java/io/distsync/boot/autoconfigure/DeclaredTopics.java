@@ -8,19 +8,19 @@ import java.util.TreeSet;
 import org.springframework.beans.factory.ObjectProvider;
 
 /**
- * The topics an application declares, by name: its {@link Topic} beans, its types with {@link SyncTopic}, and those that are
- * configured. Whether they are used, and on which node, does not matter: nodes must agree, and those of one application have
- * the same classes.
+ * The topics that an application declares through {@link Topic} beans, {@link SyncTopic} types and properties. All
+ * nodes must agree on this set. It therefore depends on the application's classes, not on the topics that a node
+ * actually uses.
  *
- * @param names in alphabetical order
+ * @param names the topic names in alphabetical order
  */
 record DeclaredTopics(Set<String> names) {
 
     /**
-     * All of them.
+     * Collects the topic names from all sources.
      *
-     * @param configured further names, known to be valid
-     * @throws InvalidSyncTopicException if a type names a topic that cannot be
+     * @param configured the names from properties, already validated
+     * @throws InvalidSyncTopicException if an annotated type has an invalid topic name
      */
     static DeclaredTopics of(ObjectProvider<Topic<?>> topics, AnnotatedTypes types, Collection<String> configured) {
         Set<String> names = new TreeSet<>(configured);

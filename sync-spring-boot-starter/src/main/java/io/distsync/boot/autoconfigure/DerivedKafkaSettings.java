@@ -14,12 +14,12 @@ import org.springframework.kafka.core.KafkaAdmin;
 import org.springframework.kafka.core.ProducerFactory;
 
 /**
- * What the application's own Kafka clients are made with, brokers and credentials included. The factories are only read:
- * none of them makes a client for this.
+ * The settings of the application's Kafka clients, including brokers and credentials. The settings are copied from the
+ * application's factories without creating a client.
  */
 final class DerivedKafkaSettings {
 
-    // Not a record: the text of one would show passwords.
+    // Not a record, because the generated toString() would expose passwords.
 
     private final Map<String, Object> admin;
     private final Map<String, Object> producer;
@@ -67,27 +67,27 @@ final class DerivedKafkaSettings {
                     ? UnsuitableKafkaConnectionException.missing(type)
                     : UnsuitableKafkaConnectionException.ambiguous(type, names);
         }
-        Map<String, Object> settings = told(factory, read);
+        Map<String, Object> settings = readSettings(factory, read);
         if (settings.isEmpty()) {
-            throw UnsuitableKafkaConnectionException.silent(type, factory.getClass());
+            throw UnsuitableKafkaConnectionException.settingsUnavailable(type, factory.getClass());
         }
         return settings;
     }
 
-    /** Nothing if it is a factory that does not tell: the interfaces leave that open, in two ways. */
-    private static <F> Map<String, Object> told(F factory, Function<F, Map<String, Object>> read) {
+    /**
+     * Returns an empty map if the factory does not expose its settings. Such a factory either throws or returns an
+     * empty map.
+     */
+    private static <F> Map<String, Object> readSettings(F factory, Function<F, Map<String, Object>> read) {
         try {
-            return usable(read.apply(factory));
+            return withoutNullsAndInterceptors(read.apply(factory));
         } catch (UnsupportedOperationException e) {
             return Map.of();
         }
     }
 
-    /**
-     * Leaves out settings without a value, as Kafka does, and interceptors: those of the application expect the types of its
-     * own records.
-     */
-    private static Map<String, Object> usable(Map<String, ? extends @Nullable Object> settings) {
+    /** Removes null values, as Kafka does. Also removes interceptors, which expect the application's record types. */
+    private static Map<String, Object> withoutNullsAndInterceptors(Map<String, ? extends @Nullable Object> settings) {
         return settings.entrySet().stream()
                 .filter(setting -> setting.getValue() != null
                         && !setting.getKey().equals(ProducerConfig.INTERCEPTOR_CLASSES_CONFIG))

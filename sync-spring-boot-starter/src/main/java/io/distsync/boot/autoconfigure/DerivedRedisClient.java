@@ -30,20 +30,20 @@ import org.springframework.data.redis.connection.lettuce.LettuceConverters;
 import org.springframework.util.StringUtils;
 
 /**
- * A client for the server a connection factory leads to, set up as the factory sets up its own, but one that neither
- * reconnects nor repeats by itself. The factory is only read. Resources of the application's clients, such as threads,
- * are shared and stay open when this client is closed.
+ * A Lettuce client with the address and settings of a connection factory, but without automatic reconnection or command
+ * replay. The factory is not modified. The client shares the application's client resources, such as threads, and does
+ * not close them.
  */
 final class DerivedRedisClient implements AutoCloseable {
 
     /*
-     * Why the address is made anew: the factory puts it into its client and nowhere else, and a client does not tell it.
-     * Some settings of the factory are left out on purpose: pooling and "read from", because a backend has two connections
-     * to each primary and no others, and the command timeout, because a backend finds silent connections by its heartbeats.
+     * The URI is rebuilt here because neither the factory nor its client exposes it. Some factory settings are ignored
+     * on purpose. Pooling and "read from" do not apply, because a backend has exactly two connections to each primary.
+     * The command timeout does not apply, because heartbeats detect unresponsive connections.
      */
 
-    /** For reading the map of a cluster, so that a silent node does not hold it up for Lettuce's default of a minute. */
-    private static final Duration MAP_TIMEOUT = Duration.ofSeconds(5);
+    /** Prevents an unresponsive cluster node from blocking a topology read for Lettuce's default of one minute. */
+    private static final Duration TOPOLOGY_TIMEOUT = Duration.ofSeconds(5);
 
     private final AbstractRedisClient client;
     private final RedisURI uri;
@@ -61,7 +61,7 @@ final class DerivedRedisClient implements AutoCloseable {
         this.settings = settings;
     }
 
-    /** Opens no connection. */
+    /** Creates a client without opening a connection. */
     static DerivedRedisClient of(LettuceConnectionFactory factory) {
         LettuceClientConfiguration settings = factory.getClientConfiguration();
         RedisClusterConfiguration cluster = factory.getClusterConfiguration();
@@ -76,7 +76,10 @@ final class DerivedRedisClient implements AutoCloseable {
         return new DerivedRedisClient(client, uri, () -> RedisSyncBackend.builder(client, uri), settings);
     }
 
-    /** The backend asks this client for the map of slots only, and makes its options safe for the connections to nodes. */
+    /**
+     * Creates a cluster client, which the backend uses only to read the slot map. The backend derives safe options for
+     * its own connections to the cluster nodes.
+     */
     private static DerivedRedisClient ofCluster(
             RedisClusterConfiguration configuration, LettuceClientConfiguration settings) {
         List<RedisURI> nodes = new ArrayList<>();
@@ -84,7 +87,7 @@ final class DerivedRedisClient implements AutoCloseable {
             RedisURI uri = authenticated(
                     RedisURI.Builder.redis(node.getRequiredHost(), node.getRequiredPort()), configuration, settings);
             apply(settings, uri);
-            uri.setTimeout(MAP_TIMEOUT);
+            uri.setTimeout(TOPOLOGY_TIMEOUT);
             nodes.add(uri);
         }
         RedisClusterClient client = settings.getClientResources()
@@ -98,7 +101,7 @@ final class DerivedRedisClient implements AutoCloseable {
                 client, nodes.get(0), () -> RedisSyncBackend.builder(client, nodes.get(0)), settings);
     }
 
-    /** Of the server, or of the first node to be asked for the cluster. */
+    /** Returns the URI of the server, or of the first seed node of a cluster. */
     RedisURI uri() {
         return uri;
     }
@@ -111,7 +114,7 @@ final class DerivedRedisClient implements AutoCloseable {
         return client.getResources();
     }
 
-    /** A backend on this client, which has to be closed first, with the settings of the application. */
+    /** Returns a backend builder with the application's settings. Close the backend before this client. */
     RedisSyncBackend.Builder backend(SyncProperties properties, TimeSource time) {
         RedisSyncBackend.Builder builder = backend.get();
         if (properties.redis().replicas() > 0) {
@@ -150,7 +153,7 @@ final class DerivedRedisClient implements AutoCloseable {
         return uri;
     }
 
-    /** The server's, and those of the sentinels asked for it. */
+    /** Returns the server URI followed by its sentinel URIs. */
     private static List<RedisURI> addresses(RedisURI uri) {
         return Stream.concat(Stream.of(uri), uri.getSentinels().stream()).toList();
     }
@@ -168,8 +171,8 @@ final class DerivedRedisClient implements AutoCloseable {
             RedisURI uri, RedisSentinelConfiguration configuration, LettuceClientConfiguration settings) {
         settings.getRedisCredentialsProviderFactory().ifPresent(factory -> {
             uri.setCredentialsProvider(factory.createCredentialsProvider(configuration));
-            RedisCredentialsProvider ofSentinels = factory.createSentinelCredentialsProvider(configuration);
-            uri.getSentinels().forEach(each -> each.setCredentialsProvider(ofSentinels));
+            RedisCredentialsProvider sentinelCredentials = factory.createSentinelCredentialsProvider(configuration);
+            uri.getSentinels().forEach(each -> each.setCredentialsProvider(sentinelCredentials));
         });
     }
 

@@ -6,9 +6,9 @@ import org.springframework.beans.factory.support.AbstractBeanDefinition;
 import org.springframework.boot.context.properties.ConfigurationProperties;
 
 /**
- * Keeps the settings of the starter out of Spring Cloud's refresh. They are records, so they are bound when they are created and
- * cannot be bound again. Spring Cloud tries to, and version 5.0.2 of its context logs a stack trace for each record. It finds the
- * beans by a post-processor, and Spring applies none to a synthetic bean.
+ * Excludes the starter's properties from Spring Cloud's refresh. The properties are records, which cannot be rebound.
+ * Spring Cloud Context 5.0.2 tries anyway and logs a stack trace for each record. It finds the beans with a
+ * post-processor, so this class marks them as synthetic, which exempts them from post-processing.
  */
 final class FixedSettings implements BeanFactoryPostProcessor {
 

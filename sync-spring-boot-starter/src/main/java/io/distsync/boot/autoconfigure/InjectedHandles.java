@@ -16,52 +16,51 @@ import org.springframework.core.MethodParameter;
 import org.springframework.core.ResolvableType;
 
 /**
- * Opens a handle or a map for each injection point that asks for a {@link DistributedSync} or a {@link SyncMap}, and closes them with
- * the context.
+ * Opens a {@link DistributedSync} or {@link SyncMap} for each injection point and closes it with the context.
  *
- * <p>Each injection point has its own handle, because {@link DistributedSync#changed} remembers for each handle what it reported. All
- * handles of a topic share one view, so a further one costs next to nothing. Beans that are made again and again at the same injection
- * point (prototypes, requests) share a handle: otherwise they would pile up until the context closes.
+ * <p>Each injection point gets its own handle, because {@link DistributedSync#changed} keeps state per handle. Handles
+ * are cheap, because all handles of a topic share one view. Instances of a prototype or request-scoped bean share the
+ * handle of their injection point. Otherwise, handles would accumulate until the context closes.
  */
 final class InjectedHandles implements AutoCloseable {
 
-    private static final String REMEDY = "or define a bean of type Topic for it, or one of the injected type.";
+    private static final String REMEDY = "or define a Topic bean for it, or a bean of the injected type.";
 
     private final SyncService service;
     private final TopicCatalog topics;
-    private final Map<Place, DistributedSync<?>> handles = new ConcurrentHashMap<>();
-    private final Map<Place, SyncMap<?>> maps = new ConcurrentHashMap<>();
+    private final Map<HandleKey, DistributedSync<?>> handles = new ConcurrentHashMap<>();
+    private final Map<HandleKey, SyncMap<?>> maps = new ConcurrentHashMap<>();
 
     InjectedHandles(SyncService service, TopicCatalog topics) {
         this.service = service;
         this.topics = topics;
     }
 
-    /** @param topicBean name of the {@link Topic} bean; {@code null} to find the topic by the type of the state */
+    /** @param topicBean the name of the {@link Topic} bean, or {@code null} to resolve the topic by state type */
     DistributedSync<?> handle(@Nullable String topicBean, InjectionPoint point) {
         return open(handles, DistributedSync.class, topicBean, point, service::sync);
     }
 
-    /** @param topicBean name of the {@link Topic} bean; {@code null} to find the topic by the type of the entries */
+    /** @param topicBean the name of the {@link Topic} bean, or {@code null} to resolve the topic by entry type */
     SyncMap<?> map(@Nullable String topicBean, InjectionPoint point) {
         return open(maps, SyncMap.class, topicBean, point, service::map);
     }
 
     private <H> H open(
-            Map<Place, H> opened,
+            Map<HandleKey, H> opened,
             Class<?> type,
             @Nullable String topicBean,
             InjectionPoint point,
             Function<Topic<?>, H> opener) {
-        String place = describe(point);
+        String location = describe(point);
         ResolvableType stateType = dependencyType(point).as(type).getGeneric(0);
         Topic<?> topic = topicBean == null
-                ? topics.ofType(stateType, dependencyName(point), place, REMEDY)
-                : topics.ofBean(topicBean, stateType, place);
+                ? topics.ofType(stateType, dependencyName(point), location, REMEDY)
+                : topics.ofBean(topicBean, stateType, location);
         try {
-            return opened.computeIfAbsent(Place.of(point, topic), it -> opener.apply(topic));
+            return opened.computeIfAbsent(HandleKey.of(point, topic), it -> opener.apply(topic));
         } catch (IllegalArgumentException e) {
-            throw InvalidSyncTopicException.refused(place, e);
+            throw InvalidSyncTopicException.refused(location, e);
         }
     }
 
@@ -71,7 +70,7 @@ final class InjectedHandles implements AutoCloseable {
         maps.values().forEach(SyncMap::close);
     }
 
-    /** The descriptor, unlike the bare point, looks through {@code Optional} and {@code ObjectProvider}. */
+    /** Uses the dependency descriptor, because it unwraps {@code Optional} and {@code ObjectProvider}. */
     private static ResolvableType dependencyType(InjectionPoint point) {
         return point instanceof DependencyDescriptor descriptor ? descriptor.getResolvableType() : ResolvableType.NONE;
     }
@@ -82,22 +81,23 @@ final class InjectedHandles implements AutoCloseable {
 
     private static String describe(InjectionPoint point) {
         Member member = point.getMember();
-        String owner = member.getDeclaringClass().getName();
+        String className = member.getDeclaringClass().getName();
         if (member instanceof Field) {
-            return "field '" + member.getName() + "' of " + owner;
+            return "field '" + member.getName() + "' of " + className;
         }
         MethodParameter parameter = point.getMethodParameter();
         String index = parameter == null ? "a parameter" : "parameter " + parameter.getParameterIndex();
         return parameter != null && parameter.getConstructor() != null
-                ? index + " of the constructor of " + owner
-                : index + " of method '" + member.getName() + "' of " + owner;
+                ? index + " of the constructor of " + className
+                : index + " of method '" + member.getName() + "' of " + className;
     }
 
-    private record Place(Member member, int parameter, String topic) {
+    private record HandleKey(Member member, int parameter, String topic) {
 
-        static Place of(InjectionPoint point, Topic<?> topic) {
+        static HandleKey of(InjectionPoint point, Topic<?> topic) {
             MethodParameter parameter = point.getMethodParameter();
-            return new Place(point.getMember(), parameter == null ? -1 : parameter.getParameterIndex(), topic.name());
+            return new HandleKey(
+                    point.getMember(), parameter == null ? -1 : parameter.getParameterIndex(), topic.name());
         }
     }
 }

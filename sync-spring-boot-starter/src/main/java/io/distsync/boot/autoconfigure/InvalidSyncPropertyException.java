@@ -1,6 +1,6 @@
 package io.distsync.boot.autoconfigure;
 
-/** A property of {@code sync.*} is out of its range. */
+/** Thrown when a {@code sync.*} property has an invalid value. */
 public final class InvalidSyncPropertyException extends SyncConfigurationException {
 
     private static final long serialVersionUID = 1L;
@@ -8,10 +8,10 @@ public final class InvalidSyncPropertyException extends SyncConfigurationExcepti
     private final String property;
 
     /**
-     * A value that breaks a rule.
+     * Creates an exception for the given property.
      *
-     * @param property the full name
-     * @param requirement what the value must be, as in "must be at least 1"
+     * @param property the full name of the property
+     * @param requirement the violated constraint, such as "must be at least 1"
      */
     public InvalidSyncPropertyException(String property, Object value, String requirement) {
         super(
@@ -20,7 +20,7 @@ public final class InvalidSyncPropertyException extends SyncConfigurationExcepti
         this.property = property;
     }
 
-    /** The full name of the property. */
+    /** Returns the full name of the property. */
     public String property() {
         return property;
     }

@@ -3,7 +3,7 @@ package io.distsync.boot.autoconfigure;
 import io.distsync.version.Limits;
 import java.util.Collection;
 
-/** A topic was named, or left unnamed, in a way that cannot work. */
+/** Thrown when a topic declaration is invalid, missing or ambiguous. */
 public final class InvalidSyncTopicException extends SyncConfigurationException {
 
     private static final long serialVersionUID = 1L;
@@ -13,58 +13,57 @@ public final class InvalidSyncTopicException extends SyncConfigurationException 
     }
 
     /**
-     * The name, if a topic can have it.
+     * Validates a topic name and returns it.
      *
-     * @param place where it stands, as in "@SyncTopic on com.example.AppState"
+     * @param place the location of the name, such as "@SyncTopic on com.example.AppState"
      */
     static String check(String name, String place) {
         try {
             return Limits.checkTopic(name);
         } catch (IllegalArgumentException e) {
             throw new InvalidSyncTopicException(
-                    "Bad topic name in " + place + ": " + e.getMessage(),
+                    "Invalid topic name in " + place + ": " + e.getMessage(),
                     "Change the name: 1 to 200 characters of A-Z a-z 0-9 . _ - : /");
         }
     }
 
-    /** The type does not say which topic it is the state of. */
+    /** Creates an exception for a state type that has no topic. */
     public static InvalidSyncTopicException unnamed(String place, String type, String remedy) {
         return new InvalidSyncTopicException(
-                "No topic is known for " + place + ": the type " + type + " has no @SyncTopic annotation.",
+                "Cannot determine the topic for " + place + ": the type " + type + " has no @SyncTopic annotation.",
                 "Annotate " + type + " with @SyncTopic(\"a-name\"), " + remedy);
     }
 
-    /** Several beans describe a topic with this type. */
+    /** Creates an exception for a state type that matches several topic beans. */
     static InvalidSyncTopicException ambiguous(String place, String type, Collection<String> beans) {
         return new InvalidSyncTopicException(
-                "Several topics are known for " + place + ": the beans of type Topic for " + type + " are " + beans
-                        + ".",
-                "Name one of them with @Qualifier at the injection point, or with the attribute topic of"
-                        + " @SyncListener; or mark one as @Primary.");
+                "Several topics match " + place + ": the beans of type Topic for " + type + " are " + beans + ".",
+                "Select a topic with @Qualifier at the injection point or with the topic attribute of "
+                        + "@SyncListener, or mark one bean as @Primary.");
     }
 
-    /** The type of the state cannot be told. */
+    /** Creates an exception for a declaration whose state type cannot be resolved. */
     public static InvalidSyncTopicException untyped(String place) {
         return new InvalidSyncTopicException(
-                "No topic is known for " + place + ": its type does not say what the state is.",
-                "Name the type of the state, as in DistributedSync<AppState> or Versioned<AppState>.");
+                "Cannot determine the topic for " + place + ": the state type cannot be resolved.",
+                "Declare the state type, as in DistributedSync<AppState> or Versioned<AppState>.");
     }
 
-    /** The topic cannot have a Kafka topic of its own. */
-    static InvalidSyncTopicException notForKafka(IllegalArgumentException refusal) {
+    /** Creates an exception for a topic that cannot have a dedicated Kafka topic. */
+    static InvalidSyncTopicException invalidForKafka(IllegalArgumentException cause) {
         InvalidSyncTopicException failure = new InvalidSyncTopicException(
-                "A topic that is declared does not fit Kafka: " + refusal.getMessage() + ".",
+                "A declared topic cannot be mapped to a Kafka topic: " + cause.getMessage() + ".",
                 "Give the topic a shorter name, or set a shorter sync.prefix.");
-        failure.initCause(refusal);
+        failure.initCause(cause);
         return failure;
     }
 
-    /** The service refuses to follow the topic as it is described here. */
-    public static InvalidSyncTopicException refused(String place, IllegalArgumentException refusal) {
+    /** Creates an exception for a topic definition that the service rejected. */
+    public static InvalidSyncTopicException refused(String place, IllegalArgumentException cause) {
         InvalidSyncTopicException failure = new InvalidSyncTopicException(
-                "The topic of " + place + " cannot be followed: " + refusal.getMessage(),
-                "Describe the topic in the same way everywhere, best as one bean of type Topic.");
-        failure.initCause(refusal);
+                "The topic of " + place + " cannot be opened: " + cause.getMessage(),
+                "Use the same topic definition everywhere, preferably a single Topic bean.");
+        failure.initCause(cause);
         return failure;
     }
 }

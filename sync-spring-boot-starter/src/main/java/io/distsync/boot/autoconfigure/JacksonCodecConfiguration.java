@@ -9,7 +9,7 @@ import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import tools.jackson.databind.json.JsonMapper;
 
-/** Values as JSON, by the application's own mapper if there is one: its modules and serializers apply. */
+/** Configures the JSON codec. If the application has a mapper, its modules and serializers apply. */
 @Configuration(proxyBeanMethods = false)
 @ConditionalOnClass(JsonMapper.class)
 class JacksonCodecConfiguration {

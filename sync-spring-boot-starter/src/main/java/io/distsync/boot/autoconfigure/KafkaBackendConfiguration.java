@@ -25,8 +25,8 @@ import org.springframework.kafka.core.ProducerFactory;
 import org.springframework.kafka.security.jaas.KafkaJaasLoginModuleInitializer;
 
 /**
- * The mode {@code kafka}: the state is on the Redis the application's connection factory leads to, and its changes go
- * through the brokers its Kafka factories lead to.
+ * Configures Kafka mode. The backend stores state in the Redis of the application's connection factory and broadcasts
+ * changes through the brokers of the application's Kafka factories.
  */
 @Configuration(proxyBeanMethods = false)
 @ConditionalOnMode(SyncMode.KAFKA)
@@ -49,7 +49,7 @@ class KafkaBackendConfiguration {
             ObjectProvider<ConsumerFactory<?, ?>> consumers,
             ObjectProvider<KafkaJaasLoginModuleInitializer> logins,
             ListableBeanFactory beans) {
-        // Spring Kafka installs its login after all beans are made. The clients of the backend need it before.
+        // Spring Kafka installs its JAAS login after all singletons exist, which is too late for the backend's clients.
         logins.forEach(KafkaJaasLoginModuleInitializer::afterSingletonsInstantiated);
         return DerivedKafkaSettings.of(admins, producers, consumers, beans);
     }
@@ -60,7 +60,7 @@ class KafkaBackendConfiguration {
         return DeclaredTopics.of(topics, types, properties.kafka().topics());
     }
 
-    /** Connects in the background: neither a Redis nor a Kafka that is down keeps the application from starting. */
+    /** Connects in the background, so the application starts even if Redis or Kafka is down. */
     @Bean
     KafkaSyncBackend syncBackend(
             DerivedRedisClient client,
@@ -89,9 +89,9 @@ class KafkaBackendConfiguration {
         try {
             return backend.build();
         } catch (KafkaException e) {
-            throw UnsuitableKafkaConnectionException.refused(e);
+            throw UnsuitableKafkaConnectionException.rejected(e);
         } catch (IllegalArgumentException e) {
-            throw InvalidSyncTopicException.notForKafka(e);
+            throw InvalidSyncTopicException.invalidForKafka(e);
         }
     }
 

@@ -6,37 +6,37 @@ import java.time.Duration;
 import org.springframework.beans.factory.SmartInitializingSingleton;
 
 /**
- * Ends the start of an application whose Kafka topics would lose changes. Brokers are asked while the other beans are made,
- * and get a limited time in all; if none answers in it, the application starts, and health tells what is found later.
+ * Fails startup if a Kafka topic would lose changes. The backend queries the brokers while the other beans are created.
+ * If no broker responds within the timeout, the application starts, and the health indicator reports any problem later.
  */
 final class KafkaTopicsCheck implements SmartInitializingSingleton {
 
     private final KafkaSyncBackend backend;
-    private final Duration patience;
+    private final Duration timeout;
     private final TimeSource time;
-    private final long begin;
+    private final long startNanos;
 
-    /** @param patience with the brokers, from now on; nothing is asked if there is none */
-    KafkaTopicsCheck(KafkaSyncBackend backend, Duration patience, TimeSource time) {
+    /** @param timeout the time to wait for the brokers, measured from this call; zero disables the check */
+    KafkaTopicsCheck(KafkaSyncBackend backend, Duration timeout, TimeSource time) {
         this.backend = backend;
-        this.patience = patience;
+        this.timeout = timeout;
         this.time = time;
-        this.begin = time.nanos();
+        this.startNanos = time.nanos();
     }
 
     @Override
     public void afterSingletonsInstantiated() {
-        if (patience.isZero()) {
-            return; // even if the answer is there: starts that differ by chance would be worse than either
+        if (timeout.isZero()) {
+            return; // Ignore even an available result, so that startup does not depend on timing.
         }
-        Duration left = patience.minusNanos(time.nanos() - begin);
+        Duration remaining = timeout.minusNanos(time.nanos() - startNanos);
         try {
-            String reason = backend.awaitTopics(left.isNegative() ? Duration.ZERO : left);
+            String reason = backend.awaitTopics(remaining.isNegative() ? Duration.ZERO : remaining);
             if (reason != null) {
                 throw new KafkaTopicRefusedException(reason);
             }
         } catch (InterruptedException e) {
-            Thread.currentThread().interrupt(); // whoever interrupts a start knows what comes next
+            Thread.currentThread().interrupt(); // The interrupting thread decides whether startup continues.
         }
     }
 }

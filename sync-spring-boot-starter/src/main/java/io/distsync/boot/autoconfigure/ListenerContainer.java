@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** One listener method with its topic; can be started and stopped again and again. */
+/** Connects one listener method to its topic. Can be started and stopped repeatedly. */
 final class ListenerContainer<T> {
 
     private static final Logger log = LoggerFactory.getLogger(ListenerContainer.class);
@@ -24,10 +24,13 @@ final class ListenerContainer<T> {
     private final Topic<T> topic;
     private final Delivery delivery;
     private final ListenerTarget target;
-    private final SyncListenerErrorHandler errors;
+    private final SyncListenerErrorHandler errorHandler;
     private final boolean autoStartup;
 
-    /** Set while running. Never guarded by a lock: stopping waits for a call, and that call may stop the listener. */
+    /**
+     * The current run, or {@code null} while stopped. A lock could deadlock here: {@link #stop} waits for a call in
+     * progress, and that call may itself stop the listener.
+     */
     private final AtomicReference<@Nullable Run> current = new AtomicReference<>();
 
     ListenerContainer(
@@ -35,13 +38,13 @@ final class ListenerContainer<T> {
             Topic<T> topic,
             Delivery delivery,
             ListenerTarget target,
-            SyncListenerErrorHandler errors,
+            SyncListenerErrorHandler errorHandler,
             boolean autoStartup) {
         this.id = id;
         this.topic = topic;
         this.delivery = delivery;
         this.target = target;
-        this.errors = errors;
+        this.errorHandler = errorHandler;
         this.autoStartup = autoStartup;
     }
 
@@ -61,7 +64,7 @@ final class ListenerContainer<T> {
         if (isRunning()) {
             return;
         }
-        Run run = new Run(follow(service));
+        Run run = new Run(openHandle(service));
         if (current.compareAndSet(null, run)) {
             run.begin();
         } else {
@@ -69,7 +72,7 @@ final class ListenerContainer<T> {
         }
     }
 
-    private DistributedSync<T> follow(SyncService service) {
+    private DistributedSync<T> openHandle(SyncService service) {
         try {
             return service.sync(topic);
         } catch (IllegalArgumentException e) {
@@ -77,7 +80,7 @@ final class ListenerContainer<T> {
         }
     }
 
-    /** Lets no further call begin, without waiting for one under way. */
+    /** Prevents further calls without waiting for a call in progress. */
     void mute() {
         Run run = current.get();
         if (run != null) {
@@ -92,7 +95,10 @@ final class ListenerContainer<T> {
         }
     }
 
-    /** The time from one start to the next stop. */
+    /**
+     * The subscription between one start and the next stop. It inherits {@link SyncListenerCallbacks#onReset}, so a
+     * reset calls the method with the current state.
+     */
     private final class Run implements SyncListenerCallbacks<T> {
 
         private final DistributedSync<T> handle;
@@ -126,24 +132,24 @@ final class ListenerContainer<T> {
 
         @Override
         public void onError(Throwable error) {
-            if (!muted && handling(error) == ErrorHandling.STOP_LISTENER) {
+            if (!muted && handleError(error) == ErrorHandling.STOP_LISTENER) {
                 LogEvent.LISTENER_STOPPED
                         .on(log)
-                        .log("listener {} of topic {} is stopped, because a delivery failed", id, topic.name());
+                        .log("Stopped listener {} of topic {} because a delivery failed", id, topic.name());
                 if (current.compareAndSet(this, null)) {
                     end();
                 }
             }
         }
 
-        private ErrorHandling handling(Throwable error) {
+        private ErrorHandling handleError(Throwable error) {
             try {
-                return errors.handle(id, error);
+                return errorHandler.handle(id, error);
             } catch (RuntimeException e) {
                 LogEvent.LISTENER_ERROR_HANDLER_FAILED
                         .on(log)
                         .setCause(e)
-                        .log("error handler of listener {} failed; the listener goes on", id);
+                        .log("Error handler of listener {} failed; the listener continues", id);
                 return ErrorHandling.LOG_AND_CONTINUE;
             }
         }

@@ -7,12 +7,13 @@ import org.springframework.context.SmartLifecycle;
 /**
  * Starts and stops the listeners with the context.
  *
- * <p>Listeners keep something of the application in step with the shared state, so they run whenever requests are served:
- * they start before the web server (phase {@link #PHASE}; Spring Boot's web server has {@code DEFAULT_PHASE - 2048} and its
- * graceful shutdown {@code DEFAULT_PHASE - 1024}) and stop after it, so that a request which waits for what a listener does
- * is still answered. A call under way is waited for; changes that were not yet told are dropped, because a restart of the
- * context begins with the present state. The service itself is not stopped here but closed as a bean, after every bean
- * that uses it.
+ * <p>Requests may depend on the work of a listener, so listeners start before the web server and stop after it. Spring
+ * Boot's web server has the phase {@code DEFAULT_PHASE - 2048}, and its graceful shutdown has {@code DEFAULT_PHASE -
+ * 1024}.
+ *
+ * <p>Stopping waits for calls in progress and drops undelivered changes, because a restarted listener begins with the
+ * current state. This class does not stop the service. The container closes the service after every bean that depends
+ * on it.
  */
 final class ListenerLifecycle implements SmartLifecycle {
 
@@ -32,31 +33,31 @@ final class ListenerLifecycle implements SmartLifecycle {
     @Override
     public void start() {
         running = true;
-        for (ListenerContainer<?> container : listeners.own()) {
+        for (ListenerContainer<?> container : listeners.localContainers()) {
             if (container.autoStartup()) {
                 listeners.start(container.id());
             }
         }
     }
 
-    /** Waits for the calls under way. */
+    /** Stops all listeners and waits for calls in progress. */
     @Override
     public void stop() {
-        List<ListenerContainer<?>> all = new ArrayList<>(listeners.own());
+        List<ListenerContainer<?>> all = new ArrayList<>(listeners.localContainers());
         all.forEach(ListenerContainer::mute);
         all.forEach(ListenerContainer::stop);
         running = false;
     }
 
-    /** Waits on a thread of its own, so that a listener that does not return cannot hold up the shutdown for ever. */
+    /** Stops the listeners on a separate thread, so that a blocked listener cannot delay shutdown indefinitely. */
     @Override
     public void stop(Runnable callback) {
-        if (listeners.own().isEmpty()) {
+        if (listeners.localContainers().isEmpty()) {
             running = false;
             callback.run();
             return;
         }
-        Thread waiting = new Thread(
+        Thread stopper = new Thread(
                 () -> {
                     try {
                         stop();
@@ -65,8 +66,8 @@ final class ListenerLifecycle implements SmartLifecycle {
                     }
                 },
                 "distsync-listeners-stop");
-        waiting.setDaemon(true);
-        waiting.start();
+        stopper.setDaemon(true);
+        stopper.start();
     }
 
     @Override

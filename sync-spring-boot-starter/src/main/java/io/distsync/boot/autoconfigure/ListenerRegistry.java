@@ -9,30 +9,30 @@ import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
-/** The listeners of a context. It also answers for those of the parent context, whose ids it does not have itself. */
+/** The listeners of one context. Unknown ids are delegated to the registry of the parent context. */
 final class ListenerRegistry implements SyncListenerRegistry {
 
     private final SyncService service;
     private final @Nullable SyncListenerRegistry parent;
     private final Map<String, ListenerContainer<?>> containers = new ConcurrentHashMap<>();
 
-    /** @param parent {@code null} if there is no parent context with listeners */
+    /** @param parent the registry of the parent context, or {@code null} if there is none */
     ListenerRegistry(SyncService service, @Nullable SyncListenerRegistry parent) {
         this.service = service;
         this.parent = parent;
     }
 
-    /** Those of this context. */
-    Collection<ListenerContainer<?>> own() {
+    /** Returns the containers of this context, excluding the parent context. */
+    Collection<ListenerContainer<?>> localContainers() {
         return containers.values();
     }
 
-    void add(ListenerContainer<?> container, String place) {
+    void add(ListenerContainer<?> container, String location) {
         if (containers.putIfAbsent(container.id(), container) != null) {
             throw new InvalidSyncListenerException(
-                    place,
-                    "has the id '" + container.id() + "', which another listener has already.",
-                    "Give each listener an id of its own.");
+                    location,
+                    "has the id '" + container.id() + "', which another listener already uses.",
+                    "Give each listener a unique id.");
         }
     }
 
@@ -48,14 +48,14 @@ final class ListenerRegistry implements SyncListenerRegistry {
     @Override
     public boolean isRunning(String id) {
         ListenerContainer<?> container = containers.get(id);
-        return container == null ? inParent(id).isRunning(id) : container.isRunning();
+        return container == null ? requireInParent(id).isRunning(id) : container.isRunning();
     }
 
     @Override
     public void start(String id) {
         ListenerContainer<?> container = containers.get(id);
         if (container == null) {
-            inParent(id).start(id);
+            requireInParent(id).start(id);
         } else {
             container.start(service);
         }
@@ -65,15 +65,15 @@ final class ListenerRegistry implements SyncListenerRegistry {
     public void stop(String id) {
         ListenerContainer<?> container = containers.get(id);
         if (container == null) {
-            inParent(id).stop(id);
+            requireInParent(id).stop(id);
         } else {
             container.stop();
         }
     }
 
-    private SyncListenerRegistry inParent(String id) {
+    private SyncListenerRegistry requireInParent(String id) {
         if (parent == null || !parent.ids().contains(id)) {
-            throw new IllegalArgumentException("no listener has the id '" + id + "'; there are " + ids());
+            throw new IllegalArgumentException("no listener has the id '" + id + "'; known ids: " + ids());
         }
         return parent;
     }

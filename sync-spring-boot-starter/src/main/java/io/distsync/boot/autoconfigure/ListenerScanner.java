@@ -22,27 +22,27 @@ import org.springframework.core.annotation.AnnotationUtils;
 import org.springframework.util.ClassUtils;
 
 /**
- * Finds the {@link SyncListener} methods of the context once all singletons are there. It looks at classes, not at
- * instances: a lazy bean stays uncreated until its first call, and every mistake is found at start-up all the same.
+ * Finds the {@link SyncListener} methods of the context after all singletons are created. The scan inspects classes
+ * rather than instances, so it validates lazy beans at startup without creating them.
  */
 final class ListenerScanner implements SmartInitializingSingleton {
 
     private final ConfigurableListableBeanFactory beans;
     private final TopicCatalog topics;
     private final ListenerRegistry listeners;
-    private final EmbeddedValueResolver values;
+    private final EmbeddedValueResolver valueResolver;
 
     ListenerScanner(ConfigurableListableBeanFactory beans, TopicCatalog topics, ListenerRegistry listeners) {
         this.beans = beans;
         this.topics = topics;
         this.listeners = listeners;
-        this.values = new EmbeddedValueResolver(beans);
+        this.valueResolver = new EmbeddedValueResolver(beans);
     }
 
     @Override
     public void afterSingletonsInstantiated() {
         for (String beanName : beans.getBeanNamesForType(Object.class)) {
-            // A scoped target is reached through its proxy, which is a bean of its own.
+            // A scoped target is scanned through its proxy, which is a separate bean.
             if (!ScopedProxyUtils.isScopedTarget(beanName)) {
                 Class<?> type = targetClass(beanName);
                 if (type != null) {
@@ -73,29 +73,29 @@ final class ListenerScanner implements SmartInitializingSingleton {
 
     private void add(String beanName, Class<?> type, Method method, SyncListener annotation) {
         ListenerSignature signature = ListenerSignature.of(method, type);
-        String place = signature.toString();
-        String topicName = resolve(annotation.topic(), "topic", place);
+        String location = signature.toString();
+        String topicName = resolve(annotation.topic(), "topic", location);
         Topic<?> topic = topicName.isEmpty()
                 ? topics.ofType(
                         signature.stateType(),
                         null,
-                        "@SyncListener method " + place,
-                        "or set the attribute topic of @SyncListener.")
-                : topics.named(topicName, signature.stateType(), "@SyncListener method " + place);
+                        "@SyncListener method " + location,
+                        "or set the topic attribute of @SyncListener.")
+                : topics.named(topicName, signature.stateType(), "@SyncListener method " + location);
         ListenerTarget target = new ListenerTarget(beans, beanName, signature);
         if (beans.containsSingleton(beanName)) {
             target.check();
         }
-        String id = resolve(annotation.id(), "id", place);
+        String id = resolve(annotation.id(), "id", location);
         listeners.add(
                 new ListenerContainer<>(
                         id.isEmpty() ? generatedId(beanName, method) : id,
                         topic,
                         annotation.delivery(),
                         target,
-                        errorHandler(annotation, place),
-                        autoStartup(annotation, place)),
-                place);
+                        errorHandler(annotation, location),
+                        autoStartup(annotation, location)),
+                location);
     }
 
     private String generatedId(String beanName, Method method) {
@@ -106,8 +106,8 @@ final class ListenerScanner implements SmartInitializingSingleton {
         return id;
     }
 
-    private SyncListenerErrorHandler errorHandler(SyncListener annotation, String place) {
-        String name = resolve(annotation.errorHandler(), "errorHandler", place);
+    private SyncListenerErrorHandler errorHandler(SyncListener annotation, String location) {
+        String name = resolve(annotation.errorHandler(), "errorHandler", location);
         ErrorHandling handling = annotation.errorHandling();
         if (name.isEmpty()) {
             return (listener, error) -> handling;
@@ -116,30 +116,30 @@ final class ListenerScanner implements SmartInitializingSingleton {
             return beans.getBean(name, SyncListenerErrorHandler.class);
         } catch (NoSuchBeanDefinitionException | BeanNotOfRequiredTypeException e) {
             throw new InvalidSyncListenerException(
-                    place,
-                    "names the error handler '" + name + "', which is no bean of type SyncListenerErrorHandler.",
-                    "Define such a bean, or use the attribute errorHandling.");
+                    location,
+                    "names the error handler '" + name + "', which is not a bean of type SyncListenerErrorHandler.",
+                    "Define the bean, or use the errorHandling attribute.");
         }
     }
 
-    private boolean autoStartup(SyncListener annotation, String place) {
-        String value = resolve(annotation.autoStartup(), "autoStartup", place);
+    private boolean autoStartup(SyncListener annotation, String location) {
+        String value = resolve(annotation.autoStartup(), "autoStartup", location);
         if (!value.equalsIgnoreCase("true") && !value.equalsIgnoreCase("false")) {
             throw new InvalidSyncListenerException(
-                    place, "has autoStartup = '" + value + "'.", "Set autoStartup to true or false.");
+                    location, "has autoStartup = '" + value + "'.", "Set autoStartup to true or false.");
         }
         return Boolean.parseBoolean(value);
     }
 
-    private String resolve(String text, String attribute, String place) {
+    private String resolve(String text, String attribute, String location) {
         try {
-            String resolved = values.resolveStringValue(text);
+            String resolved = valueResolver.resolveStringValue(text);
             return resolved == null ? "" : resolved;
         } catch (RuntimeException e) {
             throw new InvalidSyncListenerException(
-                    place,
+                    location,
                     "has " + attribute + " = '" + text + "', which cannot be resolved: " + e.getMessage(),
-                    "Define what it refers to, or give it a default as in ${name:default}.");
+                    "Define the referenced property or bean, or add a default as in ${name:default}.");
         }
     }
 }

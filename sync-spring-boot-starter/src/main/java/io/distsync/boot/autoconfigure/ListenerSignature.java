@@ -12,17 +12,19 @@ import org.springframework.core.Nullness;
 import org.springframework.core.ResolvableType;
 
 /**
- * What a {@link SyncListener} method takes: the state or {@link Versioned} of it, then optionally the version.
+ * The signature of a {@link SyncListener} method: the state or a {@link Versioned} state, optionally followed by the
+ * version.
  *
- * @param stateType type of the state
+ * @param stateType the type of the state
  * @param versioned whether the first parameter is {@link Versioned}
- * @param nullable whether the first parameter takes {@code null}
+ * @param nullable whether the first parameter accepts {@code null}
  */
 record ListenerSignature(
         Method method, Class<?> beanType, ResolvableType stateType, boolean versioned, boolean nullable) {
 
     private static final String ACTION =
-            "Declare it as void, with the state or Versioned<state> as parameter, and optionally the Version as second.";
+            "Declare it as void, with a T or Versioned<T> parameter for the state and an optional "
+                    + "second parameter of type Version.";
 
     /**
      * Reads the signature of a method.
@@ -32,13 +34,13 @@ record ListenerSignature(
     static ListenerSignature of(Method method, Class<?> beanType) {
         Class<?>[] types = method.getParameterTypes();
         if (method.getReturnType() != void.class) {
-            throw bad(method, beanType, "returns " + method.getReturnType().getSimpleName() + ".");
+            throw invalid(method, beanType, "returns " + method.getReturnType().getSimpleName() + ".");
         }
         if (types.length == 0) {
-            throw bad(method, beanType, "has no parameter.");
+            throw invalid(method, beanType, "has no parameter.");
         }
         if (types.length > 2 || (types.length == 2 && types[1] != Version.class)) {
-            throw bad(method, beanType, "has parameters that are neither the state nor its version.");
+            throw invalid(method, beanType, "has parameters that are neither the state nor its version.");
         }
         MethodParameter first = new MethodParameter(method, 0).withContainingClass(beanType);
         ResolvableType type = ResolvableType.forMethodParameter(first);
@@ -51,7 +53,7 @@ record ListenerSignature(
                 Nullness.forMethodParameter(first) == Nullness.NULLABLE);
     }
 
-    /** The arguments for a delivery, or {@code null} if there is nothing the method could be told. */
+    /** Returns the arguments for a delivery, or {@code null} if the method cannot accept an absent state. */
     @Nullable
     Object @Nullable [] arguments(Versioned<?> state) {
         if (!versioned && !nullable && isMissing(state)) {
@@ -61,7 +63,7 @@ record ListenerSignature(
         return method.getParameterCount() == 1 ? new Object[] {first} : new Object[] {first, state.version()};
     }
 
-    /** The value is null, whatever its type says, after a delete in a topic without an initial value. */
+    /** After a delete in a topic without an initial value, the value is {@code null} despite its declared type. */
     @SuppressWarnings("ConstantValue")
     private static boolean isMissing(Versioned<?> state) {
         return !state.present() && (Object) state.value() == null;
@@ -72,7 +74,7 @@ record ListenerSignature(
         return describe(method, beanType);
     }
 
-    private static InvalidSyncListenerException bad(Method method, Class<?> beanType, String problem) {
+    private static InvalidSyncListenerException invalid(Method method, Class<?> beanType, String problem) {
         return new InvalidSyncListenerException(describe(method, beanType), problem, ACTION);
     }
 

@@ -11,7 +11,7 @@ import org.springframework.beans.factory.BeanFactory;
 import org.springframework.util.ClassUtils;
 import org.springframework.util.ReflectionUtils;
 
-/** The bean a listener method belongs to, proxied or not, looked up for each call. */
+/** Invokes a listener method on its bean or the bean's proxy. Looks up the bean for each call. */
 final class ListenerTarget {
 
     private final BeanFactory beans;
@@ -25,9 +25,9 @@ final class ListenerTarget {
     }
 
     /**
-     * Makes sure that the method can be called.
+     * Verifies that the method can be invoked.
      *
-     * @throws InvalidSyncListenerException if it cannot be reached through the bean's proxy
+     * @throws InvalidSyncListenerException if the method is unreachable through the bean's proxy
      */
     void check() {
         resolve(beans.getBean(beanName));
@@ -73,7 +73,7 @@ final class ListenerTarget {
         return null;
     }
 
-    /** Proxies may be nested. */
+    /** Unwraps all nested proxies. */
     private Object target(Object proxy) {
         Object target = proxy;
         while (AopUtils.isAopProxy(target)) {

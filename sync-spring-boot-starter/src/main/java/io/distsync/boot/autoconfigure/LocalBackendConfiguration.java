@@ -8,7 +8,7 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 
-/** The mode {@code local}. */
+/** Configures local mode. */
 @Configuration(proxyBeanMethods = false)
 @ConditionalOnMode(SyncMode.LOCAL)
 class LocalBackendConfiguration {

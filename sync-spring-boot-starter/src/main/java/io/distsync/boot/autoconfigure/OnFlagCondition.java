@@ -11,7 +11,7 @@ import org.springframework.core.annotation.AnnotationAttributes;
 import org.springframework.core.annotation.Order;
 import org.springframework.core.type.AnnotatedTypeMetadata;
 
-/** The condition of {@link ConditionalOnFlag}. Has the order of Spring Boot's own condition on properties. */
+/** Evaluates {@link ConditionalOnFlag}. Uses the same order as Spring Boot's property condition. */
 @Order(Ordered.HIGHEST_PRECEDENCE + 40)
 final class OnFlagCondition extends SpringBootCondition {
 

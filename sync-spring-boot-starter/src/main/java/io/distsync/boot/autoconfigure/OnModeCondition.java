@@ -8,7 +8,7 @@ import org.springframework.core.Ordered;
 import org.springframework.core.annotation.Order;
 import org.springframework.core.type.AnnotatedTypeMetadata;
 
-/** The condition of {@link ConditionalOnMode}. Has the order of Spring Boot's own condition on properties. */
+/** Evaluates {@link ConditionalOnMode}. Uses the same order as Spring Boot's property condition. */
 @Order(Ordered.HIGHEST_PRECEDENCE + 40)
 final class OnModeCondition extends SpringBootCondition {
 

@@ -21,12 +21,13 @@ import org.springframework.core.annotation.MergedAnnotations;
 import org.springframework.core.type.MethodMetadata;
 
 /**
- * Registers handles and maps for injection points that have a qualifier of a {@link Topic} bean: one of its names, or an annotation of
- * its {@code @Bean} method. The container compares qualifiers with bean definitions, so each needs a definition of its own.
+ * Registers handles and maps for injection points that select a {@link Topic} bean by qualifier. The qualifier is a
+ * name of the bean or an annotation on its {@code @Bean} method. The container matches qualifiers against bean
+ * definitions, so each qualifier needs its own definition.
  */
 final class QualifiedHandles implements BeanDefinitionRegistryPostProcessor {
 
-    /** Name of the {@link InjectedHandles} bean, whose methods {@link #METHODS} are called. */
+    /** The name of the {@link InjectedHandles} bean, which declares the factory {@link #METHODS}. */
     static final String FACTORY = "syncInjectedHandles";
 
     private static final List<String> METHODS = List.of("handle", "map");
@@ -37,7 +38,7 @@ final class QualifiedHandles implements BeanDefinitionRegistryPostProcessor {
     /** Annotations that make another annotation a qualifier. */
     private static final List<String> MARKERS = List.of(Qualifier.class.getName(), "jakarta.inject.Qualifier");
 
-    /** Does nothing in an application that was processed ahead of time, which has the definitions already. */
+    /** Does nothing after AOT processing, because the generated code already contains the definitions. */
     @Override
     public void postProcessBeanDefinitionRegistry(BeanDefinitionRegistry registry) {
         if (AotDetector.useGeneratedArtifacts()) {

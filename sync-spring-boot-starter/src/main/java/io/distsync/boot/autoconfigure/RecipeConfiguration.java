@@ -18,8 +18,8 @@ import org.springframework.context.annotation.Configuration;
 import org.springframework.core.env.Environment;
 
 /**
- * The recipes on the application's service. There is no thread of one until it is used. Each is closed before the service, so
- * what is held is given back while the store can still be told.
+ * Configures locks, semaphores, counters, elections and the registry. A recipe starts no thread until its first use.
+ * Recipes close before the service, so they can still release their entries in the store.
  */
 @Configuration(proxyBeanMethods = false)
 class RecipeConfiguration {
@@ -87,7 +87,10 @@ class RecipeConfiguration {
                 .build();
     }
 
-    /** What others see of this process. In containers it is the host that tells one from another: all have the same number. */
+    /**
+     * Returns the name under which other nodes see this process. The name includes the host, because processes in
+     * containers often have the same process id.
+     */
     private static String owner(Environment environment) {
         String host = environment.getProperty("HOSTNAME", environment.getProperty("COMPUTERNAME", ""));
         return environment.getProperty("spring.application.name", "application")

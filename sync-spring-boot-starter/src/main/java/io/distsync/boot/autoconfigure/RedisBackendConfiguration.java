@@ -13,7 +13,7 @@ import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Import;
 import org.springframework.data.redis.connection.lettuce.LettuceConnectionFactory;
 
-/** The mode {@code redis}: on the server the application's own connection factory leads to. */
+/** Configures Redis mode with the server of the application's connection factory. */
 @Configuration(proxyBeanMethods = false)
 @ConditionalOnMode(SyncMode.REDIS)
 @ConditionalOnClass({RedisClient.class, LettuceConnectionFactory.class, DataRedisConnectionDetails.class})
@@ -21,7 +21,7 @@ import org.springframework.data.redis.connection.lettuce.LettuceConnectionFactor
 @Import(RedisClientConfiguration.class)
 class RedisBackendConfiguration {
 
-    /** Connects in the background: a Redis that is down does not keep the application from starting. */
+    /** Connects in the background, so the application starts even if Redis is down. */
     @Bean
     RedisSyncBackend syncBackend(DerivedRedisClient client, SyncProperties properties, TimeSource time) {
         properties.requireMode(SyncMode.REDIS);

@@ -13,14 +13,14 @@ import org.springframework.data.redis.connection.RedisStandaloneConfiguration;
 import org.springframework.data.redis.connection.RedisStaticMasterReplicaConfiguration;
 import org.springframework.data.redis.connection.lettuce.LettuceConnectionFactory;
 
-/** The client of the modes that keep the state in Redis; imported by each, and there if one of them is. */
+/** Configures the Redis client. Imported by the configurations of Redis mode and Kafka mode. */
 @Configuration(proxyBeanMethods = false)
 class RedisClientConfiguration {
 
-    /** What an unset standalone configuration is: a factory for something else reports it, too. */
+    /** The default standalone configuration. Factories for other topologies also report this value. */
     private static final RedisStandaloneConfiguration UNSET = new RedisStandaloneConfiguration("localhost", 6379);
 
-    /** A bean of its own, so that it outlives the backend. */
+    /** The client is a separate bean, so that it is closed after the backend. */
     @Bean
     DerivedRedisClient syncRedisClient(
             SyncProperties properties,
@@ -51,7 +51,7 @@ class RedisClientConfiguration {
     }
 
     private static String simpleName(@Nullable Class<?> type) {
-        return type == null ? "of an unknown type" : type.getSimpleName();
+        return type == null ? "unknown type" : type.getSimpleName();
     }
 
     private static boolean isUnset(LettuceConnectionFactory factory) {

@@ -35,17 +35,17 @@ import org.springframework.util.ClassUtils;
 import org.springframework.util.ReflectionUtils;
 
 /**
- * Tells the builder of a native image what is used by reflection for the beans of an application: their annotated methods,
- * and the types of states, which become JSON and back. Those are known that have {@link SyncTopic} or stand in a signature of a
- * bean, as in {@code DistributedSync<AppState>}; those that occur in the body of a method only are not.
+ * Registers native-image reflection hints for annotated bean methods and for the JSON binding of state types. It
+ * detects state types that have {@link SyncTopic} or appear in a bean's signatures, as in {@code
+ * DistributedSync<AppState>}. It does not detect types that appear only in method bodies.
  */
 final class SyncAotProcessor implements BeanFactoryInitializationAotProcessor {
 
     private static final List<Class<? extends Annotation>> ANNOTATIONS =
             List.of(SyncListener.class, SyncLocked.class, LeaderOnly.class);
 
-    /** Types whose argument is the type of a state. */
-    private static final Set<Class<?>> OF_A_STATE =
+    /** Generic types whose type argument is a state type. */
+    private static final Set<Class<?>> STATE_CONTAINERS =
             Set.of(DistributedSync.class, SyncMap.class, Topic.class, Versioned.class);
 
     @Override
@@ -55,12 +55,13 @@ final class SyncAotProcessor implements BeanFactoryInitializationAotProcessor {
             return null;
         }
         return (context, code) -> {
-            Needs needs = new Needs(context.getRuntimeHints().reflection());
-            annotatedTypes(beans).forEach(needs::state);
+            HintRegistrar registrar =
+                    new HintRegistrar(context.getRuntimeHints().reflection());
+            annotatedTypes(beans).forEach(registrar::registerState);
             for (String name : beans.getBeanDefinitionNames()) {
                 Class<?> type = RegisteredBean.of(beans, name).getBeanClass();
                 if (AnnotationUtils.isCandidateClass(type, ANNOTATIONS)) {
-                    needs.bean(type);
+                    registrar.registerBean(type);
                 }
             }
         };
@@ -76,41 +77,41 @@ final class SyncAotProcessor implements BeanFactoryInitializationAotProcessor {
                 .toList();
     }
 
-    private record Needs(ReflectionHints hints) {
+    private record HintRegistrar(ReflectionHints hints) {
 
         private static final BindingReflectionHintsRegistrar BINDING = new BindingReflectionHintsRegistrar();
 
-        void bean(Class<?> type) {
-            ReflectionUtils.doWithFields(type, field -> statesIn(ResolvableType.forField(field, type)));
+        void registerBean(Class<?> type) {
+            ReflectionUtils.doWithFields(type, field -> registerStatesIn(ResolvableType.forField(field, type)));
             for (Constructor<?> constructor : type.getDeclaredConstructors()) {
                 for (int i = 0; i < constructor.getParameterCount(); i++) {
-                    statesIn(ResolvableType.forConstructorParameter(constructor, i));
+                    registerStatesIn(ResolvableType.forConstructorParameter(constructor, i));
                 }
             }
             ReflectionUtils.doWithMethods(type, method -> {
-                statesIn(ResolvableType.forMethodReturnType(method, type));
+                registerStatesIn(ResolvableType.forMethodReturnType(method, type));
                 for (int i = 0; i < method.getParameterCount(); i++) {
-                    statesIn(ResolvableType.forMethodParameter(method, i, type));
+                    registerStatesIn(ResolvableType.forMethodParameter(method, i, type));
                 }
             });
             Set<Method> annotated = MethodIntrospector.selectMethods(type, (ReflectionUtils.MethodFilter)
                     method -> ANNOTATIONS.stream().anyMatch(it -> AnnotatedElementUtils.hasAnnotation(method, it)));
-            annotated.forEach(method -> annotated(method, type));
+            annotated.forEach(method -> registerAnnotatedMethod(method, type));
             if (!annotated.isEmpty()) {
-                // A proxy may have the interfaces of the bean, and then calls all of it by their methods.
+                // A JDK proxy invokes every interface method of the bean reflectively.
                 ClassUtils.getAllInterfacesForClassAsSet(type)
                         .forEach(it -> hints.registerType(it, MemberCategory.INVOKE_PUBLIC_METHODS));
             }
         }
 
-        private void annotated(Method method, Class<?> type) {
+        private void registerAnnotatedMethod(Method method, Class<?> type) {
             hints.registerMethod(method, ExecutableMode.INVOKE);
             if (AnnotatedElementUtils.hasAnnotation(method, SyncListener.class)) {
-                states(ListenerSignature.of(method, type).stateType());
+                registerStateAndArguments(ListenerSignature.of(method, type).stateType());
             }
             SyncLocked locked = AnnotatedElementUtils.findMergedAnnotation(method, SyncLocked.class);
             if (locked != null && locked.name().contains("#{")) {
-                // The expression may call what the arguments have.
+                // The expression may access any public member of the arguments.
                 for (Class<?> argument : method.getParameterTypes()) {
                     hints.registerType(
                             argument, MemberCategory.INVOKE_PUBLIC_METHODS, MemberCategory.ACCESS_PUBLIC_FIELDS);
@@ -118,26 +119,26 @@ final class SyncAotProcessor implements BeanFactoryInitializationAotProcessor {
             }
         }
 
-        private void statesIn(ResolvableType signature) {
+        private void registerStatesIn(ResolvableType signature) {
             for (ResolvableType part : parts(signature)) {
-                if (OF_A_STATE.contains(part.toClass())) {
-                    states(part.getGeneric(0));
+                if (STATE_CONTAINERS.contains(part.toClass())) {
+                    registerStateAndArguments(part.getGeneric(0));
                 }
             }
         }
 
-        private void states(ResolvableType type) {
+        private void registerStateAndArguments(ResolvableType type) {
             parts(type).stream()
                     .<Class<?>>map(ResolvableType::resolve)
                     .filter(Objects::nonNull)
-                    .forEach(this::state);
+                    .forEach(this::registerState);
         }
 
-        void state(Class<?> type) {
+        void registerState(Class<?> type) {
             BINDING.registerReflectionHints(hints, type);
         }
 
-        /** The type, its arguments, and theirs. */
+        /** Returns the type and, recursively, its type arguments. */
         private static Set<ResolvableType> parts(ResolvableType type) {
             Set<ResolvableType> parts = new LinkedHashSet<>();
             addTo(parts, type);

@@ -25,8 +25,8 @@ import org.springframework.context.annotation.Import;
 import org.springframework.context.annotation.Scope;
 
 /**
- * Auto-configuration of the {@link SyncService}, of the backend it stands on, of the recipes, and of a {@link DistributedSync} or
- * {@link SyncMap} for each injection point that asks for one.
+ * Auto-configuration for the {@link SyncService}, its backend and the recipes. Also provides a {@link DistributedSync}
+ * or {@link SyncMap} for each injection point of those types.
  */
 @AutoConfiguration(
         afterName = {
@@ -53,7 +53,10 @@ public final class SyncAutoConfiguration {
         return TimeSource.system();
     }
 
-    /** Closed after everything that uses it; then waits for operations under way, up to {@code sync.shutdown-grace}. */
+    /**
+     * Creates the service. It closes after all dependent beans and waits up to {@code sync.shutdown-grace} for
+     * operations in flight.
+     */
     @Bean(name = ActiveService.NAME, destroyMethod = "closeService")
     @ConditionalOnMissingBean(SyncService.class)
     ActiveService syncActiveService(
@@ -82,18 +85,21 @@ public final class SyncAutoConfiguration {
         return new ActiveService(builder.build());
     }
 
-    /** Closed as {@link ActiveService}, because beans of the starter may still use it when those of the application are gone. */
+    /**
+     * Exposes the service. {@link ActiveService} closes it, because the starter's beans may outlive the application's
+     * beans.
+     */
     @Bean(destroyMethod = "")
     @ConditionalOnMissingBean
     SyncService syncService(ActiveService active) {
         return active.service();
     }
 
-    /** For a service that the application or the parent context defines, and closes. */
+    /** Wraps a service that the application or the parent context defines and closes. */
     @Bean(ActiveService.NAME)
     @ConditionalOnMissingBean(search = SearchStrategy.CURRENT)
     ActiveService syncGivenService(SyncService service, HierarchicalBeanFactory beans) {
-        return ActiveService.given(service, beans.getParentBeanFactory());
+        return ActiveService.external(service, beans.getParentBeanFactory());
     }
 
     @Bean
@@ -112,9 +118,9 @@ public final class SyncAutoConfiguration {
     }
 
     /**
-     * The handle for an injection point without a qualifier, which names the type of the state. The wildcard makes this bean a match
-     * only where no bean of the very type exists, and {@code @Fallback} lets one of a raw type go first. The container closes the
-     * handle; code that closes its handle gets one from the service.
+     * Creates the handle for an unqualified injection point from its state type. The wildcard makes this bean match
+     * only if no bean has the exact generic type. {@code @Fallback} gives precedence to a bean of the raw type. The
+     * container closes the handle. Code that needs to close its own handle must obtain it from the service.
      */
     @Bean
     @Scope(ConfigurableBeanFactory.SCOPE_PROTOTYPE)
@@ -123,7 +129,7 @@ public final class SyncAutoConfiguration {
         return handles.handle(null, point);
     }
 
-    /** The same for maps. */
+    /** Creates the map for an unqualified injection point, by the same rules as {@link #syncInjectedHandle}. */
     @Bean
     @Scope(ConfigurableBeanFactory.SCOPE_PROTOTYPE)
     @Fallback

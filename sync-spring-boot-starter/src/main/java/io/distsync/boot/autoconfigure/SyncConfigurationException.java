@@ -1,6 +1,6 @@
 package io.distsync.boot.autoconfigure;
 
-/** The application is configured in a way that cannot work; says what to change. Ends the start of the context. */
+/** Base class for configuration errors that fail startup. Each exception includes a corrective action. */
 public abstract sealed class SyncConfigurationException extends RuntimeException
         permits ClientLibraryMissingException,
                 InvalidSyncListenerException,
@@ -21,7 +21,7 @@ public abstract sealed class SyncConfigurationException extends RuntimeException
         this.action = action;
     }
 
-    /** What to add or change. */
+    /** Returns the action that corrects the error. */
     public final String action() {
         return action;
     }

@@ -11,7 +11,10 @@ import org.springframework.core.Ordered;
 import org.springframework.core.annotation.Order;
 import org.springframework.core.env.Environment;
 
-/** Prints what to change. Comes before the analyzers that see only the failed binding or bean around it. */
+/**
+ * Reports a {@link SyncConfigurationException} with its corrective action. Runs before the analyzers that would report
+ * only the enclosing binding or bean failure.
+ */
 @Order(Ordered.HIGHEST_PRECEDENCE)
 final class SyncConfigurationFailureAnalyzer extends AbstractFailureAnalyzer<SyncConfigurationException> {
 

@@ -3,11 +3,12 @@ package io.distsync.boot.autoconfigure;
 import org.springframework.boot.context.properties.ConfigurationProperties;
 
 /**
- * How values are written as JSON.
+ * Configuration properties for JSON serialization.
  *
- * @param mapperSettings Whether values are written with the naming strategies, default inclusion, root wrapping and date format
- *     of the application's JsonMapper, as release 0.1.0 did. Only needed while nodes of that release run.
- * @param strict Whether local mode refuses values of a type that could not be stored in Redis, instead of logging a warning.
+ * @param mapperSettings Whether to write values with the naming strategies, default inclusion, root wrapping and date
+ *     format of the application's JsonMapper, as release 0.1.0 did. Only needed while nodes of that release are
+ *     running.
+ * @param strict Whether local mode rejects types that could not be stored in Redis, instead of logging a warning.
  */
 @ConfigurationProperties("sync.json")
 public record SyncJsonProperties(boolean mapperSettings, boolean strict) {}

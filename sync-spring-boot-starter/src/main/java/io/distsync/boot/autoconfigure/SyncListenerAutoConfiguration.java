@@ -12,8 +12,8 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean
 import org.springframework.context.annotation.Bean;
 
 /**
- * Auto-configuration of {@link SyncListener} methods. A child context has its own, because each context knows its own beans only. A
- * registry of the application switches them off.
+ * Auto-configuration for {@link SyncListener} methods. Each context in a hierarchy scans its own beans. Backs off if
+ * the application defines a {@link SyncListenerRegistry}.
  */
 @AutoConfiguration(after = SyncAutoConfiguration.class)
 @ConditionalOnBean({SyncService.class, TopicCatalog.class})
@@ -30,7 +30,7 @@ public final class SyncListenerAutoConfiguration {
                         : parent.getBeanProvider(SyncListenerRegistry.class).getIfUnique()));
     }
 
-    /** A bean of its own, so that listeners work if a test replaces it by a mock. */
+    /** Exposes the registry as a separate bean, so that listeners still work if a test mocks it. */
     @Bean
     ListenerRegistry syncListenerRegistry(ListenerLifecycle lifecycle) {
         return lifecycle.listeners();

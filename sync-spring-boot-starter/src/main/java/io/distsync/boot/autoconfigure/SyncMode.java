@@ -6,13 +6,13 @@ import org.springframework.boot.context.properties.bind.BindResult;
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.core.env.Environment;
 
-/** Where the state lives. */
+/** The backend that stores and distributes the state. */
 public enum SyncMode {
 
-    /** In the memory of this process. */
+    /** Stores the state in the memory of this process. */
     LOCAL("local", List.of(), List.of()),
 
-    /** In Redis. */
+    /** Stores the state in Redis. */
     REDIS(
             "redis",
             List.of("spring-boot-starter-data-redis"),
@@ -21,11 +21,11 @@ public enum SyncMode {
                     "org.springframework.data.redis.connection.lettuce.LettuceConnectionFactory",
                     "io.lettuce.core.RedisClient")),
 
-    /** In Redis, broadcast by Kafka. */
+    /** Stores the state in Redis and broadcasts changes through Kafka. */
     KAFKA(
             "kafka",
-            and(REDIS.starters, "spring-boot-starter-kafka"),
-            and(
+            append(REDIS.starters, "spring-boot-starter-kafka"),
+            append(
                     REDIS.clientClasses,
                     "org.springframework.boot.kafka.autoconfigure.KafkaAutoConfiguration",
                     "org.springframework.kafka.core.KafkaAdmin",
@@ -33,10 +33,10 @@ public enum SyncMode {
 
     private final String text;
 
-    @SuppressWarnings("ImmutableEnumChecker") // cannot be modified
+    @SuppressWarnings("ImmutableEnumChecker") // The list is immutable.
     private final List<String> starters;
 
-    @SuppressWarnings("ImmutableEnumChecker") // likewise
+    @SuppressWarnings("ImmutableEnumChecker") // The list is immutable.
     private final List<String> clientClasses;
 
     SyncMode(String text, List<String> starters, List<String> clientClasses) {
@@ -45,29 +45,29 @@ public enum SyncMode {
         this.clientClasses = clientClasses;
     }
 
-    /** The value of {@code sync.mode}, read as for {@link SyncProperties}. */
+    /** Binds {@code sync.mode} by the same rules as {@link SyncProperties}. */
     static SyncMode configured(Environment environment) {
         BindResult<SyncMode> mode = Binder.get(environment).bind("sync.mode", SyncMode.class);
         return mode.isBound() ? mode.get() : LOCAL;
     }
 
-    /** The Spring Boot starters that bring the client libraries; none if none is needed. */
+    /** Returns the Spring Boot starters that provide the required client libraries. */
     List<String> starters() {
         return starters;
     }
 
-    /** Classes that are present when the client libraries are, together with Spring's support for them. */
+    /** Returns the classes that indicate the presence of the client libraries and their Spring support. */
     List<String> clientClasses() {
         return clientClasses;
     }
 
-    /** The mode as it is configured. */
+    /** Returns the value of {@code sync.mode} that selects this mode. */
     @Override
     public String toString() {
         return text;
     }
 
-    private static List<String> and(List<String> some, String... more) {
-        return Stream.concat(some.stream(), Stream.of(more)).toList();
+    private static List<String> append(List<String> first, String... more) {
+        return Stream.concat(first.stream(), Stream.of(more)).toList();
     }
 }

@@ -10,21 +10,20 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
 import org.springframework.util.unit.DataSize;
 
 /**
- * Settings of the synchronisation service.
+ * Configuration properties for the synchronisation service.
  *
- * @param enabled Whether to set up the synchronisation service. Without it there is no bean and no thread of it.
- * @param mode Where the state lives.
- * @param prefix Text put before every key, channel and Kafka topic, to keep applications on one store apart: at most 100
+ * @param enabled Whether to enable the synchronisation service. When disabled, no beans or threads are created.
+ * @param mode Backend that stores and distributes the state.
+ * @param prefix Prefix for every key, channel and Kafka topic, to separate applications that share a store. At most 100
  *     characters of A-Z a-z 0-9 . _ - : and /. Not used in local mode.
- * @param timeout Deadline of an operation, retries included. From 1ms to 1d.
- * @param heartbeat Time between two checks of the connection and of the server's identity; a server that does not answer
- *     is noticed within three times this. From 10ms to 1m. Not used in local mode.
- * @param retention Number of changes the log of a topic keeps for followers that were away, unless the topic says
- *     otherwise. At least 256.
- * @param maxPayloadSize Largest payload of one commit. From 1KB to 512MB.
- * @param maxConflicts Number of times an operation may lose against other writers before it fails. At least 1.
- * @param shutdownGrace Time that operations under way and running listeners are given when the application stops. From
- *     0s to 1h.
+ * @param timeout Timeout of an operation, including retries. From 1ms to 1d.
+ * @param heartbeat Interval between checks of the connection and the server's identity. An unresponsive server is
+ *     detected within three intervals. From 10ms to 1m. Not used in local mode.
+ * @param retention Default number of changes that the log of a topic keeps, so that disconnected subscribers can catch
+ *     up. At least 256.
+ * @param maxPayloadSize Maximum payload size of a commit. From 1KB to 512MB.
+ * @param maxConflicts Maximum number of conflicts with other writers before an operation fails. At least 1.
+ * @param shutdownGrace Maximum time to wait at shutdown for operations in flight and running listeners. From 0s to 1h.
  */
 @ConfigurationProperties("sync")
 public record SyncProperties(
@@ -68,34 +67,34 @@ public record SyncProperties(
         if (redis.replicas() > 0 && redis.replicaTimeout().compareTo(heartbeat) > 0) {
             throw new InvalidSyncPropertyException(
                     "sync.redis.replica-timeout",
-                    text(redis.replicaTimeout()),
-                    "must be at most sync.heartbeat, which is " + text(heartbeat));
+                    format(redis.replicaTimeout()),
+                    "must be at most sync.heartbeat, which is " + format(heartbeat));
         }
         if (kafka.brokerWait().compareTo(timeout) >= 0) {
             throw new InvalidSyncPropertyException(
                     "sync.kafka.broker-wait",
-                    text(kafka.brokerWait()),
-                    "must be less than sync.timeout, which is " + text(timeout));
+                    format(kafka.brokerWait()),
+                    "must be less than sync.timeout, which is " + format(timeout));
         }
         requireRange("sync.shutdown-grace", shutdownGrace, Duration.ZERO, Duration.ofHours(1));
     }
 
     /**
-     * Refuses another mode than the one there are beans for: an application that is processed ahead of time gets those of the
-     * mode that was set then.
+     * Verifies that the configured mode matches the beans. AOT processing fixes the beans, and thus the mode, at build
+     * time.
      */
-    void requireMode(SyncMode chosen) {
-        if (mode != chosen) {
+    void requireMode(SyncMode expected) {
+        if (mode != expected) {
             throw new InvalidSyncPropertyException(
-                    "sync.mode", mode, "must be " + chosen + ", as when the application was processed ahead of time");
+                    "sync.mode", mode, "must be " + expected + " (fixed at build time by AOT processing)");
         }
     }
 
     /**
-     * Leases.
+     * Lease properties.
      *
-     * @param sweep Time between two searches for expired entries; an expiry is noticed within its time to live and twice
-     *     this. From 1ms to 1h.
+     * @param sweep Interval between sweeps for expired entries. An expiry is detected within the time to live plus two
+     *     intervals. From 1ms to 1h.
      */
     public record Lease(@DefaultValue("500ms") Duration sweep) {
 
@@ -105,10 +104,10 @@ public record SyncProperties(
     }
 
     /**
-     * Locks.
+     * Lock properties.
      *
-     * @param lease Time after which a lock is free whose holder has crashed or cannot reach the store, unless the lock is
-     *     asked for with another one. From 100ms to 365d.
+     * @param lease Default time after which a lock expires if its holder crashes or cannot reach the store. From 100ms
+     *     to 365d.
      */
     public record Lock(@DefaultValue("30s") Duration lease) {
 
@@ -118,9 +117,10 @@ public record SyncProperties(
     }
 
     /**
-     * Semaphores.
+     * Semaphore properties.
      *
-     * @param lease Time after which permits are free whose holder has crashed or cannot reach the store. From 100ms to 365d.
+     * @param lease Time after which permits expire if their holder crashes or cannot reach the store. From 100ms to
+     *     365d.
      */
     public record Semaphore(@DefaultValue("30s") Duration lease) {
 
@@ -130,9 +130,10 @@ public record SyncProperties(
     }
 
     /**
-     * Counters.
+     * Counter properties.
      *
-     * @param lease Time for which what a crashed process has counted in a leased counter still counts. From 100ms to 365d.
+     * @param lease Time after which the contribution of a crashed process to a leased counter expires. From 100ms to
+     *     365d.
      */
     public record Counter(@DefaultValue("15s") Duration lease) {
 
@@ -142,10 +143,10 @@ public record SyncProperties(
     }
 
     /**
-     * Elections.
+     * Election properties.
      *
-     * @param lease Time after which another leader is elected if one has crashed or cannot reach the store, unless the candidate
-     *     says otherwise. From 100ms to 365d.
+     * @param lease Default time after which a leader is replaced if it crashes or cannot reach the store. From 100ms to
+     *     365d.
      */
     public record Election(@DefaultValue("15s") Duration lease) {
 
@@ -155,10 +156,9 @@ public record SyncProperties(
     }
 
     /**
-     * The registry of services.
+     * Service registry properties.
      *
-     * @param lease Time for which an instance is listed that has crashed, unless it is registered with another one. From 100ms
-     *     to 365d.
+     * @param lease Default time after which the registration of a crashed instance expires. From 100ms to 365d.
      */
     public record Registry(@DefaultValue("15s") Duration lease) {
 
@@ -168,9 +168,10 @@ public record SyncProperties(
     }
 
     /**
-     * Listeners.
+     * Listener properties.
      *
-     * @param buffer Number of changes a listener of every change may lag behind before it is reset. From 256 to 1048576.
+     * @param buffer Number of changes by which a listener with delivery EVERY may lag before it is reset. From 256 to
+     *     1048576.
      */
     public record Listener(@DefaultValue("1024") int buffer) {
 
@@ -180,10 +181,10 @@ public record SyncProperties(
     }
 
     /**
-     * Health.
+     * Health properties.
      *
-     * @param downAfter Time for which the store has to be unreachable before health says DOWN; until then it says
-     *     DEGRADED. From 0s to 1d.
+     * @param downAfter Time that the store must be unreachable before the health status changes from DEGRADED to DOWN.
+     *     From 0s to 1d.
      */
     public record Health(@DefaultValue("10s") Duration downAfter) {
 
@@ -193,10 +194,10 @@ public record SyncProperties(
     }
 
     /**
-     * Metrics.
+     * Metrics properties.
      *
-     * @param maxTopics Number of topics with meters of their own; all further ones share those of the topic "other". Also
-     *     the number of services with meters of their own. From 0 to 10000.
+     * @param maxTopics Maximum number of topics with their own meters. Additional topics share the tag value "other".
+     *     Also limits the number of services with meters. From 0 to 10000.
      */
     public record Metrics(@DefaultValue("100") int maxTopics) {
 
@@ -206,19 +207,19 @@ public record SyncProperties(
     }
 
     /**
-     * Observation.
+     * Observation properties.
      *
-     * @param enabled Whether calls, commits and listeners are observed. If not set, they are where there is a tracer.
+     * @param enabled Whether to observe calls, commits and listeners. Enabled by default if a tracer is present.
      */
     public record Observation(@Nullable Boolean enabled) {}
 
     /**
-     * Redis mode.
+     * Redis properties.
      *
-     * @param replicas Number of replicas that have to confirm a commit before it is acknowledged; fewer commits are lost in
-     *     a fail-over then. From 0 to 100.
-     * @param replicaTimeout Time that replicas are given to confirm; a commit that is not confirmed in time is repeated,
-     *     and in the end reported as unknown. From 1ms to the heartbeat.
+     * @param replicas Number of Redis replicas that must confirm a commit before it is acknowledged. Reduces the risk
+     *     of losing commits in a failover. From 0 to 100.
+     * @param replicaTimeout Time to wait for Redis replicas to confirm a commit. An unconfirmed commit is retried, and
+     *     its outcome is reported as unknown if no retry succeeds. From 1ms to sync.heartbeat.
      */
     public record Redis(
             @DefaultValue("0") int replicas,
@@ -231,21 +232,21 @@ public record SyncProperties(
     }
 
     /**
-     * Kafka mode.
+     * Kafka properties.
      *
-     * @param createTopics Whether Kafka topics that are missing are made, and those that do not take the largest payloads
-     *     are changed. If not, they end the start.
-     * @param partitions Number of partitions the Kafka topic that topics share is made with. From 1 to 10000.
-     * @param replicationFactor Number of replicas Kafka topics are made with; 0 for what the brokers do by default. From 0
-     *     to 32767.
-     * @param retention Time for which Kafka topics that are made keep records; what the brokers do by default if it is not
-     *     set. From 1ms to 36500d.
-     * @param topics Names of topics that have a Kafka topic of their own, besides those the application declares. The same
-     *     on every node.
-     * @param brokerWait Time for which a commit waits for its broadcast before it is acknowledged; it is committed anyway.
-     *     From 0s (it does not wait) to 5m, and less than the timeout.
-     * @param startTimeout Time that brokers are given to answer at the start, so that unfit Kafka topics end it; if none
-     *     answers, the application starts all the same. From 0s (they are not asked) to 5m.
+     * @param createTopics Whether to create missing Kafka topics and to raise message size limits that are too low for
+     *     the maximum payload. When disabled, such topics fail startup.
+     * @param partitions Number of partitions with which the shared Kafka topic is created. From 1 to 10000.
+     * @param replicationFactor Replication factor of created Kafka topics, or 0 for the broker default. From 0 to
+     *     32767.
+     * @param retention Retention time of created Kafka topics. If not set, the broker default applies. From 1ms to
+     *     36500d.
+     * @param topics Topics that get a dedicated Kafka topic, in addition to the topics declared by beans and
+     *     annotations. Must be the same on every node.
+     * @param brokerWait Maximum time that a commit waits for its broadcast before it is acknowledged. The commit is
+     *     applied in any case. From 0s (no wait) to 5m, and less than sync.timeout.
+     * @param startTimeout Time to wait at startup for the validation of Kafka topics. An unusable topic fails startup.
+     *     If no broker responds in time, the application starts anyway. From 0s (skip the check) to 5m.
      */
     public record Kafka(
             @DefaultValue("true") boolean createTopics,
@@ -275,17 +276,18 @@ public record SyncProperties(
                 throw new InvalidSyncPropertyException(
                         "sync.kafka.topics",
                         name,
-                        "must have names of topics only: 1 to 200 characters of A-Z a-z 0-9 . _ - : /");
+                        "must contain only valid topic names (1 to 200 characters of A-Z a-z 0-9 . _ - : /)");
             }
         }
     }
 
     /**
-     * Circuit breaker around the store; needs resilience4j-circuitbreaker on the class path, and is not used in local mode.
+     * Circuit breaker properties. The breaker requires resilience4j-circuitbreaker on the class path and is not used in
+     * local mode.
      *
-     * @param enabled Whether calls fail at once while the store has not answered for long.
-     * @param openAfter Time for which the store has to leave every call without an answer before calls fail at once; the
-     *     timeout if it is not set. From 0s to 1d.
+     * @param enabled Whether calls fail immediately during a prolonged outage of the store.
+     * @param openAfter Time without any response from the store after which the circuit opens. Defaults to
+     *     sync.timeout. From 0s to 1d.
      */
     public record CircuitBreaker(
             @DefaultValue("true") boolean enabled, @Nullable Duration openAfter) {
@@ -308,7 +310,7 @@ public record SyncProperties(
                 Limits.checkTopic(prefix);
             } catch (IllegalArgumentException e) {
                 throw new InvalidSyncPropertyException(
-                        property, prefix, "may have the characters A-Z a-z 0-9 . _ - : / only");
+                        property, prefix, "must contain only the characters A-Z a-z 0-9 . _ - : /");
             }
         }
     }
@@ -320,7 +322,7 @@ public record SyncProperties(
     private static void requireRange(String property, Duration value, Duration min, Duration max) {
         if (value.compareTo(min) < 0 || value.compareTo(max) > 0) {
             throw new InvalidSyncPropertyException(
-                    property, text(value), "must be from " + text(min) + " to " + text(max));
+                    property, format(value), "must be from " + format(min) + " to " + format(max));
         }
     }
 
@@ -336,8 +338,8 @@ public record SyncProperties(
         }
     }
 
-    /** The duration as it would be configured. */
-    private static String text(Duration value) {
+    /** Formats a duration in property syntax, such as {@code 5s}. */
+    private static String format(Duration value) {
         long millis = value.toMillis();
         if (millis == 0 || millis % 1_000 != 0) {
             return value.isZero() ? "0s" : millis + "ms";

@@ -3,8 +3,8 @@ package io.distsync.boot.autoconfigure;
 import io.distsync.SyncService;
 
 /**
- * Changes settings of the auto-configured {@link SyncService} before it is built. Beans of this type are applied in
- * their order, after the properties.
+ * Callback that customizes the builder of the auto-configured {@link SyncService}. Customizer beans run in order, after
+ * the properties are applied.
  */
 @FunctionalInterface
 public interface SyncServiceCustomizer {

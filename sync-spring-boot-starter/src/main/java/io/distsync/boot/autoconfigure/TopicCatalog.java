@@ -16,9 +16,9 @@ import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.core.ResolvableType;
 
 /**
- * The topics that listeners and injection points of the context name, each with the place that named it first, so that
- * a contradiction is found at start-up and both places can be told. A {@link Topic} bean takes precedence over what is
- * derived from a type, because it knows the initial value and the options.
+ * Resolves the topics of listeners and injection points. The catalog records the first use of each topic, so that a
+ * type mismatch fails startup and reports both locations. A {@link Topic} bean takes precedence over a topic derived
+ * from a type, because the bean defines the initial value and the options.
  */
 final class TopicCatalog {
 
@@ -34,27 +34,28 @@ final class TopicCatalog {
     }
 
     /**
-     * The topic of a state type: the one its annotation names, or else the bean of that type. Of several beans it is the primary one, or
-     * the one with the name of the injection point, as elsewhere in Spring.
+     * Resolves a topic from the annotation of its state type, or else from a topic bean of that type. If several beans
+     * match, selects the primary bean, or else the bean with the name of the injection point.
      *
-     * @param name of the field or parameter, if it may choose the bean
-     * @param remedy what can be done instead of annotating the type
+     * @param name the name of the field or parameter, or {@code null} to disable matching by name
+     * @param remedy the alternative to annotating the type, for the error message
      */
-    Topic<?> ofType(ResolvableType stateType, @Nullable String name, String place, String remedy) {
-        Type type = plain(stateType, place);
+    Topic<?> ofType(ResolvableType stateType, @Nullable String name, String location, String remedy) {
+        Type type = toJavaType(stateType, location);
         SyncTopic annotation = annotation(type);
         if (annotation != null) {
             InvalidSyncTopicException.check(annotation.value(), "@SyncTopic on " + type.getTypeName());
-            return use(Topic.of((Class<?>) type), type, place);
+            return recordUse(Topic.of((Class<?>) type), type, location);
         }
         List<Topic<?>> declared = declared(topic -> topic.type().equals(type));
         if (declared.isEmpty()) {
-            throw InvalidSyncTopicException.unnamed(place, type.getTypeName(), remedy);
+            throw InvalidSyncTopicException.unnamed(location, type.getTypeName(), remedy);
         }
-        return use(declared.size() == 1 ? declared.get(0) : oneOf(declared, type, name, place), type, place);
+        return recordUse(
+                declared.size() == 1 ? declared.get(0) : selectBean(declared, type, name, location), type, location);
     }
 
-    private Topic<?> oneOf(List<Topic<?>> declared, Type type, @Nullable String name, String place) {
+    private Topic<?> selectBean(List<Topic<?>> declared, Type type, @Nullable String name, String location) {
         ResolvableType beanType = ResolvableType.forClassWithGenerics(Topic.class, ResolvableType.forType(type));
         Topic<?> primary = beans.<Topic<?>>getBeanProvider(beanType).getIfUnique();
         if (primary != null) {
@@ -69,62 +70,62 @@ final class TopicCatalog {
         }
         Topic<?> chosen = name == null ? null : named.get(name);
         if (chosen == null) {
-            throw InvalidSyncTopicException.ambiguous(place, type.getTypeName(), named.keySet());
+            throw InvalidSyncTopicException.ambiguous(location, type.getTypeName(), named.keySet());
         }
         return chosen;
     }
 
-    /** The topic that is the bean with this name. */
-    Topic<?> ofBean(String name, ResolvableType stateType, String place) {
-        return use(beans.getBean(name, Topic.class), plain(stateType, place), place);
+    /** Resolves a topic by bean name. */
+    Topic<?> ofBean(String name, ResolvableType stateType, String location) {
+        return recordUse(beans.getBean(name, Topic.class), toJavaType(stateType, location), location);
     }
 
-    /** The topic of this name, with this state type. */
-    Topic<?> named(String name, ResolvableType stateType, String place) {
-        Type type = plain(stateType, place);
-        InvalidSyncTopicException.check(name, place);
-        return use(
+    /** Resolves a topic by topic name. */
+    Topic<?> named(String name, ResolvableType stateType, String location) {
+        Type type = toJavaType(stateType, location);
+        InvalidSyncTopicException.check(name, location);
+        return recordUse(
                 annotation(type) == null
                         ? Topic.ofGeneric(name, type)
                         : Topic.of((Class<?>) type).withName(name),
                 type,
-                place);
+                location);
     }
 
-    private Topic<?> use(Topic<?> derived, Type type, String place) {
+    private Topic<?> recordUse(Topic<?> derived, Type type, String location) {
         String name = derived.name();
         Use first = uses.get(name);
         if (first == null) {
             List<Topic<?>> declared = declared(topic -> topic.name().equals(name));
-            Use mine = declared.isEmpty() ? new Use(derived, place) : new Use(declared.get(0), BEAN);
-            Use other = uses.putIfAbsent(name, mine);
-            first = other == null ? mine : other;
+            Use candidate = declared.isEmpty() ? new Use(derived, location) : new Use(declared.get(0), BEAN);
+            Use existing = uses.putIfAbsent(name, candidate);
+            first = existing == null ? candidate : existing;
         }
         if (!first.topic().type().equals(type)) {
-            throw new TopicTypeMismatchException(name, first.topic().type(), first.place(), type, place);
+            throw new TopicTypeMismatchException(name, first.topic().type(), first.location(), type, location);
         }
         return first.topic();
     }
 
-    private List<Topic<?>> declared(Predicate<Topic<?>> wanted) {
-        return topics.stream().filter(wanted).toList();
+    private List<Topic<?>> declared(Predicate<Topic<?>> matcher) {
+        return topics.stream().filter(matcher).toList();
     }
 
     private static @Nullable SyncTopic annotation(Type type) {
         return type instanceof Class<?> c ? c.getAnnotation(SyncTopic.class) : null;
     }
 
-    /** The type as the core compares it: a class, or a type with its arguments. */
-    private static Type plain(ResolvableType stateType, String place) {
+    /** Returns the class or parameterized type, which is the form that the service compares. */
+    private static Type toJavaType(ResolvableType stateType, String location) {
         if (stateType.getType() instanceof ParameterizedType parameterized) {
             return parameterized;
         }
         Class<?> resolved = stateType.resolve();
         if (resolved == null) {
-            throw InvalidSyncTopicException.untyped(place);
+            throw InvalidSyncTopicException.untyped(location);
         }
         return resolved;
     }
 
-    private record Use(Topic<?> topic, String place) {}
+    private record Use(Topic<?> topic, String location) {}
 }

@@ -2,7 +2,7 @@ package io.distsync.boot.autoconfigure;
 
 import java.lang.reflect.Type;
 
-/** One topic is used with two types. */
+/** Thrown when one topic is used with two different types. */
 public final class TopicTypeMismatchException extends SyncConfigurationException {
 
     private static final long serialVersionUID = 1L;
@@ -11,6 +11,6 @@ public final class TopicTypeMismatchException extends SyncConfigurationException
         super(
                 "The topic '" + topic + "' is used with two types: " + first.getTypeName() + " (" + firstPlace
                         + ") and " + second.getTypeName() + " (" + secondPlace + ").",
-                "Use one type for the topic, or give one of them another topic name.");
+                "Use one type for the topic, or use a separate topic for each type.");
     }
 }

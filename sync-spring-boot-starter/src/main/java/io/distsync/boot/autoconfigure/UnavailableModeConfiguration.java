@@ -8,7 +8,7 @@ import org.springframework.context.annotation.Configuration;
 import org.springframework.core.io.ResourceLoader;
 import org.springframework.util.ClassUtils;
 
-/** Says what to do if, after the configurations of all modes, there is still no backend. */
+/** Reports the missing client library if no mode configuration has defined a backend. */
 @Configuration(proxyBeanMethods = false)
 class UnavailableModeConfiguration {
 
@@ -21,7 +21,7 @@ class UnavailableModeConfiguration {
                 throw new ClientLibraryMissingException(mode, clientClass);
             }
         }
-        throw new IllegalStateException(
-                "no backend for sync.mode=" + mode); // each mode makes one if its classes are there
+        // Unreachable: every mode defines a backend if its classes exist.
+        throw new IllegalStateException("no backend for sync.mode=" + mode);
     }
 }

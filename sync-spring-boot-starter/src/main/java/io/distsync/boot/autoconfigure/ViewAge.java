@@ -6,12 +6,15 @@ import java.time.Duration;
 import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 
-/** For how long a local view has not been current; for health, metrics and the endpoint. */
+/** Computes how long a local view has been out of date. Used by health, metrics and the endpoint. */
 public final class ViewAge {
 
     private ViewAge() {}
 
-    /** That of a topic that is followed, zero while it is current. A view that never was is as old as the attempt to make it so. */
+    /**
+     * Returns the time since the view was last current, or zero if it is current. For a view that has never been
+     * current, returns the time since it started to synchronise.
+     */
     public static Duration of(SyncStatus.TopicStatus topic, Instant now) {
         FeedStatus feed = topic.feed();
         if (feed == null || feed.isCurrent()) {
@@ -21,7 +24,7 @@ public final class ViewAge {
         return since == null ? Duration.ZERO : Duration.between(since, now);
     }
 
-    /** Since when a view is not current, or {@code null} if it is. */
+    /** Returns when the view became stale or started to resynchronise, or {@code null} if it is current. */
     public static @Nullable Instant notCurrentSince(FeedStatus feed) {
         if (feed instanceof FeedStatus.Stale stale) {
             return stale.since();

@@ -1,4 +1,4 @@
-/** Spring Boot auto-configuration of the synchronisation service. */
+/** Spring Boot auto-configuration for the synchronisation service. */
 @NullMarked
 package io.distsync.boot.autoconfigure;
 

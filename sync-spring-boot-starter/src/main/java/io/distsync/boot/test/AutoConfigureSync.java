@@ -9,11 +9,13 @@ import java.lang.annotation.Target;
 import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
 
 /**
- * Gives a test class a {@link io.distsync.SyncService} in memory, whatever {@code sync.mode} is, and empties it before each test method.
+ * Configures an in-memory {@link io.distsync.SyncService} for a test class, regardless of {@code sync.mode}, and clears
+ * the store before each test method.
  *
- * <p>To a test slice such as {@code @WebMvcTest} it adds the service, injected handles and maps, locks, semaphores, counters,
- * elections, the registry, and methods with {@code @SyncListener}, {@code @SyncLocked} or {@code @LeaderOnly}. In a test with
- * {@code @SpringBootTest} it replaces Redis and Kafka. {@link SyncTestStore} says what is emptied, and when.
+ * <p>In a test slice such as {@code @WebMvcTest}, this annotation adds the service, injected handles and maps, locks,
+ * semaphores, counters, elections and the registry. It also enables {@code @SyncListener}, {@code @SyncLocked} and
+ * {@code @LeaderOnly}. In a {@code @SpringBootTest}, it replaces Redis and Kafka. See {@link SyncTestStore} for the
+ * data that is cleared.
  *
  * <pre>{@code
  * @WebMvcTest(VisitsController.class)

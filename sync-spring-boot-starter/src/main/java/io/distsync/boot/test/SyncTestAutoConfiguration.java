@@ -9,11 +9,11 @@ import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Primary;
 
-/** The store of tests with {@link AutoConfigureSync}. */
+/** Auto-configuration for the in-memory store of {@link AutoConfigureSync} tests. */
 @AutoConfiguration(before = SyncAutoConfiguration.class)
 public final class SyncTestAutoConfiguration {
 
-    /** Before that of the application, if it defines one. */
+    /** Takes precedence over a backend that the application defines. */
     @Bean
     @Primary
     LocalSyncBackend syncTestBackend() {
@@ -25,7 +25,7 @@ public final class SyncTestAutoConfiguration {
         return new SyncTestStore(syncTestBackend, listeners);
     }
 
-    /** Tests in memory find types that Redis could not store. */
+    /** Makes in-memory tests fail for types that Redis could not store. */
     @Bean
     SyncServiceCustomizer syncTestStrictTypes() {
         return builder -> builder.strictTypes(true);

@@ -9,16 +9,16 @@ import org.springframework.context.ApplicationListener;
 import org.springframework.test.context.event.BeforeTestMethodEvent;
 
 /**
- * The store of a test with {@link AutoConfigureSync}. Spring's tests share application contexts, so it would otherwise hold what
- * earlier tests have left.
+ * The store of an {@link AutoConfigureSync} test. Spring caches application contexts between tests, so data would leak
+ * from one test to the next unless the store is cleared.
  *
- * <p>It is emptied before each test method, and before the methods with {@code @BeforeEach}. To empty it at other times, inject it
- * and call {@link #reset()}.
+ * <p>The store is cleared before each test method and its {@code @BeforeEach} methods. To clear it at another time,
+ * inject this bean and call {@link #reset()}.
  */
 public final class SyncTestStore implements ApplicationListener<BeforeTestMethodEvent> {
 
-    /** Topics of what the application takes part in while it runs. Without their entries it would no longer lead or be registered. */
-    private static final List<String> OF_THE_APPLICATION = List.of("election:", "registry:");
+    /** Clearing these topics would end the leadership and the registration of the running application. */
+    private static final List<String> PRESERVED_PREFIXES = List.of("election:", "registry:");
 
     private final LocalSyncBackend backend;
     private final ObjectProvider<SyncListenerRegistry> listeners;
@@ -29,8 +29,8 @@ public final class SyncTestStore implements ApplicationListener<BeforeTestMethod
     }
 
     /**
-     * Deletes all states, entries, fences, locks, permits and counters. Elections and registrations stay. Calls of listener methods
-     * that are under way are waited for, and the methods receive no earlier change afterwards.
+     * Deletes all states, entries, fences, locks, permits and counters, but keeps elections and registrations. Waits
+     * for listener calls in progress. After this method returns, listener methods receive no earlier change.
      */
     public void reset() {
         List<String> stopped = new ArrayList<>();
@@ -39,7 +39,7 @@ public final class SyncTestStore implements ApplicationListener<BeforeTestMethod
                     registry.stop(id);
                     stopped.add(id);
                 }));
-        backend.clear(topic -> OF_THE_APPLICATION.stream().noneMatch(topic::startsWith));
+        backend.clear(topic -> PRESERVED_PREFIXES.stream().noneMatch(topic::startsWith));
         listeners.ifAvailable(registry -> stopped.forEach(registry::start));
     }
 

@@ -1,4 +1,4 @@
-/** Support for tests of applications. */
+/** Support for testing Spring Boot applications that use distsync. */
 @NullMarked
 package io.distsync.boot.test;
 

@@ -72,8 +72,7 @@ class AheadOfTimeTest {
                         call(AheadOfTimeApplication.class, "outcome", (Object) new String[] {"--sync.mode=redis"}))
                 .isInstanceOf(InvocationTargetException.class)
                 .rootCause()
-                .hasMessage(
-                        "sync.mode must be local, as when the application was processed ahead of time, but is 'redis'");
+                .hasMessage("sync.mode must be local (fixed at build time by AOT processing), but is 'redis'");
     }
 
     /** A native image has no class path to search for them. */

@@ -76,7 +76,7 @@ class CircuitBreakerBackendTest {
         int before = store.requests();
         for (int i = 0; i < 100; i++) {
             assertFails(read(), NotAppliedException.class)
-                    .hasMessageContaining("has not answered since")
+                    .hasMessageContaining("has not responded since")
                     .hasMessageContaining("nothing was sent")
                     .hasCauseInstanceOf(CallNotPermittedException.class);
             assertFails(commit(), NotAppliedException.class);

@@ -76,12 +76,12 @@ class FailureAnalysisTest {
 
         assertThat(output)
                 .contains("APPLICATION FAILED TO START")
-                .contains("sync.mode is '" + mode + "', but the client library of this mode is not on the class path:"
-                        + " there is no " + missing + ".")
+                .contains("sync.mode is '" + mode
+                        + "', but the client library of this mode is not on the class path: missing class " + missing
+                        + ".")
                 .contains(
                         mode.equals("redis")
-                                ? "Add the dependency org.springframework.boot:spring-boot-starter-data-redis with"
-                                        + " everything it brings"
+                                ? "Add the dependency org.springframework.boot:spring-boot-starter-data-redis without exclusions"
                                 : "Add the dependencies org.springframework.boot:spring-boot-starter-data-redis and"
                                         + " org.springframework.boot:spring-boot-starter-kafka")
                 .contains("sync.mode=local");
@@ -91,9 +91,7 @@ class FailureAnalysisTest {
     void fixedListOfMasterAndReplicasIsRefused(CapturedOutput output) {
         fail(Redis.class, null, "--sync.mode=redis", "--spring.data.redis.masterreplica.nodes=127.0.0.1:7000");
 
-        assertThat(output)
-                .contains("has a fixed list of a master and its replicas")
-                .contains("to sentinels");
+        assertThat(output).contains("has a static master/replica configuration").contains("to sentinels");
     }
 
     @Test
@@ -121,7 +119,7 @@ class FailureAnalysisTest {
 
         assertThat(output)
                 .contains("there are several beans of type LettuceConnectionFactory: one, other.")
-                .contains("Mark the one that leads to the shared state as @Primary");
+                .contains("Mark the bean that distsync should use as @Primary");
     }
 
     @Test
@@ -148,7 +146,7 @@ class FailureAnalysisTest {
 
         assertThat(output)
                 .contains("there are several beans of type ProducerFactory: one, other.")
-                .contains("Mark the one that leads to the brokers for the shared state as @Primary");
+                .contains("Mark the bean that distsync should use as @Primary");
     }
 
     @Test
@@ -156,8 +154,8 @@ class FailureAnalysisTest {
         fail(SilentFactory.class, null, "--sync.mode=kafka");
 
         assertThat(output)
-                .contains("the bean of type ProducerFactory does not tell its settings: " + Silent.class.getName())
-                .contains("Implement that method, or use the implementation of Spring Kafka");
+                .contains("the bean of type ProducerFactory does not expose its settings: " + Silent.class.getName())
+                .contains("Implement that method, or use Spring Kafka's default implementation");
     }
 
     @Test
@@ -165,7 +163,7 @@ class FailureAnalysisTest {
         fail(Kafka.class, null, "--sync.mode=kafka", "--spring.kafka.properties.security.protocol=NONSENSE");
 
         assertThat(output)
-                .contains("Kafka's clients cannot be made with the settings of the application: ")
+                .contains("the Kafka clients rejected the application's settings: ")
                 .contains("NONSENSE")
                 .contains("most likely one of spring.kafka.*");
     }
@@ -175,7 +173,7 @@ class FailureAnalysisTest {
         fail(Kafka.class, null, "--sync.mode=kafka", "--sync.kafka.topics=" + ":".repeat(100));
 
         assertThat(output)
-                .contains("A topic that is declared does not fit Kafka: topic '::::")
+                .contains("A declared topic cannot be mapped to a Kafka topic: topic '::::")
                 .contains("Give the topic a shorter name");
     }
 
@@ -218,7 +216,7 @@ class FailureAnalysisTest {
         check(BadListenerTopic.class, InvalidSyncTopicException.class);
 
         assertThat(output)
-                .contains("Bad topic name in @SyncListener method " + BadListenerTopic.class.getName()
+                .contains("Invalid topic name in @SyncListener method " + BadListenerTopic.class.getName()
                         + ".listen(AppState): topic name 'a topic' has the character ' ' at index 1")
                 .contains("Change the name: 1 to 200 characters of A-Z a-z 0-9 . _ - : /");
     }
@@ -228,7 +226,7 @@ class FailureAnalysisTest {
         check(BadAnnotation.class, InvalidSyncTopicException.class);
 
         assertThat(output)
-                .contains("Bad topic name in @SyncTopic on " + Misnamed.class.getName())
+                .contains("Invalid topic name in @SyncTopic on " + Misnamed.class.getName())
                 .contains("'ümlaut'".replace("ü", "\\u00fc"));
     }
 
@@ -237,7 +235,7 @@ class FailureAnalysisTest {
         check(NoTopic.class, InvalidSyncTopicException.class);
 
         assertThat(output)
-                .contains("No topic is known for parameter 0 of the constructor of " + NoTopic.class.getName())
+                .contains("Cannot determine the topic for parameter 0 of the constructor of " + NoTopic.class.getName())
                 .contains("Annotate " + Room.class.getName() + " with @SyncTopic(\"a-name\")");
     }
 
@@ -246,8 +244,8 @@ class FailureAnalysisTest {
         check(ListenerWithoutTopic.class, InvalidSyncTopicException.class);
 
         assertThat(output)
-                .contains("No topic is known for @SyncListener method " + ListenerWithoutTopic.class.getName())
-                .contains("or set the attribute topic of @SyncListener");
+                .contains("Cannot determine the topic for @SyncListener method " + ListenerWithoutTopic.class.getName())
+                .contains("or set the topic attribute of @SyncListener");
     }
 
     @Test
@@ -266,10 +264,10 @@ class FailureAnalysisTest {
         check(TwoWays.class, InvalidSyncTopicException.class);
 
         assertThat(output)
-                .contains("The topic of listener 'failureAnalysisTest.TwoWays.listen' cannot be followed: topic"
+                .contains("The topic of listener 'failureAnalysisTest.TwoWays.listen' cannot be opened: topic"
                         + " 'app_state' is already in use by this service with another type, other options or no"
                         + " initial value")
-                .contains("best as one bean of type Topic");
+                .contains("preferably a single Topic bean");
     }
 
     @Test
@@ -299,21 +297,21 @@ class FailureAnalysisTest {
     void listenerOfAnythingIsNamed(CapturedOutput output) {
         check(OfAnything.class, InvalidSyncTopicException.class);
 
-        assertThat(output).contains("its type does not say what the state is");
+        assertThat(output).contains("the state type cannot be resolved");
     }
 
     @Test
     void idUsedTwiceIsNamed(CapturedOutput output) {
         check(SameId.class, InvalidSyncListenerException.class);
 
-        assertThat(output).contains("has the id 'same', which another listener has already.");
+        assertThat(output).contains("has the id 'same', which another listener already uses.");
     }
 
     @Test
     void missingErrorHandlerIsNamed(CapturedOutput output) {
         check(NoHandler.class, InvalidSyncListenerException.class);
 
-        assertThat(output).contains("names the error handler 'nobody', which is no bean of type");
+        assertThat(output).contains("names the error handler 'nobody', which is not a bean of type");
     }
 
     @Test

@@ -282,7 +282,7 @@ class KafkaModeTest {
                         .getFailure()
                         .rootCause()
                         .isInstanceOf(InvalidSyncTopicException.class)
-                        .hasMessageContaining("Bad topic name in @SyncTopic on " + Misnamed.class.getName()));
+                        .hasMessageContaining("Invalid topic name in @SyncTopic on " + Misnamed.class.getName()));
     }
 
     /** Reads the settings of the factories without a backend on them. */

@@ -245,7 +245,7 @@ class KafkaServerModeTest {
         assertThat(output)
                 .contains("APPLICATION FAILED TO START")
                 .contains(
-                        "sync.mode is 'kafka', but a Kafka topic is not fit for it. Kafka topic compacted.stream_shared"
+                        "sync.mode is 'kafka', but a Kafka topic failed validation. Kafka topic compacted.stream_shared"
                                 + " cannot be used: its cleanup.policy is 'compact', but must be 'delete'")
                 .contains("Change the settings of the Kafka topic (kafka-configs.sh");
     }

@@ -57,7 +57,7 @@ class SyncPropertiesTest {
         "sync.kafka.replication-factor=-1, sync.kafka.replication-factor must be from 0 to 32767",
         "sync.kafka.replication-factor=32768, but is '32768'",
         "sync.kafka.retention=0s, sync.kafka.retention must be from 1ms to 36500d",
-        "sync.kafka.topics=a topic, sync.kafka.topics must have names of topics only",
+        "sync.kafka.topics=a topic, sync.kafka.topics must contain only valid topic names",
         "sync.kafka.broker-wait=-1ms, sync.kafka.broker-wait must be from 0s to 5m",
         "sync.kafka.broker-wait=301s, but is '301s'",
         "sync.kafka.broker-wait=5s, 'sync.kafka.broker-wait must be less than sync.timeout, which is 5s'",
@@ -79,7 +79,7 @@ class SyncPropertiesTest {
         "sync.metrics.max-topics=-1, sync.metrics.max-topics must be from 0 to 10000",
         "sync.circuit-breaker.open-after=-1ms, sync.circuit-breaker.open-after must be from 0s to 1d",
         "sync.circuit-breaker.open-after=25h, but is '25h'",
-        "sync.prefix=a b, sync.prefix may have the characters A-Z a-z 0-9 . _ - : / only",
+        "sync.prefix=a b, sync.prefix must contain only the characters A-Z a-z 0-9 . _ - : /",
     })
     void valueOutOfRangeEndsTheStart(String property, String message) {
         runner.withPropertyValues(property)

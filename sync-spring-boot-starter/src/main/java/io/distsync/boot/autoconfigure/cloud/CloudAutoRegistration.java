@@ -13,12 +13,13 @@ import org.springframework.context.SmartLifecycle;
 import org.springframework.core.GenericTypeResolver;
 
 /**
- * Publishes the events of Spring Cloud around the application's own registration, and calls the {@link RegistrationLifecycle}
- * beans, in the order of {@code AbstractAutoServiceRegistration}. That class needs a web server on the class path.
+ * Publishes Spring Cloud's registration events and calls the {@link RegistrationLifecycle} beans in the same order as
+ * {@code AbstractAutoServiceRegistration}. That class is not reused, because it requires a web server on the class
+ * path.
  */
 final class CloudAutoRegistration implements AutoServiceRegistration, RegistrationParticipant, SmartLifecycle {
 
-    /** After the own registration, and before leaderships begin. */
+    /** Starts after the application has registered and before it joins elections. */
     private static final int PHASE = SmartLifecycle.DEFAULT_PHASE - 384;
 
     private final CloudRegistration registration;
@@ -58,20 +59,27 @@ final class CloudAutoRegistration implements AutoServiceRegistration, Registrati
     }
 
     private void forEachLifecycle(Consumer<RegistrationLifecycle<CloudRegistration>> step) {
-        lifecycles.orderedStream().filter(CloudAutoRegistration::acceptsOurs).forEach(each -> {
-            @SuppressWarnings("unchecked") // its type parameter was checked
-            RegistrationLifecycle<CloudRegistration> lifecycle = (RegistrationLifecycle<CloudRegistration>) each;
-            step.accept(lifecycle);
-        });
+        lifecycles
+                .orderedStream()
+                .filter(CloudAutoRegistration::supportsCloudRegistration)
+                .forEach(each -> {
+                    @SuppressWarnings("unchecked") // The filter has checked the type argument.
+                    RegistrationLifecycle<CloudRegistration> lifecycle =
+                            (RegistrationLifecycle<CloudRegistration>) each;
+                    step.accept(lifecycle);
+                });
     }
 
-    /** A bean may be for the registrations of another library only. */
-    private static boolean acceptsOurs(RegistrationLifecycle<?> lifecycle) {
+    /** Returns {@code false} for a bean that handles only the registration type of another library. */
+    private static boolean supportsCloudRegistration(RegistrationLifecycle<?> lifecycle) {
         Class<?> type = GenericTypeResolver.resolveTypeArgument(lifecycle.getClass(), RegistrationLifecycle.class);
         return type == null || type.isAssignableFrom(CloudRegistration.class);
     }
 
-    /** Called if the {@code SyncOwnRegistration} is a bean of the application, which does not use this participant. */
+    /**
+     * Publishes the event if the application defines its own {@code SyncOwnRegistration}, which never calls {@link
+     * #register}.
+     */
     @Override
     public void start() {
         events.publishEvent(new InstanceRegisteredEvent<>(this, registration));

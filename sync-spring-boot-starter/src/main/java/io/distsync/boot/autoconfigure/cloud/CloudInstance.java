@@ -8,9 +8,9 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * An instance as Spring Cloud sees it.
+ * Adapts a registry instance to Spring Cloud.
  *
- * @param metadata of the instance, with its weight, zone and pool under the keys that Spring Cloud LoadBalancer reads
+ * @param metadata the instance metadata, plus weight, zone and pool under the keys that Spring Cloud LoadBalancer reads
  */
 record CloudInstance(ServiceInstance instance, Map<String, String> metadata)
         implements org.springframework.cloud.client.ServiceInstance {
@@ -28,9 +28,10 @@ record CloudInstance(ServiceInstance instance, Map<String, String> metadata)
     }
 
     /**
-     * The reverse of {@link #of}: the instance with this metadata, and with the weight, the zone and the pool that are in it.
+     * Applies Spring Cloud metadata, including weight, zone and pool, to an instance. This is the inverse of {@link
+     * #of}.
      *
-     * @throws IllegalArgumentException if the weight is not a number in its range
+     * @throws IllegalArgumentException if the weight is not an integer or is out of range
      */
     static ServiceInstance withMetadata(ServiceInstance instance, Map<String, String> metadata) {
         Map<String, String> others = new LinkedHashMap<>(metadata);
@@ -76,7 +77,7 @@ record CloudInstance(ServiceInstance instance, Map<String, String> metadata)
         return instance.service();
     }
 
-    /** As it stands in a URI: an IPv6 address has brackets. */
+    /** Returns the host in URI syntax, with brackets around an IPv6 address. */
     @Override
     public String getHost() {
         String host = instance.host();

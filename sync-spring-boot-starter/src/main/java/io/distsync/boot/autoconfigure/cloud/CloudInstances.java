@@ -15,71 +15,79 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** The available instances of services in the types of Spring Cloud, made once for each list. Safe to share between threads. */
+/**
+ * Provides the available instances of each service as Spring Cloud types. Caches each converted list until it changes.
+ * Thread-safe.
+ */
 final class CloudInstances {
 
-    private record Made(List<ServiceInstance> from, List<org.springframework.cloud.client.ServiceInstance> instances) {}
+    private record CachedList(
+            List<ServiceInstance> from, List<org.springframework.cloud.client.ServiceInstance> instances) {}
 
     private final SyncRegistry registry;
-    private final Duration patience;
-    private final Map<String, Made> made = new ConcurrentHashMap<>();
-    private final Map<String, CompletableFuture<Void>> waits = new ConcurrentHashMap<>();
+    private final Duration loadTimeout;
+    private final Map<String, CachedList> cache = new ConcurrentHashMap<>();
+    private final Map<String, CompletableFuture<Void>> initialLoads = new ConcurrentHashMap<>();
 
-    /** @param patience how long those wait who ask for a service before it has been read from the store */
-    CloudInstances(SyncRegistry registry, Duration patience) {
+    /** @param loadTimeout how long callers wait for the initial load of a service */
+    CloudInstances(SyncRegistry registry, Duration loadTimeout) {
         this.registry = registry;
-        this.patience = patience;
+        this.loadTimeout = loadTimeout;
     }
 
-    /** What is known now; none of a service whose name the registry does not take: that one is another library's. */
-    List<org.springframework.cloud.client.ServiceInstance> known(String service) {
+    /**
+     * Returns the instances in the local view without waiting. Returns an empty list if the registry rejects the
+     * service name, so that another discovery client can resolve it.
+     */
+    List<org.springframework.cloud.client.ServiceInstance> current(String service) {
         ServiceView view = view(service);
         if (view == null) {
             return List.of();
         }
         List<ServiceInstance> available = view.available();
-        Made last = made.get(service);
+        CachedList last = cache.get(service);
         if (last == null || last.from() != available) {
-            last = new Made(available, CloudInstance.all(available));
-            made.put(service, last);
+            last = new CachedList(available, CloudInstance.all(available));
+            cache.put(service, last);
         }
         return last.instances();
     }
 
     /**
-     * Completes when the service has been read from the store, or that has taken too long. There is one such wait for a
-     * service, which its first callers share: while the store is away, other services would be as slow as that otherwise.
+     * Returns a future that completes when the initial load finishes or times out. Callers share one future per
+     * service, so the timeout elapses only once. Otherwise, an outage would delay every lookup, even for services of
+     * other discovery clients.
      *
-     * @return {@code null} if there is nothing to wait for
+     * @return the future, or {@code null} if no wait is needed
      */
     @Nullable
     CompletableFuture<Void> loading(String service) {
         ServiceView view = view(service);
-        if (view == null || isRead(view)) {
+        if (view == null || isLoaded(view)) {
             return null;
         }
-        CompletableFuture<Void> wait = waits.computeIfAbsent(
+        CompletableFuture<Void> wait = initialLoads.computeIfAbsent(
                 service,
                 first -> view.whenCurrent()
-                        .orTimeout(patience.toNanos(), TimeUnit.NANOSECONDS)
+                        .orTimeout(loadTimeout.toNanos(), TimeUnit.NANOSECONDS)
                         .handle((current, failure) -> null));
         return wait.isDone() ? null : wait;
     }
 
-    /** It has been, though that may be long ago. */
-    private static boolean isRead(ServiceView view) {
+    /** Returns whether the view has been loaded at least once. It may be stale. */
+    private static boolean isLoaded(ServiceView view) {
         return !view.snapshot().version().equals(Version.ABSENT) || view.status() instanceof FeedStatus.Current;
     }
 
     private @Nullable ServiceView view(String service) {
         try {
             return registry.instances(service);
-        } catch (IllegalArgumentException notAName) {
+        } catch (IllegalArgumentException invalidName) {
             return null;
         }
     }
 
-    /** What is known, after a wait for the first word of the store. */
+    /** Waits for the initial load and returns the instances. */
     List<org.springframework.cloud.client.ServiceInstance> await(String service) {
         CompletableFuture<Void> loading = loading(service);
         if (loading != null) {
@@ -88,21 +96,22 @@ final class CloudInstances {
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
             } catch (ExecutionException e) {
-                throw new IllegalStateException("a wait cannot fail", e);
+                throw new IllegalStateException("unexpected failure while waiting for service instances", e);
             }
         }
-        return known(service);
+        return current(service);
     }
 
     /**
-     * The application's own services, and those that it has looked up and that have instances. The store keeps no list of all.
+     * Returns the services that this application has registered, and the non-empty services that it has looked up. The
+     * store has no index of all services.
      */
     List<String> services() {
         Stream<String> lookedUp = registry.views().values().stream()
                 .filter(view -> !view.all().isEmpty())
                 .map(ServiceView::service);
-        Stream<String> own = registry.registrations().stream()
+        Stream<String> registered = registry.registrations().stream()
                 .map(registration -> registration.instance().service());
-        return Stream.concat(lookedUp, own).distinct().sorted().toList();
+        return Stream.concat(lookedUp, registered).distinct().sorted().toList();
     }
 }

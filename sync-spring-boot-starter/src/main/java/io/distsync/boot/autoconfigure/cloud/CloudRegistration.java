@@ -13,20 +13,21 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.cloud.client.serviceregistry.Registration;
 
 /**
- * The application's own registration as Spring Cloud sees it; there is none until the web server is up. Its metadata can be
- * changed before and after the instance is registered.
+ * Adapts the application's registration to Spring Cloud. It is available after the web server has started. Its metadata
+ * can be changed before and after the instance is registered.
  */
 final class CloudRegistration implements Registration {
 
-    private final SyncOwnRegistration own;
+    private final SyncOwnRegistration ownRegistration;
 
     /** The instance that is about to be registered; {@code null} at any other time. */
     private final AtomicReference<@Nullable ServiceInstance> prepared = new AtomicReference<>();
 
-    private final Map<String, String> metadata = new CloudMetadata(() -> now().metadata(), this::updateMetadata);
+    private final Map<String, String> metadata =
+            new CloudMetadata(() -> snapshot().metadata(), this::updateMetadata);
 
-    CloudRegistration(SyncOwnRegistration own) {
-        this.own = own;
+    CloudRegistration(SyncOwnRegistration ownRegistration) {
+        this.ownRegistration = ownRegistration;
     }
 
     /** Sets the instance that is about to be registered. */
@@ -39,14 +40,14 @@ final class CloudRegistration implements Registration {
         return Objects.requireNonNull(prepared.get());
     }
 
-    /** Ends the preparation: changes go to the registry now. */
+    /** Ends the preparation. Later changes are written to the registry. */
     void registered() {
         prepared.set(null);
     }
 
-    private CloudInstance now() {
+    private CloudInstance snapshot() {
         ServiceInstance next = prepared.get();
-        return CloudInstance.of(next == null ? own.current().instance() : next);
+        return CloudInstance.of(next == null ? ownRegistration.current().instance() : next);
     }
 
     private void updateMetadata(Consumer<Map<String, String>> change) {
@@ -57,38 +58,38 @@ final class CloudRegistration implements Registration {
             return CloudInstance.withMetadata(instance, changed);
         };
         if (prepared.updateAndGet(next -> next == null ? null : update.apply(next)) == null) {
-            var unused = own.current().updateAsync(update);
+            var unused = ownRegistration.current().updateAsync(update);
         }
     }
 
     @Override
     public String getInstanceId() {
-        return now().getInstanceId();
+        return snapshot().getInstanceId();
     }
 
     @Override
     public String getServiceId() {
-        return now().getServiceId();
+        return snapshot().getServiceId();
     }
 
     @Override
     public String getHost() {
-        return now().getHost();
+        return snapshot().getHost();
     }
 
     @Override
     public int getPort() {
-        return now().getPort();
+        return snapshot().getPort();
     }
 
     @Override
     public boolean isSecure() {
-        return now().isSecure();
+        return snapshot().isSecure();
     }
 
     @Override
     public URI getUri() {
-        return now().getUri();
+        return snapshot().getUri();
     }
 
     @Override
@@ -98,6 +99,6 @@ final class CloudRegistration implements Registration {
 
     @Override
     public String getScheme() {
-        return now().getScheme();
+        return snapshot().getScheme();
     }
 }

@@ -11,7 +11,7 @@ import org.springframework.context.ApplicationEventPublisher;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 
-/** The application's own registration, if there is one, for those who know Spring Cloud only. */
+/** Exposes the application's registration, if enabled, through Spring Cloud's interfaces. */
 @Configuration(proxyBeanMethods = false)
 @ConditionalOnBean(SyncOwnRegistration.class)
 @ConditionalOnMissingBean({ServiceRegistry.class, AutoServiceRegistration.class})

@@ -6,7 +6,7 @@ import org.springframework.cloud.loadbalancer.annotation.LoadBalancerClients;
 import org.springframework.cloud.loadbalancer.core.ServiceInstanceListSupplier;
 import org.springframework.context.annotation.Configuration;
 
-/** Gives the clients of Spring Cloud LoadBalancer their instances, if the application has it. */
+/** Supplies instances to Spring Cloud LoadBalancer if it is on the class path. */
 @Configuration(proxyBeanMethods = false)
 @ConditionalOnClass(ServiceInstanceListSupplier.class)
 @ConditionalOnFlag(value = "sync.registry.loadbalancer.enabled", matchIfMissing = true)

@@ -7,7 +7,7 @@ import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import reactor.core.publisher.Flux;
 
-/** The registry for callers that do not block, if the application has Reactor. */
+/** Configures the reactive discovery client if Reactor is on the class path. */
 @Configuration(proxyBeanMethods = false)
 @ConditionalOnClass(Flux.class)
 @ConditionalOnFlag(value = "spring.cloud.discovery.reactive.enabled", matchIfMissing = true)

@@ -15,9 +15,9 @@ import org.springframework.core.env.Environment;
 import org.springframework.core.type.AnnotatedTypeMetadata;
 
 /**
- * For the context that Spring Cloud LoadBalancer has for each service: a supplier for those of its configurations that need
- * nothing but instances. Public, because code that is made ahead of time names it in a package of Spring Cloud; no
- * {@code @Configuration}, because it is none of the application itself.
+ * Defines the instance supplier in each per-service context of Spring Cloud LoadBalancer. This class is public because
+ * AOT-generated code in a Spring Cloud package refers to it. It has no {@code @Configuration} annotation because it
+ * does not belong in the application context.
  */
 public final class SupplierConfiguration {
 
@@ -25,8 +25,8 @@ public final class SupplierConfiguration {
     private static final String WEIGHTED = "weighted";
 
     /**
-     * A fallback, because the condition does not see a supplier of the application that is registered later: Spring Cloud registers
-     * default configurations in the order of a hash map.
+     * This bean is a fallback, because the condition misses an application supplier that is registered later. Spring
+     * Cloud registers default configurations in hash order.
      */
     @Bean
     @Fallback
@@ -34,11 +34,11 @@ public final class SupplierConfiguration {
     @Conditional(NeedsInstancesOnly.class)
     ServiceInstanceListSupplier syncInstanceListSupplier(
             CloudInstances instances, ConfigurableApplicationContext context) {
-        ServiceInstanceListSupplier others = ServiceInstanceListSupplier.builder()
+        ServiceInstanceListSupplier fallback = ServiceInstanceListSupplier.builder()
                 .withBlockingDiscoveryClient()
                 .build(context);
         ServiceInstanceListSupplierBuilder builder =
-                ServiceInstanceListSupplier.builder().withBase(new SyncInstanceListSupplier(instances, others));
+                ServiceInstanceListSupplier.builder().withBase(new SyncInstanceListSupplier(instances, fallback));
         if (isConfigured(context.getEnvironment(), ZONE_PREFERENCE)) {
             builder.withZonePreference();
         } else if (isConfigured(context.getEnvironment(), WEIGHTED)) {
@@ -52,7 +52,10 @@ public final class SupplierConfiguration {
                 environment, "configurations", configuration);
     }
 
-    /** Other configurations are made by Spring Cloud itself, on the discovery client. */
+    /**
+     * Matches the load balancer configurations that need only an instance list. Spring Cloud builds the other
+     * configurations on top of the discovery client.
+     */
     static final class NeedsInstancesOnly implements Condition {
 
         @Override

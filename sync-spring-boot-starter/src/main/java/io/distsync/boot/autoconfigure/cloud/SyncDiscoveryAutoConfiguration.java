@@ -16,7 +16,7 @@ import org.springframework.cloud.commons.util.InetUtils;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Import;
 
-/** Auto-configuration of the registry behind the interfaces of Spring Cloud Commons. */
+/** Auto-configuration that exposes the registry through the interfaces of Spring Cloud Commons. */
 @AutoConfiguration(
         after = {SyncAutoConfiguration.class, SyncRegistrationAutoConfiguration.class},
         afterName = "org.springframework.cloud.commons.util.UtilAutoConfiguration",
@@ -49,7 +49,7 @@ public final class SyncDiscoveryAutoConfiguration {
         return new SyncDiscoveryClient(instances);
     }
 
-    /** Heeds {@code spring.cloud.inetutils}. */
+    /** Selects the host address according to {@code spring.cloud.inetutils}. */
     @Bean
     @ConditionalOnBean(InetUtils.class)
     @ConditionalOnMissingBean

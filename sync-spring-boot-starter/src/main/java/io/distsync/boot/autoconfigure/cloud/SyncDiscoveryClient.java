@@ -4,7 +4,7 @@ import java.util.List;
 import org.springframework.cloud.client.ServiceInstance;
 import org.springframework.cloud.client.discovery.DiscoveryClient;
 
-/** The registry for blocking callers. */
+/** A blocking discovery client backed by the registry. */
 final class SyncDiscoveryClient implements DiscoveryClient {
 
     private final CloudInstances instances;

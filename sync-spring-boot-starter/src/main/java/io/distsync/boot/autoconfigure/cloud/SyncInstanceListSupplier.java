@@ -6,28 +6,28 @@ import org.springframework.cloud.loadbalancer.core.ServiceInstanceListSupplier;
 import reactor.core.publisher.Flux;
 
 /**
- * Instances for Spring Cloud LoadBalancer, from memory at each call. Services that the registry does not list are left to
- * another supplier.
+ * Supplies instances to Spring Cloud LoadBalancer from the local view. Delegates to a fallback supplier if the registry
+ * has no available instance of the service.
  */
 final class SyncInstanceListSupplier implements ServiceInstanceListSupplier {
 
     private final CloudInstances instances;
-    private final ServiceInstanceListSupplier others;
+    private final ServiceInstanceListSupplier fallback;
 
-    SyncInstanceListSupplier(CloudInstances instances, ServiceInstanceListSupplier others) {
+    SyncInstanceListSupplier(CloudInstances instances, ServiceInstanceListSupplier fallback) {
         this.instances = instances;
-        this.others = others;
+        this.fallback = fallback;
     }
 
     @Override
     public String getServiceId() {
-        return others.getServiceId();
+        return fallback.getServiceId();
     }
 
     @Override
     public Flux<List<ServiceInstance>> get() {
         return SyncReactiveDiscoveryClient.list(instances, getServiceId())
                 .flux()
-                .concatMap(all -> all.isEmpty() ? others.get() : Flux.just(all));
+                .concatMap(all -> all.isEmpty() ? fallback.get() : Flux.just(all));
     }
 }

@@ -7,7 +7,7 @@ import org.springframework.cloud.client.discovery.ReactiveDiscoveryClient;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
-/** The registry for callers that do not block. */
+/** A reactive discovery client backed by the registry. */
 final class SyncReactiveDiscoveryClient implements ReactiveDiscoveryClient {
 
     private final CloudInstances instances;
@@ -16,13 +16,13 @@ final class SyncReactiveDiscoveryClient implements ReactiveDiscoveryClient {
         this.instances = instances;
     }
 
-    /** One list, when the service has been read from the store, or that has taken too long. */
+    /** Emits the instance list after the initial load finishes or times out. */
     static Mono<List<ServiceInstance>> list(CloudInstances instances, String serviceId) {
         return Mono.defer(() -> {
             CompletableFuture<Void> loading = instances.loading(serviceId);
-            Mono<Void> loaded =
-                    loading == null ? Mono.empty() : Mono.fromFuture(loading, true); // others wait for it, too
-            return loaded.then(Mono.fromSupplier(() -> instances.known(serviceId)));
+            // The future is shared; never cancel it.
+            Mono<Void> loaded = loading == null ? Mono.empty() : Mono.fromFuture(loading, true);
+            return loaded.then(Mono.fromSupplier(() -> instances.current(serviceId)));
         });
     }
 

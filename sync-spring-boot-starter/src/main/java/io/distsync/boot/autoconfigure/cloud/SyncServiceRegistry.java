@@ -8,48 +8,49 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.cloud.client.serviceregistry.ServiceRegistry;
 
 /**
- * Lets Spring Cloud look at the status of the application's own registration, and set it. It is made and ended with the
- * application, not by this: {@code register} sets the status to {@code UP}, and {@code deregister} to {@code DRAINING}.
+ * Exposes the status of the application's registration to Spring Cloud. The application lifecycle creates and removes
+ * the registration, so {@code register} only sets the status to {@code UP}, and {@code deregister} sets it to {@code
+ * DRAINING}.
  */
 final class SyncServiceRegistry implements ServiceRegistry<CloudRegistration> {
 
-    private final SyncOwnRegistration own;
+    private final SyncOwnRegistration ownRegistration;
 
-    SyncServiceRegistry(SyncOwnRegistration own) {
-        this.own = own;
+    SyncServiceRegistry(SyncOwnRegistration ownRegistration) {
+        this.ownRegistration = ownRegistration;
     }
 
     @Override
     public void register(@Nullable CloudRegistration registration) {
-        set(InstanceStatus.UP);
+        updateStatus(InstanceStatus.UP);
     }
 
     @Override
     public void deregister(@Nullable CloudRegistration registration) {
-        set(InstanceStatus.DRAINING);
+        updateStatus(InstanceStatus.DRAINING);
     }
 
     /**
      * Sets the status.
      *
-     * @param status {@code UP}, {@code DOWN}, or {@code DRAINING}, for which {@code OUT_OF_SERVICE} is another name; in any case
-     * @throws IllegalArgumentException if it is another one
+     * @param status {@code UP}, {@code DOWN}, {@code DRAINING} or its alias {@code OUT_OF_SERVICE}, case-insensitive
+     * @throws IllegalArgumentException if the status is unknown
      */
     @Override
     public void setStatus(CloudRegistration registration, String status) {
         String name = status.toUpperCase(Locale.ROOT);
-        set(name.equals("OUT_OF_SERVICE") ? InstanceStatus.DRAINING : InstanceStatus.valueOf(name));
+        updateStatus(name.equals("OUT_OF_SERVICE") ? InstanceStatus.DRAINING : InstanceStatus.valueOf(name));
     }
 
-    private void set(InstanceStatus status) {
-        RegistrationStatus unused = own.current().update(instance -> instance.withStatus(status));
+    private void updateStatus(InstanceStatus status) {
+        RegistrationStatus unused = ownRegistration.current().update(instance -> instance.withStatus(status));
     }
 
     @Override
     @SuppressWarnings({"unchecked", "TypeParameterUnusedInFormals"
-    }) // the interface lets its implementation choose the type: a text
+    }) // The interface leaves the type to the implementation, which returns a String.
     public <T> T getStatus(CloudRegistration registration) {
-        return (T) own.current().instance().status().name();
+        return (T) ownRegistration.current().instance().status().name();
     }
 
     @Override

@@ -1,4 +1,4 @@
-/** The registry behind the interfaces of Spring Cloud. */
+/** Spring Cloud discovery, registration and load balancing backed by the registry. */
 @NullMarked
 package io.distsync.boot.autoconfigure.cloud;
 

@@ -16,7 +16,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.aop.support.AopUtils;
 
-/** Calls a method only while this process leads. */
+/** Invokes a method only while this node is the leader. */
 final class LeaderInterceptor implements MethodInterceptor {
 
     private static final Logger log = LoggerFactory.getLogger(LeaderInterceptor.class);
@@ -34,19 +34,19 @@ final class LeaderInterceptor implements MethodInterceptor {
         Object target = Objects.requireNonNull(call.getThis());
         LeaderMethod method = methods.of(call.getMethod(), AopUtils.getTargetClass(target));
         Optional<LeaderTerm> term = leaderships.termForCall(method.election());
-        return term.isPresent() ? leaderships.callIn(term.get(), call) : notCalled(method);
+        return term.isPresent() ? leaderships.invokeInTerm(term.get(), call) : skipOrFail(method);
     }
 
-    @SuppressWarnings("FutureReturnValueIgnored") // the caller's to look at
-    private static @Nullable Object notCalled(LeaderMethod method) {
+    @SuppressWarnings("FutureReturnValueIgnored") // The future is returned to the caller.
+    private static @Nullable Object skipOrFail(LeaderMethod method) {
         String place = method.method().place();
         String election = "'" + Text.printable(method.election()) + "'";
         if (method.otherwise() == OnBusy.SKIP) {
-            log.debug("this process does not lead {}, {} is skipped", election, place);
+            log.debug("This node is not the leader of {}; skipped {}", election, place);
             return method.method().nothing();
         }
         NotLeaderException failure =
-                new NotLeaderException("this process does not lead " + election + "; " + place + " was not called");
+                new NotLeaderException("this node is not the leader of " + election + "; " + place + " was not called");
         if (method.method().returnsStage()) {
             return CompletableFuture.failedFuture(failure);
         }

@@ -8,10 +8,10 @@ import io.distsync.boot.autoconfigure.method.InterceptedMethod;
 import java.lang.reflect.Method;
 import java.util.function.UnaryOperator;
 
-/** What is said of a {@link LeaderOnly} method. */
+/** The resolved attributes of a {@link LeaderOnly} method. */
 record LeaderMethod(InterceptedMethod method, String election, OnBusy otherwise) {
 
-    /** @param placeholders replaces them in a text */
+    /** @param placeholders resolves the placeholders in an attribute value */
     static LeaderMethod of(
             InterceptedMethod described, Method method, LeaderOnly annotation, UnaryOperator<String> placeholders) {
         described.checkReturnType(method, annotation.otherwise(), SyncLeadership.class);
@@ -24,7 +24,7 @@ record LeaderMethod(InterceptedMethod method, String election, OnBusy otherwise)
             return AnnotatedName.require(placeholders.apply(name));
         } catch (IllegalArgumentException e) {
             throw described.invalid(
-                    "has name = '" + name + "', which cannot be used: " + e.getMessage(),
+                    "has name = '" + name + "', which is invalid: " + e.getMessage(),
                     "Give the election a name such as importer.");
         }
     }

@@ -26,14 +26,14 @@ import org.springframework.context.ApplicationEventPublisher;
 import org.springframework.context.SmartLifecycle;
 
 /**
- * Stands for the elections of all {@link LeaderOnly} methods while the context runs: begins when everything else has started,
- * and ends the terms before anything else stops, except the schedulers, so that another node goes on at once.
+ * Joins the elections of all {@link LeaderOnly} methods while the context runs. This bean starts late and stops early,
+ * right after the schedulers, so that another node can take over immediately.
  */
 final class Leaderships implements SmartLifecycle {
 
     /*
-     * Threads. The container's starts and stops, under the monitor, which also keeps a call that is late from joining after
-     * the end. Everybody else only reads. Candidacies are closed on a thread for each, which ends with that.
+     * Threads. The container calls start and stop. The monitor guards joining and stopping, so a late call cannot join
+     * an election after the stop. Reads need no lock. Each candidacy is closed on its own short-lived thread.
      */
 
     static final int PHASE = SmartLifecycle.DEFAULT_PHASE - 256;
@@ -42,28 +42,29 @@ final class Leaderships implements SmartLifecycle {
     private final SyncElections elections;
     private final Duration timeout;
     private final ApplicationEventPublisher events;
-    private final Map<String, Standing> standings = new ConcurrentHashMap<>();
+    private final Map<String, Participation> participations = new ConcurrentHashMap<>();
     private final @Nullable Leaderships parent;
     private final ThreadStack<LeaderTerm> terms;
     private volatile boolean running;
 
     /**
-     * A part in an election.
+     * The participation of this node in one election.
      *
-     * @param decided when the first leader is known, or is not waited for any more
+     * @param decided completes when the first leader is known or the wait times out
      */
-    private record Standing(Candidacy candidacy, CompletableFuture<Void> decided) {
+    private record Participation(Candidacy candidacy, CompletableFuture<Void> decided) {
 
-        Standing(Candidacy candidacy) {
+        Participation(Candidacy candidacy) {
             this(candidacy, candidacy.whenDecided().toCompletableFuture());
         }
     }
 
     /**
-     * The elections of a context.
+     * Creates the elections of one context.
      *
-     * @param timeout for how long the first call waits for the first election
-     * @param parent of the parent context. Its elections are not joined again: of two candidates of one process only one can lead
+     * @param timeout how long the first call waits for the first election
+     * @param parent the instance of the parent context. Its candidacies are shared, because two candidates of one
+     *     process could not both lead.
      */
     Leaderships(
             AnnotatedMethods<LeaderOnly, LeaderMethod> methods,
@@ -79,7 +80,7 @@ final class Leaderships implements SmartLifecycle {
         this.terms = parent == null ? new ThreadStack<>() : parent.terms;
     }
 
-    /** The part that applications use. It is a bean of its own, so that a test can replace it by a mock. */
+    /** The application-facing API. It is a separate bean, so that tests can mock it. */
     record View(Leaderships leaderships) implements SyncLeadership {
 
         @Override
@@ -91,50 +92,52 @@ final class Leaderships implements SmartLifecycle {
         public LeaderTerm current() {
             return leaderships.terms.mine().stream()
                     .findFirst()
-                    .orElseThrow(() -> new IllegalStateException("this thread is in no @LeaderOnly method"));
+                    .orElseThrow(() -> new IllegalStateException("the current thread is not in a @LeaderOnly method"));
         }
     }
 
     private Optional<LeaderTerm> term(String election) {
-        Standing standing = standing(election);
-        return standing == null ? Optional.empty() : standing.candidacy().term();
+        Participation participation = participation(election);
+        return participation == null
+                ? Optional.empty()
+                : participation.candidacy().term();
     }
 
-    private @Nullable Standing standing(String election) {
-        Standing own = standings.get(election);
-        return own == null && parent != null ? parent.standing(election) : own;
+    private @Nullable Participation participation(String election) {
+        Participation local = participations.get(election);
+        return local == null && parent != null ? parent.participation(election) : local;
     }
 
     /**
-     * The same as {@link #term}, but the first call waits for the first election: a job that runs once a day would otherwise be
-     * skipped by an application that has just started. Stands for the election if the bean with the method was made after the
-     * start.
+     * Returns the term like {@link #term}, but first waits for the initial election. Otherwise, an application that has
+     * just started could skip a daily job. Also joins the election if the bean was created after startup.
      */
     Optional<LeaderTerm> termForCall(String election) {
         if (running) {
-            stand(election);
+            ensureJoined(election);
         }
-        Standing standing = standing(election);
-        if (standing != null && !standing.decided().isDone()) {
-            awaitDecision(standing);
+        Participation participation = participation(election);
+        if (participation != null && !participation.decided().isDone()) {
+            awaitDecision(participation);
         }
         return term(election);
     }
 
-    private void awaitDecision(Standing standing) {
+    private void awaitDecision(Participation participation) {
         try {
-            standing.decided()
+            participation
+                    .decided()
                     .completeOnTimeout(null, timeout.toNanos(), TimeUnit.NANOSECONDS)
                     .get();
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         } catch (ExecutionException e) {
-            throw new IllegalStateException("the stage of a candidacy does not fail", e);
+            throw new IllegalStateException("unexpected failure while waiting for the first election", e);
         }
     }
 
     @Nullable
-    Object callIn(LeaderTerm term, MethodInvocation call) throws Throwable {
+    Object invokeInTerm(LeaderTerm term, MethodInvocation call) throws Throwable {
         terms.push(term);
         try {
             return call.proceed();
@@ -143,44 +146,50 @@ final class Leaderships implements SmartLifecycle {
         }
     }
 
-    private void stand(String election) {
-        if (standing(election) == null) {
+    private void ensureJoined(String election) {
+        if (participation(election) == null) {
             synchronized (this) {
                 if (running) {
-                    Standing unused = standings.computeIfAbsent(election, this::join);
+                    Participation unused = participations.computeIfAbsent(election, this::join);
                 }
             }
         }
     }
 
-    /** {@code null}, which is not kept, if a test has replaced the elections by a mock: then nobody leads. */
+    /**
+     * Joins the election. Returns {@code null} if a test has mocked {@link SyncElections}, so this node never leads.
+     */
     @SuppressWarnings("ConstantValue")
-    private @Nullable Standing join(String election) {
-        Candidacy candidacy = elections.join(election, new Telling(events));
-        return (Object) candidacy == null ? null : new Standing(candidacy);
+    private @Nullable Participation join(String election) {
+        Candidacy candidacy = elections.join(election, new EventPublishingListener(events));
+        return (Object) candidacy == null ? null : new Participation(candidacy);
     }
 
     @Override
     public void start() {
         running = true;
-        methods.all().forEach(method -> stand(method.election()));
+        methods.all().forEach(method -> ensureJoined(method.election()));
     }
 
     @Override
     public void stop() {
-        List<Candidacy> last;
+        List<Candidacy> candidacies;
         synchronized (this) {
             running = false;
-            last = standings.values().stream().map(Standing::candidacy).toList();
-            standings.clear();
+            candidacies = participations.values().stream()
+                    .map(Participation::candidacy)
+                    .toList();
+            participations.clear();
         }
-        closeTogether(last);
+        closeInParallel(candidacies);
     }
 
-    /** Each waits for what the application does when its term ends, and for the store. */
-    private static void closeTogether(List<Candidacy> last) {
+    /**
+     * Closes the candidacies in parallel, because each close waits for the application's listeners and for the store.
+     */
+    private static void closeInParallel(List<Candidacy> candidacies) {
         List<Thread> closing = new ArrayList<>();
-        for (Candidacy candidacy : last) {
+        for (Candidacy candidacy : candidacies) {
             Thread thread = new Thread(candidacy::close, "distsync-leaving-" + candidacy.election());
             thread.setDaemon(true);
             thread.start();
@@ -191,7 +200,7 @@ final class Leaderships implements SmartLifecycle {
                 thread.join();
             }
         } catch (InterruptedException e) {
-            Thread.currentThread().interrupt(); // the rest is left to the end of the elections
+            Thread.currentThread().interrupt(); // Closing SyncElections ends the remaining candidacies.
         }
     }
 
@@ -205,7 +214,7 @@ final class Leaderships implements SmartLifecycle {
         return PHASE;
     }
 
-    private record Telling(ApplicationEventPublisher events) implements LeadershipListener {
+    private record EventPublishingListener(ApplicationEventPublisher events) implements LeadershipListener {
 
         @Override
         public void elected(LeaderTerm term) {

@@ -20,7 +20,7 @@ import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Role;
 import org.springframework.core.env.Environment;
 
-/** Auto-configuration of {@link LeaderOnly} methods. */
+/** Auto-configuration for {@link LeaderOnly} methods. */
 @AutoConfiguration(after = SyncAutoConfiguration.class)
 @ConditionalOnBean(SyncElections.class)
 public final class SyncElectionAutoConfiguration {
@@ -64,7 +64,10 @@ public final class SyncElectionAutoConfiguration {
         return new LeaderInterceptor(methods, leaderships);
     }
 
-    /** It is there before other beans, so the interceptor is looked up with the first call. Outside of locks. */
+    /**
+     * Adds the leadership check outside the lock advice. Post-processors are created before other beans, so the
+     * interceptor is looked up lazily.
+     */
     @Bean
     @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
     static AnnotatedMethodPostProcessor syncLeaderPostProcessor(

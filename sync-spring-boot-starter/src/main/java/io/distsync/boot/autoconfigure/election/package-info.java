@@ -1,4 +1,4 @@
-/** Methods that run only where the application leads. */
+/** Support for methods that run only on the leader. */
 @NullMarked
 package io.distsync.boot.autoconfigure.election;
 

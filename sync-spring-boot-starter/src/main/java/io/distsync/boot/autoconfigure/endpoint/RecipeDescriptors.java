@@ -12,15 +12,15 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.actuate.endpoint.SanitizableData;
 
-/** The recipes of this node as the endpoint shows them. */
+/** The endpoint's descriptions of the locks, semaphores, elections and services of this node. */
 public final class RecipeDescriptors {
 
     private RecipeDescriptors() {}
 
     /**
-     * A lock or a semaphore, as far as this node has to do with it.
+     * Describes the holders and waiters of a lock or semaphore on this node.
      *
-     * @param waiting how many wait for it here
+     * @param waiting the number of waiters on this node
      */
     public record HoldDescriptor(String name, List<GrantDescriptor> held, int waiting) {
 
@@ -33,10 +33,10 @@ public final class RecipeDescriptors {
     }
 
     /**
-     * What is held here; more than one of a name if it is shared.
+     * Describes a grant that this node holds. A shared lock or a semaphore can have several grants.
      *
      * @param token the fencing token as text
-     * @param remainingMillis for how long it is valid if it is not renewed
+     * @param remainingMillis the time until the grant expires unless it is renewed
      */
     public record GrantDescriptor(String token, Instant since, long remainingMillis) {
 
@@ -47,10 +47,10 @@ public final class RecipeDescriptors {
     }
 
     /**
-     * An election that this node takes part in, or observes.
+     * Describes an election that this node has joined or observes.
      *
-     * @param leader as last known
-     * @param leading whether this node leads for certain
+     * @param leader the last known leader
+     * @param leading whether this node is certain to be the leader
      */
     public record ElectionDescriptor(String name, @Nullable LeaderDescriptor leader, boolean leading) {
 
@@ -60,7 +60,7 @@ public final class RecipeDescriptors {
     }
 
     /**
-     * A leader.
+     * Describes a leader.
      *
      * @param token the fencing token as text
      */
@@ -75,9 +75,9 @@ public final class RecipeDescriptors {
     }
 
     /**
-     * A service that this node follows.
+     * Describes a service that this node subscribes to.
      *
-     * @param status of the list: {@code CURRENT}, {@code STALE} or {@code RESYNCING}
+     * @param status the state of the view: {@code CURRENT}, {@code STALE} or {@code RESYNCING}
      */
     public record ServiceViewDescriptor(String name, String status, List<InstanceDescriptor> instances) {
 
@@ -92,10 +92,10 @@ public final class RecipeDescriptors {
     }
 
     /**
-     * An instance of a service.
+     * Describes a service instance.
      *
-     * @param metadata with asterisks for values that may not be seen
-     * @param ejectedUntil until when a balancer of this node gives it no calls
+     * @param metadata the metadata, with asterisks in place of hidden values
+     * @param ejectedUntil the time until which a balancer on this node excludes the instance
      */
     public record InstanceDescriptor(
             String id,

@@ -17,7 +17,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** The recipes on a service, each {@code null} if there is none. */
+/** Supplies the recipes that the endpoint reports. A supplier returns {@code null} if its recipe is unavailable. */
 public record Recipes(
         Supplier<@Nullable SyncLocks> locks,
         Supplier<@Nullable SyncSemaphores> semaphores,
@@ -25,7 +25,7 @@ public record Recipes(
         Supplier<@Nullable SyncRegistry> registry,
         Supplier<Stream<Balancer>> balancers) {
 
-    /** No recipes. */
+    /** Returns an instance without any recipes. */
     public static Recipes none() {
         return new Recipes(() -> null, () -> null, () -> null, () -> null, Stream::empty);
     }

@@ -7,9 +7,9 @@ import org.springframework.web.context.request.RequestAttributes;
 import org.springframework.web.context.request.RequestContextHolder;
 
 /**
- * The name of the topic that a request asks for. Spring Boot splits the path and drops empty segments, which would make {@code
- * a/b} of the topic {@code a//b}, so the name is read from the path of the request itself. Only Spring MVC makes that available;
- * elsewhere the name is made of the segments.
+ * Extracts the topic name from a request. Spring Boot drops empty path segments, which would turn {@code a//b} into
+ * {@code a/b}, so this class reads the original path. Only Spring MVC exposes that path. On other web stacks, the
+ * segments are joined.
  */
 final class RequestedTopic {
 
@@ -22,16 +22,16 @@ final class RequestedTopic {
     static String name(String... segments) {
         RequestAttributes request = RequestContextHolder.getRequestAttributes();
         if (request != null) {
-            String written = remainder(attribute(request, PATH), attribute(request, PATTERN));
-            // A query parameter replaces the segments of the path.
-            if (Arrays.equals(StringUtils.tokenizeToStringArray(written, "/", false, true), segments)) {
-                return written;
+            String rawName = remainder(attribute(request, PATH), attribute(request, PATTERN));
+            // The segments differ from the path if a query parameter has overridden them.
+            if (Arrays.equals(StringUtils.tokenizeToStringArray(rawName, "/", false, true), segments)) {
+                return rawName;
             }
         }
         return String.join("/", segments);
     }
 
-    /** The part of the path that a pattern such as {@code /actuator/sync/**} leaves open. */
+    /** Returns the part of the path that matches the wildcard in a pattern such as {@code /actuator/sync/**}. */
     private static String remainder(String path, String pattern) {
         String prefix = pattern.substring(0, Math.max(0, pattern.indexOf("**")));
         return path.startsWith(prefix)

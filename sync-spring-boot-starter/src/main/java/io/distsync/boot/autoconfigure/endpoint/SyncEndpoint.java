@@ -25,11 +25,11 @@ import org.springframework.boot.actuate.endpoint.annotation.Endpoint;
 import org.springframework.boot.actuate.endpoint.annotation.ReadOperation;
 import org.springframework.boot.actuate.endpoint.annotation.Selector;
 
-/** Shows what the service is doing: its topics with their versions, feeds and listeners, and what recipes of this node have. */
+/** Actuator endpoint that reports the topics, versions, feeds, listeners and recipes of this node. */
 @Endpoint(id = "sync")
 public final class SyncEndpoint {
 
-    /** As many topics as an answer holds if the request does not say otherwise. */
+    /** The default maximum length of each list in a response. */
     static final int DEFAULT_LIMIT = 1_000;
 
     private final SyncService service;
@@ -39,10 +39,10 @@ public final class SyncEndpoint {
     private final TimeSource time;
 
     /**
-     * An endpoint for one service.
+     * Creates an endpoint for the given service.
      *
-     * @param listeners where the listener methods are known, if there are any
-     * @param recipes on that service
+     * @param listeners supplies the listener registry, or {@code null} if there is none
+     * @param recipes the recipes that use the service
      */
     public SyncEndpoint(
             SyncService service,
@@ -58,21 +58,21 @@ public final class SyncEndpoint {
     }
 
     /**
-     * All topics without their values, and all that the recipes have.
+     * Describes the service, its recipes and its topics, without the topic values.
      *
-     * @param prefix of the topics wanted; all if {@code null}
-     * @param limit most topics to show, and most of each other kind; 1,000 if {@code null}
+     * @param prefix the prefix of the topics to include, or {@code null} for all topics
+     * @param limit the maximum length of each list, or {@code null} for 1,000
      */
     @ReadOperation
     public ServiceDescriptor service(@Nullable String prefix, @Nullable Integer limit) {
         SyncStatus status = service.status();
         Instant now = time.instant();
         List<HoldDescriptor> held = recipes.held();
-        int most = limit == null ? DEFAULT_LIMIT : Math.max(0, limit);
-        String wanted = prefix == null ? "" : prefix;
+        int maxItems = limit == null ? DEFAULT_LIMIT : Math.max(0, limit);
+        String namePrefix = prefix == null ? "" : prefix;
         List<TopicSummary> topics = status.topics().stream()
-                .filter(topic -> topic.name().startsWith(wanted))
-                .limit(most)
+                .filter(topic -> topic.name().startsWith(namePrefix))
+                .limit(maxItems)
                 .map(topic -> TopicSummary.of(topic, now))
                 .toList();
         return new ServiceDescriptor(
@@ -86,13 +86,18 @@ public final class SyncEndpoint {
                 topics,
                 listenerMethods(),
                 held.size(),
-                held.stream().limit(most).toList(),
-                recipes.permits().stream().limit(most).toList(),
-                recipes.leaders().stream().limit(most).toList(),
-                recipes.services(showValues.isShown(false)).stream().limit(most).toList());
+                held.stream().limit(maxItems).toList(),
+                recipes.permits().stream().limit(maxItems).toList(),
+                recipes.leaders().stream().limit(maxItems).toList(),
+                recipes.services(showValues.isShown(false)).stream()
+                        .limit(maxItems)
+                        .toList());
     }
 
-    /** One topic with its listeners, and with its value if values are shown to everybody with access. */
+    /**
+     * Describes one topic and its listeners. Every caller counts as authorized to see the value, subject to {@code
+     * show-values}.
+     */
     @ReadOperation
     public @Nullable TopicDescriptor topic(@Selector(match = Selector.Match.ALL_REMAINING) String... name) {
         return topic(String.join("/", name), showValues.isShown(true));
@@ -117,16 +122,16 @@ public final class SyncEndpoint {
     }
 
     /**
-     * The service.
+     * Describes the service.
      *
-     * @param broadcast what carries changes to other nodes, if the store does not
-     * @param topicCount of all topics, shown or not
-     * @param listenerMethods whether each {@code @SyncListener} method is running, by its id
-     * @param lockCount of all locks held here or waited for, shown or not
-     * @param locks by name
-     * @param semaphores by name
-     * @param elections that are joined or observed here, by name
-     * @param services that are followed here, by name
+     * @param broadcast the system that broadcasts changes, or {@code null} if the store does
+     * @param topicCount the total number of topics, regardless of prefix and limit
+     * @param listenerMethods the running state of each {@code @SyncListener} method, by id
+     * @param lockCount the total number of locks that this node holds or waits for
+     * @param locks the locks, sorted by name
+     * @param semaphores the semaphores, sorted by name
+     * @param elections the elections that this node has joined or observes, sorted by name
+     * @param services the services that this node subscribes to, sorted by name
      */
     public record ServiceDescriptor(
             String mode,
@@ -146,10 +151,10 @@ public final class SyncEndpoint {
             implements OperationResponseBody {}
 
     /**
-     * How the system fares that carries changes to other nodes.
+     * Describes the system that broadcasts changes to other nodes.
      *
-     * @param pending commits that are not known to be broadcast
-     * @param problem why something is not broadcast though the system answers
+     * @param pending the number of commits whose broadcast is unconfirmed
+     * @param problem the reason why broadcasts fail although the system is reachable
      */
     public record BroadcastDescriptor(
             String system,
@@ -165,7 +170,7 @@ public final class SyncEndpoint {
         }
     }
 
-    /** A topic in a list. */
+    /** Summarizes a topic for the topic list. */
     public record TopicSummary(
             String name,
             String type,
@@ -186,9 +191,9 @@ public final class SyncEndpoint {
     }
 
     /**
-     * A topic.
+     * Describes a topic.
      *
-     * @param value the newest value known, or asterisks if it may not be seen
+     * @param value the latest known value, or asterisks if values are hidden
      */
     public record TopicDescriptor(
             String name,
@@ -213,7 +218,7 @@ public final class SyncEndpoint {
         }
     }
 
-    /** A version; the link as hexadecimal text, because JSON numbers do not hold it exactly. */
+    /** Describes a version. The link is hexadecimal text, because a JSON number could lose precision. */
     public record VersionDescriptor(long epoch, long revision, String link) {
 
         static VersionDescriptor of(Version version) {
@@ -222,12 +227,12 @@ public final class SyncEndpoint {
     }
 
     /**
-     * How the local view stands.
+     * Describes the state of a local view.
      *
      * @param status a {@link FeedState}, or {@code NOT_FOLLOWED}
-     * @param since since when it is not current
-     * @param position how far it has got, which may be less than the newest version this node knows
-     * @param viewAgeMillis for how long it has not been current, 0 while it is
+     * @param since the time at which the view stopped being current
+     * @param position the version that the feed has reached, which may be behind the latest version known to this node
+     * @param viewAgeMillis the time since the view was last current, or 0 if it is current
      */
     public record FeedDescriptor(
             String status,

@@ -6,11 +6,10 @@ import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.context.properties.bind.DefaultValue;
 
 /**
- * Settings of the endpoint.
+ * Configuration properties for the endpoint.
  *
  * @param showValues When to show the values of topics.
- * @param roles Roles that allow a user to see values when they are shown to authorized users only. If empty, every
- *     authenticated user may see them.
+ * @param roles Roles that authorize a user to see values. If empty, all authenticated users are authorized.
  */
 @ConfigurationProperties("management.endpoint.sync")
 public record SyncEndpointProperties(

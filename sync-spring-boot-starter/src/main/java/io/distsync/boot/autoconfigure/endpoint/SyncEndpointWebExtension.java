@@ -9,7 +9,7 @@ import org.springframework.boot.actuate.endpoint.annotation.ReadOperation;
 import org.springframework.boot.actuate.endpoint.annotation.Selector;
 import org.springframework.boot.actuate.endpoint.web.annotation.EndpointWebExtension;
 
-/** The endpoint over HTTP, where values may depend on who asks. */
+/** Web extension of {@link SyncEndpoint} that shows or hides values according to the user's roles. */
 @EndpointWebExtension(endpoint = SyncEndpoint.class)
 public final class SyncEndpointWebExtension {
 
@@ -18,9 +18,9 @@ public final class SyncEndpointWebExtension {
     private final Set<String> roles;
 
     /**
-     * An extension of the endpoint.
+     * Creates an extension for the given endpoint.
      *
-     * @param roles that make a user authorized; empty for any authenticated user
+     * @param roles the roles that authorize a user; if empty, all authenticated users are authorized
      */
     public SyncEndpointWebExtension(SyncEndpoint endpoint, Show showValues, Set<String> roles) {
         this.endpoint = endpoint;
@@ -28,7 +28,7 @@ public final class SyncEndpointWebExtension {
         this.roles = Set.copyOf(roles);
     }
 
-    /** One topic, named by the rest of the path as it is written; 404 if there is none. */
+    /** Describes the topic whose name is the rest of the request path. Responds with 404 for an unknown topic. */
     @ReadOperation
     public @Nullable TopicDescriptor topic(
             SecurityContext security, @Selector(match = Selector.Match.ALL_REMAINING) String... name) {

@@ -9,9 +9,9 @@ import org.springframework.core.env.ConfigurableEnvironment;
 import org.springframework.core.env.MapPropertySource;
 
 /**
- * Gives the status {@code DEGRADED} its place in the order of health statuses, unless the application orders them itself.
- * Without a place Spring Boot leaves a status out when it aggregates several, and a stale view would show as UP. Its HTTP
- * status needs no default: Spring Boot answers 200 to a status that is not mapped.
+ * Adds {@code DEGRADED} to the health status order, unless the application configures the order. Spring Boot ignores
+ * unlisted statuses during aggregation, so a stale view would otherwise be reported as UP. No HTTP mapping is needed,
+ * because unmapped statuses default to 200.
  */
 final class DegradedStatusOrder implements BeanFactoryPostProcessor {
 

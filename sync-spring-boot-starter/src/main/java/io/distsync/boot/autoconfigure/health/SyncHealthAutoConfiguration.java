@@ -15,7 +15,7 @@ import org.springframework.boot.health.contributor.HealthIndicator;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Import;
 
-/** Auto-configuration of the health of the {@link SyncService}. */
+/** Auto-configuration for {@link SyncHealthIndicator}. */
 @AutoConfiguration(after = SyncAutoConfiguration.class)
 @ConditionalOnClass({HealthIndicator.class, ConditionalOnEnabledHealthIndicator.class})
 @ConditionalOnBean({SyncService.class, SyncProperties.class})

@@ -18,17 +18,23 @@ import org.springframework.boot.health.contributor.Health;
 import org.springframework.boot.health.contributor.Status;
 
 /**
- * {@link Status#UP} while the store answers, its changes are broadcast and every followed topic is current, {@link
- * Status#DOWN} when the store has been unreachable for too long, or the service is closed, and {@link #DEGRADED} otherwise.
- * A broadcast alone that fails is never worse than that: followers read from the store then.
+ * Reports the health of a {@link SyncService}.
+ *
+ * <ul>
+ * <li>{@link Status#UP}: the store is reachable, changes are broadcast, and every view is current.
+ * <li>{@link Status#DOWN}: the store has been unreachable for too long, or the service is closed.
+ * <li>{@link #DEGRADED}: all other cases.
+ * </ul>
+ *
+ * <p>A broadcast failure alone never causes {@code DOWN}, because subscriptions fall back to reading from the store.
  */
 public final class SyncHealthIndicator extends AbstractHealthIndicator {
 
-    /** The application works, but what it knows of the shared state may be old. Answered with HTTP 200 by default. */
+    /** The application works, but its view of the shared state may be stale. Maps to HTTP 200 by default. */
     public static final Status DEGRADED = new Status(
             "DEGRADED", "The store does not answer, its changes are not broadcast, or a followed topic is not current");
 
-    /** More names would not tell an operator more, and 10,000 topics would make a long answer. */
+    /** The maximum number of stale topics to list. Keeps the response small when thousands of topics are stale. */
     private static final int MAX_NAMES = 20;
 
     private final SyncService service;
@@ -36,12 +42,12 @@ public final class SyncHealthIndicator extends AbstractHealthIndicator {
     private final Duration downAfter;
 
     /**
-     * An indicator for one service.
+     * Creates an indicator for the given service.
      *
-     * @param downAfter how long the store may be unreachable
+     * @param downAfter how long the store may be unreachable before the status is {@code DOWN}
      */
     public SyncHealthIndicator(SyncService service, TimeSource time, Duration downAfter) {
-        super("the state of the synchronisation service could not be read");
+        super("Health check of the synchronisation service failed");
         this.service = service;
         this.time = time;
         this.downAfter = downAfter;
@@ -53,7 +59,7 @@ public final class SyncHealthIndicator extends AbstractHealthIndicator {
         List<SyncStatus.TopicStatus> notCurrent = status.notCurrent();
         Instant unreachableSince = status.backend().unreachableSince();
         BackendInfo.Broadcast broadcast = status.backend().broadcast();
-        builder.status(judge(unreachableSince, broadcast, notCurrent))
+        builder.status(determineStatus(unreachableSince, broadcast, notCurrent))
                 .withDetail("mode", status.backend().name())
                 .withDetail("followedTopics", status.followedTopics())
                 .withDetail("staleTopics", notCurrent.size())
@@ -69,40 +75,40 @@ public final class SyncHealthIndicator extends AbstractHealthIndicator {
         }
         Map<String, String> store = status.backend().details();
         if (!store.isEmpty()) {
-            builder.withDetail("store", new TreeMap<>(store)); // always in the same order
+            builder.withDetail("store", new TreeMap<>(store)); // Sorted for stable output.
         }
     }
 
-    private Status judge(
+    private Status determineStatus(
             @Nullable Instant unreachableSince, BackendInfo.@Nullable Broadcast broadcast, List<?> notCurrent) {
-        if (service.isClosed() || (unreachableSince != null && isOver(unreachableSince))) {
+        if (service.isClosed() || (unreachableSince != null && exceedsDownAfter(unreachableSince))) {
             return Status.DOWN;
         }
         boolean isBroadcast = broadcast == null || broadcast.isWell();
         return unreachableSince == null && isBroadcast && notCurrent.isEmpty() ? Status.UP : DEGRADED;
     }
 
-    private boolean isOver(Instant unreachableSince) {
+    private boolean exceedsDownAfter(Instant unreachableSince) {
         return Duration.between(unreachableSince, time.instant()).compareTo(downAfter) >= 0;
     }
 
     private static Map<String, Object> describe(BackendInfo.Broadcast broadcast) {
-        Map<String, Object> described = new LinkedHashMap<>();
-        described.put("system", broadcast.system());
+        Map<String, Object> details = new LinkedHashMap<>();
+        details.put("system", broadcast.system());
         if (broadcast.unreachableSince() != null) {
-            described.put("unreachableSince", broadcast.unreachableSince().toString());
+            details.put("unreachableSince", broadcast.unreachableSince().toString());
         }
-        described.put("pending", broadcast.pending());
+        details.put("pending", broadcast.pending());
         if (broadcast.problem() != null) {
-            described.put("problem", broadcast.problem());
+            details.put("problem", broadcast.problem());
         }
-        return described;
+        return details;
     }
 
     private static Map<String, String> describe(List<SyncStatus.TopicStatus> topics) {
-        Map<String, String> described = new LinkedHashMap<>();
-        topics.stream().limit(MAX_NAMES).forEach(topic -> described.put(topic.name(), describe(topic.feed())));
-        return described;
+        Map<String, String> details = new LinkedHashMap<>();
+        topics.stream().limit(MAX_NAMES).forEach(topic -> details.put(topic.name(), describe(topic.feed())));
+        return details;
     }
 
     private static String describe(@Nullable FeedStatus feed) {

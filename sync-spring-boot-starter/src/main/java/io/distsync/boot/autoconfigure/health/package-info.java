@@ -1,4 +1,4 @@
-/** The health of the synchronisation service. */
+/** The health indicator of the synchronisation service. */
 @NullMarked
 package io.distsync.boot.autoconfigure.health;
 

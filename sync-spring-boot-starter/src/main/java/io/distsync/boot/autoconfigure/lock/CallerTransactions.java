@@ -11,32 +11,33 @@ import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 
 /**
- * Keeps the lock of a method that takes part in its caller's transaction until that transaction has ended. Released when the method
- * returns, the lock would let the next holder read the state from before the commit.
+ * Holds the lock of a method until the caller's transaction ends, if the method joins that transaction. An earlier
+ * release would allow the next holder to read the state from before the commit.
  */
 final class CallerTransactions {
 
     private final TransactionAttributeSource attributes = new AnnotationTransactionAttributeSource(false);
 
-    /** A further grant of a lock that a transaction of this thread keeps. */
+    /** Re-enters the lock if a transaction of the current thread holds it. */
     Optional<LockGrant> reenter(String lock) {
         return Optional.ofNullable((LockGrant) TransactionSynchronizationManager.getResource(new Key(this, lock)))
-                .map(ThreadGrants::again);
+                .map(ThreadGrants::tryReenter);
     }
 
     /**
-     * Keeps the lock of a call that is about to begin. Does nothing if the caller has no transaction, or the method has one of its
-     * own.
+     * Holds the lock until the caller's transaction completes. Does nothing if the caller has no transaction or the
+     * method does not join it.
      *
-     * @param place the method, for people
+     * @param place the method signature, for log messages
      */
-    void keep(LockGrant grant, Method method, Class<?> beanType, String place) {
+    void holdUntilCompletion(LockGrant grant, Method method, Class<?> beanType, String place) {
         Key key = new Key(this, grant.name());
         if (!joinsTransaction(method, beanType)
-                || (TransactionSynchronizationManager.getResource(key) instanceof LockGrant known && known.isValid())) {
+                || (TransactionSynchronizationManager.getResource(key) instanceof LockGrant existing
+                        && existing.isValid())) {
             return;
         }
-        LockGrant kept = ThreadGrants.again(grant);
+        LockGrant kept = ThreadGrants.tryReenter(grant);
         if (kept == null) {
             return;
         }
@@ -56,12 +57,12 @@ final class CallerTransactions {
                 || !TransactionSynchronizationManager.isSynchronizationActive()) {
             return false;
         }
-        TransactionAttribute own = attributes.getTransactionAttribute(method, beanType);
-        return own == null
-                || (own.getPropagationBehavior() != TransactionDefinition.PROPAGATION_REQUIRES_NEW
-                        && own.getPropagationBehavior() != TransactionDefinition.PROPAGATION_NOT_SUPPORTED);
+        TransactionAttribute attribute = attributes.getTransactionAttribute(method, beanType);
+        return attribute == null
+                || (attribute.getPropagationBehavior() != TransactionDefinition.PROPAGATION_REQUIRES_NEW
+                        && attribute.getPropagationBehavior() != TransactionDefinition.PROPAGATION_NOT_SUPPORTED);
     }
 
-    /** Under which a thread has the grant among the resources of its transactions. Each context has its own locks. */
-    private record Key(CallerTransactions owner, String lock) {}
+    /** The key of a grant among the thread's transaction resources. The scope separates application contexts. */
+    private record Key(CallerTransactions scope, String lock) {}
 }

@@ -5,7 +5,7 @@ import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 
-/** Lets locks outlast the transactions of callers, if the application has Spring's transactions. */
+/** Ties locks to the caller's transaction if Spring's transaction support is on the class path. */
 @Configuration(proxyBeanMethods = false)
 @ConditionalOnClass(TransactionSynchronizationManager.class)
 class CallerTransactionsConfiguration {

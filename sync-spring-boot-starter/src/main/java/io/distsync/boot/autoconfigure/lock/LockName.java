@@ -17,7 +17,7 @@ import org.springframework.expression.spel.ast.VariableReference;
 import org.springframework.expression.spel.standard.SpelExpression;
 import org.springframework.expression.spel.standard.SpelExpressionParser;
 
-/** The name of a lock as a text with expressions over the arguments of a method. */
+/** A lock name template with SpEL expressions over the arguments of a method. */
 final class LockName {
 
     static final ParameterNameDiscoverer PARAMETER_NAMES = new DefaultParameterNameDiscoverer();
@@ -31,9 +31,9 @@ final class LockName {
     }
 
     /**
-     * Reads a template.
+     * Parses a template.
      *
-     * @throws IllegalArgumentException saying what is wrong with it, such as a variable the method does not have
+     * @throws IllegalArgumentException if the template is malformed or refers to an unknown variable
      */
     static LockName parse(String template, Method method) {
         Expression expression;
@@ -43,13 +43,13 @@ final class LockName {
         } catch (ParseException e) {
             throw new IllegalArgumentException(e.getMessage(), e);
         }
-        List<Expression> parts = expression instanceof CompositeStringExpression several
-                ? List.of(several.getExpressions())
+        List<Expression> parts = expression instanceof CompositeStringExpression composite
+                ? List.of(composite.getExpressions())
                 : List.of(expression);
         Set<String> variables = variablesOf(method);
         for (Expression part : parts) {
             if (part instanceof SpelExpression spel) {
-                check(spel.getAST(), variables, method);
+                checkVariables(spel.getAST(), variables, method);
             }
         }
         return new LockName(template, parts);
@@ -68,30 +68,30 @@ final class LockName {
         return variables;
     }
 
-    /** What is not there would be null, and with it every call would take the same lock. */
-    private static void check(SpelNode node, Set<String> variables, Method method) {
+    /** Rejects unknown variables. They would evaluate to {@code null}, so all calls could share one lock. */
+    private static void checkVariables(SpelNode node, Set<String> variables, Method method) {
         if (node instanceof VariableReference
                 && !variables.contains(node.toStringAST().substring(1))) {
             throw new IllegalArgumentException(
-                    "there is no " + node.toStringAST() + " among the parameters of " + method.getName());
+                    "variable " + node.toStringAST() + " is not a parameter of " + method.getName());
         }
         for (int i = 0; i < node.getChildCount(); i++) {
-            check(node.getChild(i), variables, method);
+            checkVariables(node.getChild(i), variables, method);
         }
     }
 
     /**
-     * The name for a call.
+     * Returns the lock name for a call.
      *
-     * @throws IllegalArgumentException if one of the expressions gives {@code null}
+     * @throws IllegalArgumentException if an expression evaluates to {@code null}
      */
     String evaluate(EvaluationContext call) {
         StringBuilder name = new StringBuilder();
         for (Expression part : parts) {
             Object value = part.getValue(call);
             if (value == null) {
-                throw new IllegalArgumentException("the name of a lock, '" + template + "', needs '"
-                        + part.getExpressionString() + "', which is null; nothing was called");
+                throw new IllegalArgumentException("the lock name '" + template + "' uses '"
+                        + part.getExpressionString() + "', which is null; the method was not called");
             }
             name.append(value);
         }

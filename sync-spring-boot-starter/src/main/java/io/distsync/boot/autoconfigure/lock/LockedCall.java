@@ -3,7 +3,7 @@ package io.distsync.boot.autoconfigure.lock;
 import java.lang.reflect.Method;
 import org.jspecify.annotations.Nullable;
 
-/** What expressions see as {@code #root}; the getters are called by name. */
+/** The {@code #root} object of lock name expressions. SpEL invokes the getters reflectively. */
 final class LockedCall {
 
     private final Method method;

@@ -31,7 +31,7 @@ final class LockedInterceptor implements MethodInterceptor {
     private final MinimumHold minimumHold;
     private final @Nullable CallerTransactions transactions;
 
-    /** @param transactions {@code null} if the application has no transactions */
+    /** @param transactions {@code null} if Spring's transaction support is absent */
     LockedInterceptor(
             LockedMethods methods,
             ThreadGrants grants,
@@ -46,7 +46,7 @@ final class LockedInterceptor implements MethodInterceptor {
     }
 
     @Override
-    @SuppressWarnings("FutureReturnValueIgnored") // the caller's to look at
+    @SuppressWarnings("FutureReturnValueIgnored") // The future is returned to the caller.
     public @Nullable Object invoke(MethodInvocation call) throws Throwable {
         Object target = Objects.requireNonNull(call.getThis());
         Class<?> beanType = AopUtils.getTargetClass(target);
@@ -66,14 +66,14 @@ final class LockedInterceptor implements MethodInterceptor {
                 throw e;
             }
             if (transactions != null) {
-                transactions.keep(
+                transactions.holdUntilCompletion(
                         grant, call.getMethod(), beanType, method.method().place());
             }
         }
         return run(call, method, grant);
     }
 
-    /** The lock; {@code null} if it is busy and the call is to be skipped. */
+    /** Acquires the lock. Returns {@code null} if the lock is busy and the call should be skipped. */
     private @Nullable LockGrant acquire(LockedMethod method, String name) {
         Optional<LockGrant> granted = transactions == null ? Optional.empty() : transactions.reenter(name);
         if (granted.isEmpty()) {
@@ -82,7 +82,7 @@ final class LockedInterceptor implements MethodInterceptor {
                     : locks.tryLock(name, method.waitFor(), method.lease());
         }
         if (granted.isEmpty()) {
-            return busy(method, name, "was taken for the whole wait of " + Text.of(method.waitFor()));
+            return skipOrFail(method, name, "was not acquired within " + Text.of(method.waitFor()));
         }
         Duration atLeast = method.atLeastFor();
         if (atLeast.isZero()) {
@@ -90,45 +90,47 @@ final class LockedInterceptor implements MethodInterceptor {
         }
         return minimumHold
                 .begin(granted.get(), atLeast)
-                .orElseGet(() -> busy(method, name, "counts as busy for a minimal time, which is not waited for"));
+                .orElseGet(() -> skipOrFail(method, name, "is busy until its minimum hold time (atLeastFor) elapses"));
     }
 
-    private static @Nullable LockGrant busy(LockedMethod method, String name, String why) {
+    private static @Nullable LockGrant skipOrFail(LockedMethod method, String name, String reason) {
         String place = method.method().place();
-        String lock = "lock '" + Text.printable(name) + "' " + why;
+        String lock = "lock '" + Text.printable(name) + "' " + reason;
         if (method.onBusy() == OnBusy.SKIP) {
-            log.debug("{}; {} is skipped", lock, place);
+            log.debug("Skipped {}: {}", place, lock);
             return null;
         }
         throw new LockNotAcquiredException(lock + "; " + place + " was not called");
     }
 
     private @Nullable Object run(MethodInvocation call, LockedMethod method, LockGrant grant) throws Throwable {
-        boolean later = false;
+        boolean releaseDeferred = false;
         grants.push(grant);
         try {
             Object result = call.proceed();
             if (result instanceof CompletionStage<?> stage) {
-                Object released = released(stage, method, grant);
-                later = true;
+                Object released = releaseOnCompletion(stage, method, grant);
+                releaseDeferred = true;
                 return released;
             }
             return result;
         } finally {
             grants.pop();
-            if (!later) {
-                note(grant.release(), method, grant);
+            if (!releaseDeferred) {
+                warnIfLost(grant.release(), method, grant);
             }
         }
     }
 
-    /** Completes as that stage does, when the lock has been given back. */
-    private static CompletableFuture<@Nullable Object> released(
+    /**
+     * Releases the lock when the stage completes. The returned future receives the stage's result after the release.
+     */
+    private static CompletableFuture<@Nullable Object> releaseOnCompletion(
             CompletionStage<?> stage, LockedMethod method, LockGrant grant) {
         CompletableFuture<@Nullable Object> released = new CompletableFuture<>();
         var unused = stage.whenComplete((value, failure) -> {
-            var unusedToo = grant.releaseAsync().thenAccept(answer -> {
-                note(answer, method, grant);
+            var unusedToo = grant.releaseAsync().thenAccept(release -> {
+                warnIfLost(release, method, grant);
                 if (failure == null) {
                     released.complete(value);
                 } else {
@@ -139,14 +141,14 @@ final class LockedInterceptor implements MethodInterceptor {
         return released;
     }
 
-    private static void note(Release answer, LockedMethod method, LockGrant grant) {
-        warnIfLost(answer, grant, method.method().place());
+    private static void warnIfLost(Release release, LockedMethod method, LockGrant grant) {
+        warnIfLost(release, grant, method.method().place());
     }
 
-    /** @param running what ran under the lock, for people */
-    static void warnIfLost(Release answer, LockGrant grant, String running) {
-        if (answer == Release.ALREADY_LOST) {
-            LogEvent.LOCK_LOST_IN_CALL.on(log).log("lock '{}' was lost while {} was running", grant.name(), running);
+    /** @param running a description of the code that ran under the lock */
+    static void warnIfLost(Release release, LockGrant grant, String running) {
+        if (release == Release.ALREADY_LOST) {
+            LogEvent.LOCK_LOST_IN_CALL.on(log).log("Lock '{}' was lost while {} was running", grant.name(), running);
         }
     }
 }

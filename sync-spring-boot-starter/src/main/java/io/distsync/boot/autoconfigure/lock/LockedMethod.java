@@ -16,10 +16,10 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.boot.convert.DurationStyle;
 
 /**
- * What is said of a {@link SyncLocked} method.
+ * The resolved attributes of a {@link SyncLocked} method.
  *
- * @param lease {@code null} for that of the locks
- * @param atLeastFor zero for no such time
+ * @param lease the lease options, or {@code null} for the defaults
+ * @param atLeastFor the minimum hold time, or zero for none
  */
 record LockedMethod(
         InterceptedMethod method,
@@ -29,13 +29,13 @@ record LockedMethod(
         Duration atLeastFor,
         OnBusy onBusy) {
 
-    private static final Duration USUAL_WAIT = Duration.ofSeconds(5);
+    private static final Duration DEFAULT_WAIT = Duration.ofSeconds(5);
 
     /**
-     * Reads the annotation of a method.
+     * Resolves and validates the annotation of a method.
      *
-     * @param placeholders replaces them in a text
-     * @throws InvalidSyncMethodException if something is wrong with it
+     * @param placeholders resolves the placeholders in an attribute value
+     * @throws InvalidSyncMethodException if an attribute or the return type is invalid
      */
     static LockedMethod of(
             InterceptedMethod described, Method method, SyncLocked locked, UnaryOperator<String> placeholders) {
@@ -55,7 +55,7 @@ record LockedMethod(
         return new LockedMethod(
                 described,
                 name,
-                waitFor != null ? waitFor : locked.onBusy() == OnBusy.SKIP ? Duration.ZERO : USUAL_WAIT,
+                waitFor != null ? waitFor : locked.onBusy() == OnBusy.SKIP ? Duration.ZERO : DEFAULT_WAIT,
                 lease == null
                         ? null
                         : attributes.check(
@@ -66,10 +66,10 @@ record LockedMethod(
                 locked.onBusy());
     }
 
-    /** Reads texts, and says of which method and attribute one is wrong. */
+    /** Parses attribute values. Errors name the method and the attribute. */
     private record Attributes(InterceptedMethod described, UnaryOperator<String> placeholders) {
 
-        private static final Duration LONGEST = Duration.ofDays(365);
+        private static final Duration MAX_DURATION = Duration.ofDays(365);
 
         @Nullable
         Duration duration(String attribute, String text) {
@@ -81,7 +81,7 @@ record LockedMethod(
                     text,
                     resolved -> {
                         Duration value = DurationStyle.detectAndParse(resolved);
-                        if (value.isNegative() || value.compareTo(LONGEST) > 0) {
+                        if (value.isNegative() || value.compareTo(MAX_DURATION) > 0) {
                             throw new IllegalArgumentException("it must be from 0s to 365d");
                         }
                         return value;
@@ -90,7 +90,7 @@ record LockedMethod(
         }
 
         <T> T check(String attribute, String text, Supplier<T> check) {
-            return read(attribute, text, resolved -> check.get(), "Change it.");
+            return read(attribute, text, resolved -> check.get(), "Use a value in the allowed range.");
         }
 
         <T> T read(String attribute, String text, Function<String, T> reader, String action) {
@@ -98,7 +98,7 @@ record LockedMethod(
                 return reader.apply(placeholders.apply(text));
             } catch (RuntimeException e) {
                 throw described.invalid(
-                        "has " + attribute + " = '" + text + "', which cannot be used: " + e.getMessage(), action);
+                        "has " + attribute + " = '" + text + "', which is invalid: " + e.getMessage(), action);
             }
         }
     }

@@ -11,7 +11,7 @@ import org.springframework.beans.factory.config.ConfigurableBeanFactory;
 import org.springframework.context.expression.BeanFactoryResolver;
 import org.springframework.context.expression.MethodBasedEvaluationContext;
 
-/** The {@link SyncLocked} methods of the beans, and the names of the locks that calls take. */
+/** Caches the attributes of {@link SyncLocked} methods and evaluates their lock names. */
 @RegisterReflection(classes = LockedCall.class, memberCategories = MemberCategory.INVOKE_PUBLIC_METHODS)
 final class LockedMethods {
 
@@ -37,7 +37,7 @@ final class LockedMethods {
         return methods.of(method, beanType);
     }
 
-    /** The name of the lock for a call. */
+    /** Returns the lock name for a call. */
     String name(LockedMethod locked, Method method, @Nullable Object[] arguments, Object target) {
         Class<?> type = AopUtils.getTargetClass(target);
         Method specific = AopUtils.getMostSpecificMethod(method, type);

@@ -10,9 +10,11 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * Makes a lock busy for a minimal time, though it was given back, or its node has ended: a leased entry, looked for and
- * written by whoever is granted the lock. Each lock has a topic of its own for it, because after a restart of the store
- * nothing in a topic expires for the longest time that it has seen.
+ * Keeps a lock busy for a minimum time, even after it is released or its node stops. Each new holder checks and writes
+ * a marker entry with a time to live.
+ *
+ * <p>Each lock has a separate marker topic. After a restart, the store suspends expiry in a topic for the longest lease
+ * that the topic has seen, so a shared topic would prolong short holds.
  */
 final class MinimumHold {
 
@@ -20,8 +22,8 @@ final class MinimumHold {
 
     private static final String KEY = "at-least-for";
 
-    /** As long as that of locks: there may be one for each order. */
-    private static final Duration IDLE = Duration.ofMinutes(1);
+    /** The same idle expiry as for lock topics, because the number of lock names is unbounded. */
+    private static final Duration IDLE_EXPIRY = Duration.ofMinutes(1);
 
     private final SyncService service;
 
@@ -30,10 +32,10 @@ final class MinimumHold {
     }
 
     /**
-     * Begins the time of a lock that has just been granted.
+     * Starts the minimum hold of a newly acquired lock. If an earlier minimum hold is still active, releases the lock.
      *
-     * @param time zero to find out only whether one is under way
-     * @return the grant; empty if a time is under way, so that the lock counts as busy and has been given back
+     * @param time the minimum hold time, or zero to only check for an active hold
+     * @return the grant, or empty if the lock was released
      */
     Optional<LockGrant> begin(LockGrant granted, Duration time) {
         boolean begun = false;
@@ -56,7 +58,7 @@ final class MinimumHold {
         }
     }
 
-    /** Begins the time anew, whatever is under way. Only for the holder of the lock. */
+    /** Replaces the minimum hold, starting from the current time. The caller must hold the lock. */
     void renew(String name, Duration time) {
         try (SyncMap<String> map = service.map(topic(name))) {
             if (time.isZero()) {
@@ -68,6 +70,6 @@ final class MinimumHold {
     }
 
     static Topic<String> topic(String name) {
-        return Topic.of(TopicName.of(PREFIX, name), String.class).withIdleExpiry(IDLE);
+        return Topic.of(TopicName.of(PREFIX, name), String.class).withIdleExpiry(IDLE_EXPIRY);
     }
 }

@@ -10,7 +10,7 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 
-/** Locks for ShedLock, if the application has it. */
+/** Configures a lock provider if ShedLock is on the class path. */
 @Configuration(proxyBeanMethods = false)
 @ConditionalOnClass(LockProvider.class)
 @ConditionalOnBean(SyncProperties.class)

@@ -8,7 +8,7 @@ import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.integration.support.locks.LockRegistry;
 
-/** Locks for Spring Integration, if the application has it. */
+/** Configures a lock registry if Spring Integration is on the class path. */
 @Configuration(proxyBeanMethods = false)
 @ConditionalOnClass(LockRegistry.class)
 @ConditionalOnFlag(value = "sync.lock.integration.enabled", matchIfMissing = true)

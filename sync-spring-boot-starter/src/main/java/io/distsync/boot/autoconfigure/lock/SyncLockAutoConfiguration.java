@@ -18,20 +18,20 @@ import org.springframework.context.annotation.Import;
 import org.springframework.context.annotation.Role;
 import org.springframework.core.env.Environment;
 
-/** Auto-configuration of {@link SyncLocked} methods, and of locks for ShedLock and Spring Integration. */
+/** Auto-configuration for {@link SyncLocked} methods and the ShedLock and Spring Integration adapters. */
 @AutoConfiguration(after = SyncAutoConfiguration.class)
 @ConditionalOnBean({SyncService.class, SyncLocks.class})
 @Import({CallerTransactionsConfiguration.class, ShedLockConfiguration.class, SpringIntegrationConfiguration.class})
 public final class SyncLockAutoConfiguration {
 
-    /** Shared with child contexts, whose methods may hold locks that methods of this context take again. */
+    /** Child contexts share this bean, so that locks are reentrant across contexts. */
     @Bean
     @ConditionalOnMissingBean
     ThreadGrants syncThreadGrants() {
         return new ThreadGrants();
     }
 
-    /** A bean of its own, so that {@link SyncLocked} methods work if a test replaces it by a mock. */
+    /** Exposes the grants as a separate bean, so that {@link SyncLocked} methods still work if a test mocks it. */
     @Bean
     SyncLockedGrants syncLockedGrants(ThreadGrants grants) {
         return grants::current;
@@ -58,7 +58,7 @@ public final class SyncLockAutoConfiguration {
         return new LockedInterceptor(methods, grants, locks, minimumHold, transactions.getIfAvailable());
     }
 
-    /** It is there before other beans, so the interceptor is looked up with the first call. */
+    /** Post-processors are created before other beans, so the interceptor is looked up lazily. */
     @Bean
     @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
     static AnnotatedMethodPostProcessor syncLockedPostProcessor(

@@ -13,14 +13,13 @@ import net.javacrumbs.shedlock.core.LockConfiguration;
 import net.javacrumbs.shedlock.core.SimpleLock;
 
 /**
- * Locks for ShedLock. They are held on a lease that is renewed, so a node that crashes does not keep one for all of {@code
- * lockAtMostFor}, and are given back when that is over. {@code lockAtLeastFor} holds though the node has ended.
+ * A ShedLock provider backed by {@link SyncLocks}. Each lock has a renewed lease, so the lock of a crashed node can
+ * expire before {@code lockAtMostFor}. A live node releases the lock when {@code lockAtMostFor} elapses. {@code
+ * lockAtLeastFor} applies even after the node stops.
  */
 final class SyncLockProvider implements ExtensibleLockProvider, AutoCloseable {
 
-    /*
-     * Threads. The scheduler's ends locks whose time is over; a lock belongs to whoever has it.
-     */
+    /* Threads. The scheduler thread releases locks after lockAtMostFor. Otherwise, only the holder uses a lock. */
 
     private static final String PREFIX = "shedlock:";
 
@@ -29,7 +28,7 @@ final class SyncLockProvider implements ExtensibleLockProvider, AutoCloseable {
     private final Duration lease;
     private final Scheduler scheduler = Scheduler.threaded("distsync-shedlock");
 
-    /** @param lease how long a lock stays with a node that has crashed, if it may be held for as long */
+    /** @param lease the time after which the lock of a crashed node expires, capped at {@code lockAtMostFor} */
     SyncLockProvider(SyncLocks locks, MinimumHold minimumHold, Duration lease) {
         this.locks = locks;
         this.minimumHold = minimumHold;
@@ -41,14 +40,17 @@ final class SyncLockProvider implements ExtensibleLockProvider, AutoCloseable {
         String name = PREFIX + configuration.getName();
         return locks.tryLock(name, Duration.ZERO, options(configuration))
                 .flatMap(granted -> minimumHold.begin(granted, configuration.getLockAtLeastFor()))
-                .map(granted -> new Held(configuration, granted));
+                .map(granted -> new AcquiredLock(configuration, granted));
     }
 
     private LockOptions options(LockConfiguration configuration) {
-        Duration most = configuration.getLockAtMostFor();
-        Duration wanted = most.compareTo(lease) < 0 ? most : lease;
+        Duration atMostFor = configuration.getLockAtMostFor();
+        Duration cappedLease = atMostFor.compareTo(lease) < 0 ? atMostFor : lease;
         return LockOptions.defaults()
-                .withLease(wanted.compareTo(LeaseKeeper.SHORTEST_LEASE) < 0 ? LeaseKeeper.SHORTEST_LEASE : wanted);
+                .withLease(
+                        cappedLease.compareTo(LeaseKeeper.SHORTEST_LEASE) < 0
+                                ? LeaseKeeper.SHORTEST_LEASE
+                                : cappedLease);
     }
 
     @Override
@@ -56,15 +58,15 @@ final class SyncLockProvider implements ExtensibleLockProvider, AutoCloseable {
         scheduler.close();
     }
 
-    private final class Held extends AbstractSimpleLock {
+    private final class AcquiredLock extends AbstractSimpleLock {
 
         private final LockGrant grant;
-        private final Scheduler.Cancellable end;
+        private final Scheduler.Cancellable releaseTimer;
 
-        Held(LockConfiguration configuration, LockGrant grant) {
+        AcquiredLock(LockConfiguration configuration, LockGrant grant) {
             super(configuration);
             this.grant = grant;
-            this.end = scheduler.schedule(
+            this.releaseTimer = scheduler.schedule(
                     () -> {
                         var unused = grant.releaseAsync();
                     },
@@ -73,7 +75,7 @@ final class SyncLockProvider implements ExtensibleLockProvider, AutoCloseable {
 
         @Override
         protected void doUnlock() {
-            end.cancel();
+            releaseTimer.cancel();
             grant.close();
         }
 
@@ -82,9 +84,9 @@ final class SyncLockProvider implements ExtensibleLockProvider, AutoCloseable {
             if (!grant.isValid()) {
                 return Optional.empty();
             }
-            minimumHold.renew(grant.name(), extended.getLockAtLeastFor()); // if this fails, it ends as it would have
-            end.cancel();
-            return grant.isValid() ? Optional.of(new Held(extended, grant)) : Optional.empty();
+            minimumHold.renew(grant.name(), extended.getLockAtLeastFor()); // On failure, the old timer stays.
+            releaseTimer.cancel();
+            return grant.isValid() ? Optional.of(new AcquiredLock(extended, grant)) : Optional.empty();
         }
     }
 }

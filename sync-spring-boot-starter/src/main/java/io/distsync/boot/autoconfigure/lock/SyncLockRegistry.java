@@ -22,26 +22,29 @@ import org.springframework.integration.support.locks.ExpirableLockRegistry;
 import org.springframework.integration.support.locks.RenewableLockRegistry;
 
 /**
- * Locks for Spring Integration, each owned by a thread, which may take it again and gives it back as often. The lease is
- * renewed without a task scheduler. Nothing is kept of a lock that is neither held nor referenced, so there may be any number
- * of keys.
+ * A Spring Integration lock registry backed by {@link SyncLocks}. Locks are reentrant and belong to a thread. Leases
+ * are renewed without a task scheduler. The registry retains only locks that are held or referenced, so the number of
+ * keys is unlimited.
  */
 final class SyncLockRegistry implements RenewableLockRegistry<DistributedLock>, ExpirableLockRegistry<DistributedLock> {
 
     /*
-     * Threads. The locks of a thread have keys with that thread in it, so no other thread touches them. The monitor of "known"
-     * guards that map.
+     * Threads. Each key of `held` includes the holding thread, so only that thread accesses the entry. `lockCache` is
+     * guarded by its own monitor.
      */
 
     private static final String PREFIX = "integration:";
 
-    private static final Duration LONGEST = Duration.ofDays(365);
+    private static final Duration MAX_WAIT = Duration.ofDays(365);
 
     private final SyncLocks locks;
-    private final Map<Owner, Holding> held = new ConcurrentHashMap<>();
+    private final Map<HoldKey, Hold> held = new ConcurrentHashMap<>();
 
-    /** Locks that are still referenced, by name. Each key is the string object that its lock has, so both are collected together. */
-    private final Map<String, WeakReference<OwnedLock>> known = new WeakHashMap<>();
+    /**
+     * The referenced locks by name. Each key is the lock's own string instance, so key and lock are garbage-collected
+     * together.
+     */
+    private final Map<String, WeakReference<ThreadBoundLock>> lockCache = new WeakHashMap<>();
 
     SyncLockRegistry(SyncLocks locks) {
         this.locks = locks;
@@ -51,136 +54,136 @@ final class SyncLockRegistry implements RenewableLockRegistry<DistributedLock>, 
     @Override
     public DistributedLock obtain(Object lockKey) {
         String name = name(lockKey);
-        synchronized (known) {
-            WeakReference<OwnedLock> reference = known.get(name);
-            OwnedLock lock = reference == null ? null : reference.get();
+        synchronized (lockCache) {
+            WeakReference<ThreadBoundLock> reference = lockCache.get(name);
+            ThreadBoundLock lock = reference == null ? null : reference.get();
             if (lock == null) {
-                lock = new OwnedLock(name);
-                known.remove(name); // and the string of the lock that was collected
-                known.put(name, new WeakReference<>(lock));
+                lock = new ThreadBoundLock(name);
+                lockCache.remove(name); // put() would keep the key instance of the collected lock.
+                lockCache.put(name, new WeakReference<>(lock));
             }
             return lock;
         }
     }
 
-    /** Does nothing: locks that are not used are not kept. */
+    /** Does nothing, because unused locks are not retained. */
     @Override
     public void expireUnusedOlderThan(long age) {}
 
     /**
-     * Renews the time to live with which the lock was taken. A lock without one is renewed anyway; then this only checks that it
-     * is still held.
+     * Restarts the lock's time to live. A lock without a time to live is renewed automatically, so this method only
+     * verifies that it is still held.
      *
-     * @throws IllegalMonitorStateException if it is not held by this thread
-     * @throws IllegalStateException if it was lost
+     * @throws IllegalMonitorStateException if the current thread does not hold the lock
+     * @throws IllegalStateException if the lock was lost
      */
     @Override
     public void renewLock(Object lockKey) {
         String name = name(lockKey);
-        Holding mine = held(name);
-        if (mine.ttl() != null) {
-            mine.grant().limitHold(mine.ttl());
-        } else if (!mine.grant().isValid()) {
-            throw new IllegalStateException(describe(name) + " is not held any more");
+        Hold hold = requireHold(name);
+        if (hold.ttl() != null) {
+            hold.grant().limitHold(hold.ttl());
+        } else if (!hold.grant().isValid()) {
+            throw new IllegalStateException(describe(name) + " is no longer held");
         }
     }
 
     /**
-     * Holds the lock for this time from now, instead of the time to live that it had.
+     * Replaces the lock's time to live, starting from the current time.
      *
-     * @throws IllegalArgumentException if the time is not positive, or longer than a year
-     * @throws IllegalMonitorStateException if the lock is not held by this thread
-     * @throws IllegalStateException if it was lost
+     * @throws IllegalArgumentException if the time is not positive or exceeds one year
+     * @throws IllegalMonitorStateException if the current thread does not hold the lock
+     * @throws IllegalStateException if the lock was lost
      */
     @Override
     public void renewLock(Object lockKey, Duration ttl) {
         String name = name(lockKey);
-        Holding mine = held(name);
-        mine.grant().limitHold(ttl);
-        held.put(owner(name), mine.withTtl(ttl));
+        Hold hold = requireHold(name);
+        hold.grant().limitHold(ttl);
+        held.put(holdKey(name), hold.withTtl(ttl));
     }
 
-    private Holding held(String name) {
-        Holding mine = held.get(owner(name));
-        if (mine == null) {
+    private Hold requireHold(String name) {
+        Hold hold = held.get(holdKey(name));
+        if (hold == null) {
             throw new IllegalMonitorStateException(describe(name) + " is not held by this thread");
         }
-        return mine;
+        return hold;
     }
 
     private static String name(Object lockKey) {
-        return PREFIX + lockKey.toString(); // not "null"
+        return PREFIX + lockKey.toString(); // toString() rejects a null key.
     }
 
     private static String describe(String name) {
         return "lock '" + Text.printable(name) + "'";
     }
 
-    private static Owner owner(String name) {
-        return new Owner(name, Thread.currentThread());
+    private static HoldKey holdKey(String name) {
+        return new HoldKey(name, Thread.currentThread());
     }
 
-    private record Owner(String name, Thread thread) {}
+    private record HoldKey(String name, Thread thread) {}
 
-    /** @param ttl {@code null} for a lock that is held until it is given back */
-    private record Holding(
-            LockGrant grant, int times, @Nullable Duration ttl) {
+    /** @param ttl the time to live, or {@code null} to hold the lock until it is released */
+    private record Hold(
+            LockGrant grant, int count, @Nullable Duration ttl) {
 
-        Holding and(int more) {
-            return new Holding(grant, times + more, ttl);
+        Hold plus(int delta) {
+            return new Hold(grant, count + delta, ttl);
         }
 
-        Holding withTtl(Duration value) {
-            return new Holding(grant, times, value);
+        Hold withTtl(Duration value) {
+            return new Hold(grant, count, value);
         }
     }
 
-    private final class OwnedLock implements DistributedLock {
+    private final class ThreadBoundLock implements DistributedLock {
 
         private final String name;
 
-        OwnedLock(String name) {
+        ThreadBoundLock(String name) {
             this.name = name;
         }
 
         @Override
         public void lock() {
-            boolean unused = withoutInterrupts(LONGEST, null);
+            boolean unused = acquireUninterruptibly(MAX_WAIT, null);
         }
 
         @Override
         public void lock(Duration ttl) {
-            boolean unused = withoutInterrupts(LONGEST, ttl);
+            boolean unused = acquireUninterruptibly(MAX_WAIT, ttl);
         }
 
         @Override
         public void lockInterruptibly() throws InterruptedException {
-            boolean unused = withInterrupts(LONGEST, null);
+            boolean unused = acquireInterruptibly(MAX_WAIT, null);
         }
 
         @Override
         public boolean tryLock() {
-            return withoutInterrupts(Duration.ZERO, null);
+            return acquireUninterruptibly(Duration.ZERO, null);
         }
 
         @Override
         public boolean tryLock(long time, TimeUnit unit) throws InterruptedException {
-            return withInterrupts(Duration.ofNanos(unit.toNanos(time)), null);
+            return acquireInterruptibly(Duration.ofNanos(unit.toNanos(time)), null);
         }
 
         @Override
         public boolean tryLock(Duration waitTime, Duration ttl) throws InterruptedException {
-            return withInterrupts(waitTime, ttl);
+            return acquireInterruptibly(waitTime, ttl);
         }
 
-        /** Held for that long at most, and free as soon if this process crashes. */
+        /** Uses the time to live as both maximum hold and lease, so that it also applies after a crash. */
         private static LockOptions options(Duration ttl) {
             return LockOptions.defaults()
                     .withLease(ttl.compareTo(LeaseKeeper.SHORTEST_LEASE) < 0 ? LeaseKeeper.SHORTEST_LEASE : ttl)
                     .withMaximumHold(ttl);
         }
 
-        private boolean withInterrupts(Duration wait, @Nullable Duration ttl) throws InterruptedException {
+        private boolean acquireInterruptibly(Duration wait, @Nullable Duration ttl) throws InterruptedException {
             if (Thread.interrupted()) {
                 throw new InterruptedException();
             }
@@ -194,7 +197,7 @@ final class SyncLockRegistry implements RenewableLockRegistry<DistributedLock>, 
             }
         }
 
-        private boolean withoutInterrupts(Duration wait, @Nullable Duration ttl) {
+        private boolean acquireUninterruptibly(Duration wait, @Nullable Duration ttl) {
             boolean interrupted = Thread.interrupted();
             try {
                 while (true) {
@@ -204,7 +207,7 @@ final class SyncLockRegistry implements RenewableLockRegistry<DistributedLock>, 
                         if (!(e.getCause() instanceof InterruptedException)) {
                             throw e;
                         }
-                        interrupted |= Thread.interrupted(); // and again, at the end of the queue
+                        interrupted |= Thread.interrupted(); // The retry joins the end of the queue.
                     }
                 }
             } finally {
@@ -215,44 +218,44 @@ final class SyncLockRegistry implements RenewableLockRegistry<DistributedLock>, 
         }
 
         private boolean acquire(Duration wait, @Nullable Duration ttl) {
-            Owner owner = owner(name);
-            Holding mine = held.get(owner);
-            if (mine != null) {
-                if (!mine.grant().isValid()) {
+            HoldKey holdKey = holdKey(name);
+            Hold hold = held.get(holdKey);
+            if (hold != null) {
+                if (!hold.grant().isValid()) {
                     throw lost();
                 }
-                held.put(owner, mine.and(1));
+                held.put(holdKey, hold.plus(1));
                 return true;
             }
-            Duration bounded = wait.isNegative() ? Duration.ZERO : wait.compareTo(LONGEST) > 0 ? LONGEST : wait;
+            Duration bounded = wait.isNegative() ? Duration.ZERO : wait.compareTo(MAX_WAIT) > 0 ? MAX_WAIT : wait;
             Optional<LockGrant> grant =
                     ttl == null ? locks.tryLock(name, bounded) : locks.tryLock(name, bounded, options(ttl));
-            grant.ifPresent(granted -> held.put(owner, new Holding(granted, 1, ttl)));
+            grant.ifPresent(granted -> held.put(holdKey, new Hold(granted, 1, ttl)));
             return grant.isPresent();
         }
 
         @Override
         public void unlock() {
-            Owner owner = owner(name);
-            Holding mine = held(name);
-            if (mine.times() > 1) {
-                held.put(owner, mine.and(-1));
+            HoldKey holdKey = holdKey(name);
+            Hold hold = requireHold(name);
+            if (hold.count() > 1) {
+                held.put(holdKey, hold.plus(-1));
                 return;
             }
-            held.remove(owner);
-            if (mine.grant().release() == Release.ALREADY_LOST) {
+            held.remove(holdKey);
+            if (hold.grant().release() == Release.ALREADY_LOST) {
                 throw lost();
             }
         }
 
         private ConcurrentModificationException lost() {
             return new ConcurrentModificationException(
-                    this + " was lost; what it protects may have been changed by others");
+                    this + " was lost; another holder may have changed the protected data");
         }
 
         @Override
         public Condition newCondition() {
-            throw new UnsupportedOperationException("locks of a cluster have no conditions");
+            throw new UnsupportedOperationException("distributed locks do not support conditions");
         }
 
         @Override

@@ -5,7 +5,7 @@ import io.distsync.boot.autoconfigure.method.ThreadStack;
 import io.distsync.lock.LockGrant;
 import org.jspecify.annotations.Nullable;
 
-/** Remembers for each thread the grants of the methods it is in. */
+/** Tracks the grants of the locked methods that each thread is executing. */
 final class ThreadGrants {
 
     private final ThreadStack<LockGrant> grants = new ThreadStack<>();
@@ -14,24 +14,24 @@ final class ThreadGrants {
     LockGrant current() {
         return grants.mine().stream()
                 .findFirst()
-                .orElseThrow(() -> new IllegalStateException("this thread is in no @SyncLocked method"));
+                .orElseThrow(() -> new IllegalStateException("the current thread is not in a @SyncLocked method"));
     }
 
-    /** A further grant of that lock, if this thread holds it. */
+    /** Re-enters the lock, or returns {@code null} if the current thread does not hold it. */
     @Nullable
     LockGrant reenter(String name) {
         return grants.mine().stream()
                 .filter(grant -> grant.name().equals(name) && grant.isValid())
                 .findFirst()
-                .map(ThreadGrants::again)
+                .map(ThreadGrants::tryReenter)
                 .orElse(null);
     }
 
-    /** A further grant of the same lock; {@code null} if it was lost. */
-    static @Nullable LockGrant again(LockGrant grant) {
+    /** Re-enters the lock, or returns {@code null} if it was lost. */
+    static @Nullable LockGrant tryReenter(LockGrant grant) {
         try {
             return grant.reenter();
-        } catch (IllegalStateException lostJustNow) {
+        } catch (IllegalStateException lost) {
             return null;
         }
     }

@@ -1,4 +1,4 @@
-/** Locks around methods, and for libraries that have an interface for locks. */
+/** Support for locked methods, and lock adapters for ShedLock and Spring Integration. */
 @NullMarked
 package io.distsync.boot.autoconfigure.lock;
 

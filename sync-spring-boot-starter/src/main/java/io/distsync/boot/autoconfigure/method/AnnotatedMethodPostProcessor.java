@@ -11,19 +11,22 @@ import org.springframework.core.Ordered;
 import org.springframework.core.env.Environment;
 
 /**
- * Puts an interceptor around the methods of beans that have an annotation: outside of what is there already, such as
- * transactions, and inside of retries and asynchronous execution, whose post-processors come later.
+ * Adds an interceptor to annotated bean methods. The interceptor runs outside existing advice, such as transactions. It
+ * runs inside retries and asynchronous execution, whose post-processors run later.
  */
 public final class AnnotatedMethodPostProcessor extends AbstractBeanFactoryAwareAdvisingPostProcessor {
 
     private static final long serialVersionUID = 1L;
 
-    /** The order of locks; who comes after it is further out. */
+    /** The order of the lock post-processor. Advice with a higher order value encloses the lock. */
     public static final int LOCKS = Ordered.LOWEST_PRECEDENCE - 100;
 
     private final transient AnnotatedMethods<?, ?> methods;
 
-    /** Makes proxies of classes, as Spring Boot does, unless {@code spring.aop.proxy-target-class} says otherwise. */
+    /**
+     * Creates a post-processor that uses class-based proxies, unless {@code spring.aop.proxy-target-class} is {@code
+     * false}.
+     */
     public AnnotatedMethodPostProcessor(
             AnnotatedMethods<?, ?> methods, MethodInterceptor interceptor, int order, Environment environment) {
         this.methods = methods;
@@ -38,16 +41,16 @@ public final class AnnotatedMethodPostProcessor extends AbstractBeanFactoryAware
     public Object postProcessAfterInitialization(Object bean, String beanName) {
         Object proxy = super.postProcessAfterInitialization(bean, beanName);
         if (proxy instanceof Advised advised) {
-            SpringRetry.keepAround(advised, advisor);
+            SpringRetry.moveInsideRetries(advised, advisor);
         }
-        if (isEligible(proxy, beanName) || isEligibleBehind(proxy)) {
+        if (isEligible(proxy, beanName) || hasEligibleTarget(proxy)) {
             methods.check(proxy);
         }
         return proxy;
     }
 
-    /** The class of an interface proxy has none of the annotations of the bean's. */
-    private boolean isEligibleBehind(Object proxy) {
+    /** Checks the target class, because the class of a JDK proxy lacks the target's annotations. */
+    private boolean hasEligibleTarget(Object proxy) {
         return AopUtils.isJdkDynamicProxy(proxy)
                 && !(proxy instanceof AopInfrastructureBean)
                 && isEligible(AopUtils.getTargetClass(proxy));

@@ -13,16 +13,16 @@ import org.springframework.core.MethodClassKey;
 import org.springframework.core.MethodIntrospector;
 import org.springframework.core.annotation.AnnotatedElementUtils;
 
-/** The methods of the beans that have an annotation. Each is read once. Safe to share between threads. */
+/** Parses and caches the attributes of bean methods that have a given annotation. Thread-safe. */
 public final class AnnotatedMethods<A extends Annotation, M> {
 
-    /** Reads what is said of a method. */
+    /** Parses the annotation of a method. */
     public interface Reader<A, M> {
 
         /**
-         * Reads one.
+         * Returns the resolved attributes of the method.
          *
-         * @throws InvalidSyncMethodException if something is wrong with it
+         * @throws InvalidSyncMethodException if the method or its annotation is invalid
          */
         M read(InterceptedMethod described, Method method, A annotation);
     }
@@ -40,7 +40,7 @@ public final class AnnotatedMethods<A extends Annotation, M> {
         return type;
     }
 
-    /** What is said of a method that has the annotation. */
+    /** Returns the resolved attributes of an annotated method. */
     public M of(Method method, Class<?> beanType) {
         Method specific = AopUtils.getMostSpecificMethod(method, beanType);
         return read.computeIfAbsent(
@@ -55,15 +55,15 @@ public final class AnnotatedMethods<A extends Annotation, M> {
         return AnnotatedElementUtils.findMergedAnnotation(method, type);
     }
 
-    /** What is said of those read so far. */
+    /** Returns the attributes of all methods parsed so far. */
     public Collection<M> all() {
         return read.values();
     }
 
     /**
-     * Reads all methods of a bean, and makes sure that the proxy intercepts them.
+     * Parses all annotated methods of a bean and verifies that the proxy intercepts them.
      *
-     * @throws InvalidSyncMethodException if something is wrong with one
+     * @throws InvalidSyncMethodException if a method is invalid
      */
     void check(Object proxy) {
         Class<?> beanType = AopUtils.getTargetClass(proxy);

@@ -2,19 +2,20 @@ package io.distsync.boot.autoconfigure.method;
 
 import io.distsync.version.TopicName;
 
-/** The name of a lock or an election in an annotation, after its placeholders were replaced. */
+/** Validates the lock or election name of an annotation after placeholder resolution. */
 public final class AnnotatedName {
 
     private AnnotatedName() {}
 
     /**
-     * The name, if it can be one.
+     * Validates the name and returns it. An unresolved placeholder is rejected, because all applications would share
+     * the literal name.
      *
-     * @throws IllegalArgumentException if it is empty, or a placeholder has no value: all applications would share that name
+     * @throws IllegalArgumentException if the name is empty or contains an unresolved placeholder
      */
     public static String require(String name) {
         if (name.contains("${")) {
-            throw new IllegalArgumentException("'" + name + "' has a placeholder without a value");
+            throw new IllegalArgumentException("'" + name + "' contains an unresolved placeholder");
         }
         return TopicName.require(name);
     }

@@ -21,9 +21,9 @@ import org.springframework.core.ReactiveAdapterRegistry;
 import org.springframework.util.ClassUtils;
 
 /**
- * A method whose calls may be skipped.
+ * Describes an annotated method whose calls an interceptor may skip.
  *
- * @param place the method, for people
+ * @param place the method signature, for log and error messages
  */
 public record InterceptedMethod(Class<? extends Annotation> annotation, String place, Class<?> returnType) {
 
@@ -36,7 +36,7 @@ public record InterceptedMethod(Class<? extends Annotation> annotation, String p
                 method.getReturnType());
     }
 
-    /** What is wrong with it. */
+    /** Creates an exception that reports a problem with this method. */
     public InvalidSyncMethodException invalid(String problem, String action) {
         return new InvalidSyncMethodException(annotation, place, problem, action);
     }
@@ -49,30 +49,31 @@ public record InterceptedMethod(Class<? extends Annotation> annotation, String p
                 : !Modifier.isPrivate(modifiers) && !Modifier.isFinal(modifiers) && !Modifier.isStatic(modifiers);
         if (!intercepted) {
             throw invalid(
-                    "cannot be intercepted by the bean's proxy, so the annotation would do nothing.",
-                    "Make it neither private nor final nor static, or declare it in the interface the proxy has.");
+                    "cannot be intercepted by the bean's proxy, so the annotation would have no effect.",
+                    "Remove the private, final or static modifier, or declare the method in a proxied interface.");
         }
     }
 
     /**
-     * Checks that there is something to return when a call is skipped, and that it can be told when its work is over.
+     * Verifies that the return type can represent a skipped call and that the completion of the method can be detected.
      *
-     * @param bean what does the same without the annotation
+     * @param bean the programmatic alternative to the annotation, for the error message
      */
     public void checkReturnType(Method method, OnBusy onBusy, Class<?> bean) {
         if (onBusy == OnBusy.SKIP && returnType.isPrimitive() && returnType != void.class) {
             throw invalid(
-                    "skips calls, but has nothing to return then: " + returnType + " cannot be null.",
-                    "Return an object or nothing, or let it throw.");
+                    "uses OnBusy.SKIP, but has no value to return for a skipped call: " + returnType
+                            + " cannot be null.",
+                    "Return a reference type or void, or use OnBusy.THROW.");
         }
         boolean stage = returnType == CompletionStage.class || returnType == CompletableFuture.class;
-        boolean later = CompletionStage.class.isAssignableFrom(returnType)
+        boolean asynchronous = CompletionStage.class.isAssignableFrom(returnType)
                 || Future.class.isAssignableFrom(returnType)
                 || ReactiveAdapterRegistry.getSharedInstance().getAdapter(returnType) != null
                 || KotlinDetector.isSuspendingFunction(method);
-        if (later && !stage) {
+        if (asynchronous && !stage) {
             throw invalid(
-                    "returns " + returnType.getSimpleName() + ", and it cannot be told when its work is over.",
+                    "returns " + returnType.getSimpleName() + ", which is an unsupported asynchronous type.",
                     "Return CompletableFuture or CompletionStage, or use " + bean.getSimpleName() + " in the method.");
         }
     }
@@ -81,8 +82,8 @@ public record InterceptedMethod(Class<? extends Annotation> annotation, String p
         return CompletionStage.class.isAssignableFrom(returnType);
     }
 
-    /** What a call returns that is skipped. */
-    @SuppressWarnings("FutureReturnValueIgnored") // the caller's to look at
+    /** Returns the result of a skipped call. */
+    @SuppressWarnings("FutureReturnValueIgnored") // The future is returned to the caller.
     public @Nullable Object nothing() {
         if (returnsStage()) {
             return CompletableFuture.completedFuture(null);

@@ -5,35 +5,36 @@ import org.springframework.aop.Advisor;
 import org.springframework.aop.framework.Advised;
 
 /**
- * Keeps the retries of the Spring Retry library around the interceptors of the starter. Spring's own {@code @Retryable} has a
- * post-processor that comes later. That of the library is an advisor of the same proxy as transactions are, so it would be inside
- * of a lock: all attempts would share the lock, and the pauses between them would keep others waiting.
+ * Keeps the advice of the Spring Retry library outside the starter's interceptors. The library adds its advisor to the
+ * same proxy as transactions, so it would otherwise run inside the lock. All attempts would then share one grant and
+ * block waiters during back-off. Spring Framework's own {@code @Retryable} needs no reordering, because its
+ * post-processor runs later.
  */
 final class SpringRetry {
 
-    private static final String RETRIES = "org.springframework.retry.";
-    private static final String TRANSACTIONS = "org.springframework.transaction.";
+    private static final String RETRY_PACKAGE = "org.springframework.retry.";
+    private static final String TRANSACTION_PACKAGE = "org.springframework.transaction.";
 
     private SpringRetry() {}
 
     /**
-     * Moves an advisor that has just been added in front of all others behind the retries. It stays in front of transactions, also
-     * if all attempts are in one.
+     * Moves the newly added first advisor behind the retry advisors. It always stays ahead of the transaction advisor,
+     * even if one transaction encloses all attempts.
      */
-    static void keepAround(Advised proxy, @Nullable Advisor added) {
+    static void moveInsideRetries(Advised proxy, @Nullable Advisor added) {
         Advisor[] advisors = proxy.getAdvisors();
         if (advisors.length == 0 || advisors[0] != added) {
             return;
         }
-        int place = 0;
-        for (int i = 1; i < advisors.length && !isFrom(TRANSACTIONS, advisors[i]); i++) {
-            if (isFrom(RETRIES, advisors[i])) {
-                place = i;
+        int position = 0;
+        for (int i = 1; i < advisors.length && !isFrom(TRANSACTION_PACKAGE, advisors[i]); i++) {
+            if (isFrom(RETRY_PACKAGE, advisors[i])) {
+                position = i;
             }
         }
-        if (place > 0) {
+        if (position > 0) {
             proxy.removeAdvisor(0);
-            proxy.addAdvisor(place, advisors[0]);
+            proxy.addAdvisor(position, advisors[0]);
         }
     }
 

@@ -5,32 +5,33 @@ import java.util.Deque;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** What each thread has entered and not left, innermost first. */
+/** A thread-local stack that tracks nested calls, innermost first. */
 public final class ThreadStack<T> {
 
-    @SuppressWarnings("ThreadLocalUsage") // one for each context, which has its own locks and elections
-    private final ThreadLocal<@Nullable Deque<T>> entered = new ThreadLocal<>();
+    @SuppressWarnings("ThreadLocalUsage") // Not static, because each context has its own locks and elections.
+    private final ThreadLocal<@Nullable Deque<T>> stacks = new ThreadLocal<>();
 
+    /** Returns a copy of the stack of the current thread, innermost value first. */
     public List<T> mine() {
-        Deque<T> mine = entered.get();
-        return mine == null ? List.of() : List.copyOf(mine);
+        Deque<T> stack = stacks.get();
+        return stack == null ? List.of() : List.copyOf(stack);
     }
 
     public void push(T value) {
-        Deque<T> mine = entered.get();
-        if (mine == null) {
-            mine = new ArrayDeque<>();
-            entered.set(mine);
+        Deque<T> stack = stacks.get();
+        if (stack == null) {
+            stack = new ArrayDeque<>();
+            stacks.set(stack);
         }
-        mine.push(value);
+        stack.push(value);
     }
 
     public void pop() {
-        Deque<T> mine = entered.get();
-        if (mine != null) {
-            mine.pop();
-            if (mine.isEmpty()) {
-                entered.remove();
+        Deque<T> stack = stacks.get();
+        if (stack != null) {
+            stack.pop();
+            if (stack.isEmpty()) {
+                stacks.remove();
             }
         }
     }

@@ -1,4 +1,4 @@
-/** Annotations on methods of beans: reading them, and standing in between. */
+/** Shared support for parsing method annotations and intercepting the annotated methods. */
 @NullMarked
 package io.distsync.boot.autoconfigure.method;
 

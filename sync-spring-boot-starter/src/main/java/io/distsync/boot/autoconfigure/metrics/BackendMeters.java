@@ -9,7 +9,7 @@ import java.time.Duration;
 import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 
-/** The meters of the store the service stands on, and of what broadcasts its changes, if something else does. */
+/** Registers the meters of the store and, if present, of the broadcast system. */
 final class BackendMeters implements MeterBinder {
 
     private final SyncService service;

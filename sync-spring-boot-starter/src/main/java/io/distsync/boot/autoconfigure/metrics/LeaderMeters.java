@@ -9,7 +9,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 import org.springframework.context.event.EventListener;
 
-/** The meters of the elections of annotated methods: each from the first term of this node on. */
+/** Registers the meters of a {@code @LeaderOnly} election when this node first becomes its leader. */
 final class LeaderMeters {
 
     private final MeterRegistry registry;

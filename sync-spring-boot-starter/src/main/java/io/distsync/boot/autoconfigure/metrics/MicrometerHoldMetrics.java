@@ -15,7 +15,10 @@ import java.util.Objects;
 import java.util.function.Supplier;
 import java.util.function.ToIntFunction;
 
-/** The meters {@code sync.locks.*} or {@code sync.semaphores.*}. Names are no tags: there may be one lock for each order. */
+/**
+ * Records the {@code sync.locks.*} or {@code sync.semaphores.*} meters. Names are not used as tags, because their
+ * cardinality is unbounded.
+ */
 final class MicrometerHoldMetrics implements HoldMetrics {
 
     private final Supplier<List<HoldStatus>> status;
@@ -24,9 +27,9 @@ final class MicrometerHoldMetrics implements HoldMetrics {
     private final Map<LossReason, Counter> lost = new EnumMap<>(LossReason.class);
 
     /**
-     * The meters of one recipe.
+     * Registers the meters of one recipe.
      *
-     * @param status asked for when a gauge is read: the recipe is built with this
+     * @param status called lazily by the gauges, because the recipe depends on this object
      */
     MicrometerHoldMetrics(MeterRegistry registry, Recipe recipe, Supplier<List<HoldStatus>> status) {
         this.status = status;
@@ -62,7 +65,7 @@ final class MicrometerHoldMetrics implements HoldMetrics {
         return status.get().stream().mapToInt(number).sum();
     }
 
-    /** Whose meters they are. */
+    /** The set of meters for each recipe. */
     enum Recipe {
         LOCKS(
                 SyncMeter.LOCKS_HELD,

@@ -11,26 +11,26 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The meters {@code sync.*}, tagged with the topic. Only the first topics have a tag of their own and all further ones
- * share {@value #OTHER}: names such as {@code room:42} would otherwise make meters without end. Those of locks share a tag from
- * the first one on, and so do those of semaphores: there may be one for each order, and they would soon have taken all places.
+ * Records the {@code sync.*} meters that have a topic tag. To bound cardinality, only the first {@code maxTopics}
+ * topics get their own tag value, and the rest share {@value #OTHER}. All lock topics share one value, as do all
+ * semaphore topics, because they would quickly exhaust the limit.
  */
 final class MicrometerSyncMetrics implements SyncMetrics {
 
-    /** The tag of every topic beyond the limit. */
+    /** The tag value of all topics beyond the limit. */
     static final String OTHER = "other";
 
-    /** What topics begin with of which there may be any number. */
-    private static final List<String> NUMEROUS = List.of("lock:", "held:", "semaphore:");
+    /** All topics with one of these prefixes share a tag value. */
+    private static final List<String> GROUPED_PREFIXES = List.of("lock:", "held:", "semaphore:");
 
     private final MeterRegistry registry;
     private final ServiceMeters services;
-    private final FeedView view;
+    private final TopicStatusCache statusCache;
     private final int maxTopics;
-    private final ConcurrentHashMap<String, TopicMeters> own = new ConcurrentHashMap<>();
+    private final ConcurrentHashMap<String, TopicMeters> metersByTag = new ConcurrentHashMap<>();
 
-    /** Set once there are as many topics with meters of their own as there may be. */
-    private volatile @Nullable TopicMeters others;
+    /** The meters tagged {@value #OTHER}, or {@code null} until the limit is exceeded. */
+    private volatile @Nullable TopicMeters overflowMeters;
 
     MicrometerSyncMetrics(
             MeterRegistry registry,
@@ -40,7 +40,8 @@ final class MicrometerSyncMetrics implements SyncMetrics {
             int maxTopics) {
         this.registry = registry;
         this.services = services;
-        this.view = new FeedView(service, time, topic -> own.containsKey(shared(topic)) ? shared(topic) : OTHER);
+        this.statusCache = new TopicStatusCache(
+                service, time, topic -> metersByTag.containsKey(tagOf(topic)) ? tagOf(topic) : OTHER);
         this.maxTopics = maxTopics;
     }
 
@@ -86,17 +87,17 @@ final class MicrometerSyncMetrics implements SyncMetrics {
     }
 
     private TopicMeters meters(String topic) {
-        String tag = shared(topic);
-        TopicMeters known = own.get(tag);
-        if (known == null) {
-            known = others;
+        String tag = tagOf(topic);
+        TopicMeters existing = metersByTag.get(tag);
+        if (existing == null) {
+            existing = overflowMeters;
         }
-        return known == null ? register(tag) : known;
+        return existing == null ? register(tag) : existing;
     }
 
-    /** The topic, or what stands for all of its kind; no topic has an asterisk in its name. */
-    private static String shared(String topic) {
-        for (String prefix : NUMEROUS) {
+    /** Returns the topic name, or {@code prefix*} for a grouped topic. Topic names cannot contain an asterisk. */
+    private static String tagOf(String topic) {
+        for (String prefix : GROUPED_PREFIXES) {
             if (topic.startsWith(prefix)) {
                 return prefix + '*';
             }
@@ -105,17 +106,18 @@ final class MicrometerSyncMetrics implements SyncMetrics {
     }
 
     private synchronized TopicMeters register(String topic) {
-        TopicMeters known = own.get(topic);
-        if (known != null) {
-            return known;
+        TopicMeters existing = metersByTag.get(topic);
+        if (existing != null) {
+            return existing;
         }
-        if (own.size() < maxTopics) {
-            TopicMeters mine = TopicMeters.register(registry, topic, view);
-            own.put(topic, mine);
-            return mine;
+        if (metersByTag.size() < maxTopics) {
+            TopicMeters created = TopicMeters.register(registry, topic, statusCache);
+            metersByTag.put(topic, created);
+            return created;
         }
-        TopicMeters rest = others == null ? TopicMeters.register(registry, OTHER, view) : others;
-        others = rest;
-        return rest;
+        TopicMeters overflow =
+                overflowMeters == null ? TopicMeters.register(registry, OTHER, statusCache) : overflowMeters;
+        overflowMeters = overflow;
+        return overflow;
     }
 }

@@ -8,7 +8,7 @@ import io.micrometer.core.instrument.binder.MeterBinder;
 import java.util.List;
 import org.springframework.beans.factory.ObjectProvider;
 
-/** How the instances that are registered here stand. */
+/** Reports the number of registrations of this node by status. */
 final class RegistrationMeters implements MeterBinder {
 
     private final ObjectProvider<SyncRegistry> registries;
@@ -21,13 +21,13 @@ final class RegistrationMeters implements MeterBinder {
     public void bindTo(MeterRegistry meters) {
         for (RegistrationStatus status : List.of(RegistrationStatus.REGISTERED, RegistrationStatus.RETRYING)) {
             SyncMeter.REGISTRATIONS
-                    .gauge(this, it -> it.number(status))
+                    .gauge(this, it -> it.countRegistrations(status))
                     .tags(Tags.of(SyncTag.REGISTRATION_STATUS.of(status)))
                     .register(meters);
         }
     }
 
-    private long number(RegistrationStatus status) {
+    private long countRegistrations(RegistrationStatus status) {
         return registries.stream()
                 .flatMap(registry -> registry.registrations().stream())
                 .filter(registration -> registration.status() == status)

@@ -9,45 +9,47 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import org.springframework.beans.factory.ObjectProvider;
 
-/** The instances of services, as this node knows them; of as many services as may have meters of their own. */
+/** Reports the number of instances in each service view, for at most {@code maxServices} services. */
 final class ServiceMeters {
 
-    /** What the topics of services begin with. */
+    /** The prefix of registry topics. */
     private static final String PREFIX = "registry:";
 
     private final MeterRegistry meters;
     private final ObjectProvider<SyncRegistry> registries;
     private final int maxServices;
-    private final Set<String> known = ConcurrentHashMap.newKeySet();
+    private final Set<String> meteredTopics = ConcurrentHashMap.newKeySet();
 
-    /** @param registries asked when a gauge is read: they stand on a service that is built with this */
+    /**
+     * @param registries resolved lazily by the gauges, because the registries depend on this object through the service
+     */
     ServiceMeters(MeterRegistry meters, ObjectProvider<SyncRegistry> registries, int maxServices) {
         this.meters = meters;
         this.registries = registries;
         this.maxServices = maxServices;
     }
 
-    /** Takes note of a topic that is used here. */
+    /** Registers the gauges of a service when this node first opens its topic. */
     void opened(String topic) {
-        if (topic.startsWith(PREFIX) && !known.contains(topic)) {
+        if (topic.startsWith(PREFIX) && !meteredTopics.contains(topic)) {
             register(topic);
         }
     }
 
     private synchronized void register(String topic) {
-        if (known.size() < maxServices && known.add(topic)) {
+        if (meteredTopics.size() < maxServices && meteredTopics.add(topic)) {
             String service = topic.substring(PREFIX.length());
             for (InstanceStatus status : InstanceStatus.values()) {
                 SyncMeter.REGISTRY_INSTANCES
-                        .gauge(this, it -> it.number(service, status))
+                        .gauge(this, it -> it.countInstances(service, status))
                         .tags(Tags.of(SyncTag.SERVICE.of(service), SyncTag.INSTANCE_STATUS.of(status)))
                         .register(meters);
             }
         }
     }
 
-    /** Not a number if the service is not followed here: this node may only be one of its instances. */
-    private double number(String service, InstanceStatus status) {
+    /** Returns NaN if this node has no view of the service, for example because it only registers an instance. */
+    private double countInstances(String service, InstanceStatus status) {
         return registries.stream()
                 .map(registry -> registry.views().get(service))
                 .filter(view -> view != null)

@@ -13,145 +13,158 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.ToDoubleFunction;
 import org.jspecify.annotations.Nullable;
 
-/** Every meter there is, in the order of docs/metrics.md, whose table is made from this. */
+/** The definitions of all meters. The table in docs/metrics.md is generated from this enum. */
 enum SyncMeter implements MeterDocumentation {
     UPDATES(
             "sync.updates",
             Meter.Type.COUNTER,
             null,
-            "Updates, by what is known of them; those that changed nothing are applied",
+            "Number of updates by outcome; an update that changes nothing counts as applied",
             SyncTag.TOPIC,
             SyncTag.UPDATE_OUTCOME),
     UPDATES_PENDING(
-            "sync.updates.pending", Meter.Type.GAUGE, null, "Updates that wait for their outcome", SyncTag.TOPIC),
+            "sync.updates.pending",
+            Meter.Type.GAUGE,
+            null,
+            "Number of updates that are waiting for their outcome",
+            SyncTag.TOPIC),
     CONFLICTS(
             "sync.conflicts",
             Meter.Type.COUNTER,
             null,
-            "Commits that met another writer and were tried again",
+            "Number of commits that were retried after a conflict with another writer",
             SyncTag.TOPIC),
     COMMIT_BATCH(
             "sync.commit.batch",
             Meter.Type.DISTRIBUTION_SUMMARY,
             "updates",
-            "Updates that travelled in one commit",
+            "Number of updates per commit",
             SyncTag.TOPIC),
     COMMIT_LATENCY(
             "sync.commit.latency",
             Meter.Type.TIMER,
             "seconds",
-            "From when the updates of a commit were put together to their outcome, every attempt included",
+            "Time from building a batch to its outcome, including retries",
             SyncTag.TOPIC),
     LISTENER_DELIVERIES(
             "sync.listener.deliveries",
             Meter.Type.COUNTER,
             null,
-            "Calls of listeners",
+            "Number of listener calls",
             SyncTag.TOPIC,
             SyncTag.DELIVERY_OUTCOME),
     LISTENER_LAG(
             "sync.listener.lag",
             Meter.Type.GAUGE,
             "changes",
-            "Changes the slowest listener has not been told yet",
+            "Number of changes not yet delivered to the slowest listener",
             SyncTag.TOPIC),
     LISTENER_RESETS(
             "sync.listener.resets",
             Meter.Type.COUNTER,
             null,
-            "Times a listener fell behind its buffer, or its history was reset",
+            "Number of listener resets caused by buffer overflow or lost history",
             SyncTag.TOPIC),
-    UNDECODABLE("sync.undecodable", Meter.Type.COUNTER, null, "Stored values that could not be decoded", SyncTag.TOPIC),
+    UNDECODABLE(
+            "sync.undecodable",
+            Meter.Type.COUNTER,
+            null,
+            "Number of stored values that could not be decoded",
+            SyncTag.TOPIC),
     FEED_STATE(
             "sync.feed.state",
             Meter.Type.GAUGE,
             "topics",
-            "Followed topics whose local view is in this state",
+            "Number of topics whose local view is in this state",
             SyncTag.TOPIC,
             SyncTag.FEED_STATE),
     VIEW_AGE(
             "sync.view.age",
             Meter.Type.GAUGE,
             "seconds",
-            "Time since the local view was current, 0 while it is; of the oldest, if several; no number if none is followed",
+            "Time since the oldest local view was last current; 0 if current, NaN if there is no view",
             SyncTag.TOPIC),
     BACKEND_UNREACHABLE(
             "sync.backend.unreachable",
             Meter.Type.GAUGE,
             "seconds",
-            "Time for which the store has not answered, 0 while it does"),
+            "Time since the store became unreachable; 0 if reachable"),
     BROADCAST_PENDING(
             "sync.broadcast.pending",
             Meter.Type.GAUGE,
             "commits",
-            "Kafka mode: commits that are not known to be broadcast, whoever made them"),
+            "Number of commits from all nodes whose broadcast is unconfirmed (Kafka mode)"),
     BROADCAST_UNREACHABLE(
             "sync.broadcast.unreachable",
             Meter.Type.GAUGE,
             "seconds",
-            "Kafka mode: time for which no broker has answered, 0 while one does"),
-    LOCKS_HELD("sync.locks.held", Meter.Type.GAUGE, "locks", "Locks held here"),
-    LOCKS_WAITING("sync.locks.waiting", Meter.Type.GAUGE, "claims", "Claims of this node that wait for a lock"),
+            "Time since all brokers became unreachable; 0 if any is reachable (Kafka mode)"),
+    LOCKS_HELD("sync.locks.held", Meter.Type.GAUGE, "locks", "Number of locks held by this node"),
+    LOCKS_WAITING("sync.locks.waiting", Meter.Type.GAUGE, "claims", "Number of lock requests waiting on this node"),
     LOCKS_ACQUIRE(
             "sync.locks.acquire",
             Meter.Type.TIMER,
             "seconds",
-            "From asking for a lock to what came of it; those who gave up are not in it",
+            "Time from a lock request to its outcome, excluding cancelled requests",
             SyncTag.ACQUIRE_OUTCOME),
     LOCKS_HOLD(
             "sync.locks.hold",
             Meter.Type.TIMER,
             "seconds",
-            "From the grant of a lock until it was given back or lost, and the store was told"),
+            "Time from acquiring a lock until its release or loss, including the write to the store"),
     LOCKS_LOST(
-            "sync.locks.lost", Meter.Type.COUNTER, null, "Locks lost before they were given back", SyncTag.LOSS_REASON),
+            "sync.locks.lost",
+            Meter.Type.COUNTER,
+            null,
+            "Number of locks lost before their release",
+            SyncTag.LOSS_REASON),
     SEMAPHORES_HELD(
             "sync.semaphores.held",
             Meter.Type.GAUGE,
             "semaphores",
-            "Grants of semaphores held here, each for however many permits"),
+            "Number of semaphore grants held by this node; one grant can cover several permits"),
     SEMAPHORES_WAITING(
-            "sync.semaphores.waiting", Meter.Type.GAUGE, "claims", "Claims of this node that wait for permits"),
+            "sync.semaphores.waiting", Meter.Type.GAUGE, "claims", "Number of permit requests waiting on this node"),
     SEMAPHORES_ACQUIRE(
             "sync.semaphores.acquire",
             Meter.Type.TIMER,
             "seconds",
-            "From asking for permits to what came of it; those who gave up are not in it",
+            "Time from a permit request to its outcome, excluding cancelled requests",
             SyncTag.ACQUIRE_OUTCOME),
     SEMAPHORES_HOLD(
             "sync.semaphores.hold",
             Meter.Type.TIMER,
             "seconds",
-            "From the grant of permits until they were given back or lost, and the store was told"),
+            "Time from acquiring permits until their release or loss, including the write to the store"),
     SEMAPHORES_LOST(
             "sync.semaphores.lost",
             Meter.Type.COUNTER,
             null,
-            "Grants of permits lost before they were given back",
+            "Number of semaphore grants lost before their release",
             SyncTag.LOSS_REASON),
     LEADER(
             "sync.leader",
             Meter.Type.GAUGE,
             null,
-            "1 while this node leads for certain, else 0; from its first term on, for elections of annotated methods",
+            "1 if this node is certain to lead the @LeaderOnly election, otherwise 0; absent until its first term",
             SyncTag.ELECTION),
     LEADER_CHANGES(
             "sync.leader.changes",
             Meter.Type.COUNTER,
             null,
-            "Terms of this node in elections of annotated methods",
+            "Number of terms that this node has started in the @LeaderOnly election",
             SyncTag.ELECTION),
     REGISTRATIONS(
             "sync.registrations",
             Meter.Type.GAUGE,
             "instances",
-            "Instances registered here",
+            "Number of instances registered by this node",
             SyncTag.REGISTRATION_STATUS),
     REGISTRY_INSTANCES(
             "sync.registry.instances",
             Meter.Type.GAUGE,
             "instances",
-            "Instances of a service as they are known here; no number if this node does not follow the service",
+            "Number of instances in this node's view of the service; NaN if there is no view",
             SyncTag.SERVICE,
             SyncTag.INSTANCE_STATUS);
 
@@ -160,7 +173,7 @@ enum SyncMeter implements MeterDocumentation {
     private final @Nullable String unit;
     private final String description;
 
-    @SuppressWarnings("ImmutableEnumChecker") // made by List.of
+    @SuppressWarnings("ImmutableEnumChecker") // The list is immutable.
     private final List<KeyName> tags;
 
     SyncMeter(String id, Meter.Type type, @Nullable String unit, String description, SyncTag... tags) {
@@ -199,7 +212,7 @@ enum SyncMeter implements MeterDocumentation {
         return Counter.builder(id).description(description).baseUnit(unit);
     }
 
-    /** A timer. Its unit is the registry's. */
+    /** Returns a timer builder. The registry determines the published unit. */
     Timer.Builder timer() {
         return Timer.builder(id).description(description);
     }
@@ -212,7 +225,7 @@ enum SyncMeter implements MeterDocumentation {
         return Gauge.builder(id, source, value).description(description).baseUnit(unit);
     }
 
-    /** A gauge of milliseconds. Its unit is the registry's. */
+    /** Returns a gauge builder for a value in milliseconds. The registry determines the published unit. */
     <T> TimeGauge.Builder<T> millis(T source, ToDoubleFunction<T> value) {
         return TimeGauge.builder(id, source, TimeUnit.MILLISECONDS, value).description(description);
     }

@@ -18,7 +18,7 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.context.annotation.Bean;
 
-/** Auto-configuration of the meters of the {@link SyncService}. */
+/** Auto-configuration for the meters of the {@link SyncService}. */
 @AutoConfiguration(
         after = SyncAutoConfiguration.class,
         afterName = {
@@ -29,7 +29,7 @@ import org.springframework.context.annotation.Bean;
 @ConditionalOnBean({SyncService.class, SyncProperties.class, MeterRegistry.class})
 public final class SyncMetricsAutoConfiguration {
 
-    /** The service is looked up when a gauge is read: it is built with this bean. */
+    /** The service depends on this bean, so the gauges look up the service lazily. */
     @Bean
     @ConditionalOnMissingBean(SyncMetrics.class)
     MicrometerSyncMetrics syncMetrics(
@@ -39,13 +39,13 @@ public final class SyncMetricsAutoConfiguration {
             ObjectProvider<SyncRegistry> registries,
             TimeSource time,
             SyncProperties properties) {
-        int most = properties.metrics().maxTopics();
+        int maxTopics = properties.metrics().maxTopics();
         return new MicrometerSyncMetrics(
                 registry,
-                new ServiceMeters(registry, registries, most),
+                new ServiceMeters(registry, registries, maxTopics),
                 () -> ActiveService.of(active, service.getObject()),
                 time,
-                most);
+                maxTopics);
     }
 
     @Bean
@@ -57,7 +57,7 @@ public final class SyncMetricsAutoConfiguration {
                 () -> locks.stream().flatMap(each -> each.status().stream()).toList());
     }
 
-    /** For who asks for it by name: metrics of an application are those of its locks. */
+    /** This bean is injected only by name. An unqualified {@link HoldMetrics} bean applies to locks. */
     @Bean(defaultCandidate = false)
     @ConditionalOnMissingBean(name = "syncSemaphoreMetrics")
     MicrometerHoldMetrics syncSemaphoreMetrics(MeterRegistry registry, ObjectProvider<SyncSemaphores> semaphores) {
@@ -79,7 +79,7 @@ public final class SyncMetricsAutoConfiguration {
         return new RegistrationMeters(registries);
     }
 
-    /** Bound when every bean is there, and so not with the meters above, which the service is built with. */
+    /** These meters need the service, so they are bound separately, after all beans are created. */
     @Bean
     BackendMeters syncBackendMeters(SyncService service, ObjectProvider<ActiveService> active, TimeSource time) {
         return new BackendMeters(ActiveService.of(active, service), time);

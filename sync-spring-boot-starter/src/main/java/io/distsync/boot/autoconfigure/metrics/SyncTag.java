@@ -11,7 +11,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 
-/** The tags of the meters, each with the values it can have, if they are known beforehand. */
+/** The tags of the meters and, for closed sets, their allowed values. */
 enum SyncTag implements KeyName {
     TOPIC("topic"),
     ELECTION("election"),
@@ -26,7 +26,7 @@ enum SyncTag implements KeyName {
 
     private final String key;
 
-    @SuppressWarnings("ImmutableEnumChecker") // an immutable list
+    @SuppressWarnings("ImmutableEnumChecker") // The list is immutable.
     private final List<String> possible;
 
     SyncTag(String key) {
@@ -51,7 +51,7 @@ enum SyncTag implements KeyName {
         return key;
     }
 
-    /** The values it can have; empty if any. */
+    /** Returns the allowed values, or an empty list if any value is allowed. */
     List<String> possible() {
         return possible;
     }
@@ -62,7 +62,7 @@ enum SyncTag implements KeyName {
 
     Tag of(String value) {
         if (!possible.isEmpty() && !possible.contains(value)) {
-            throw new IllegalArgumentException(key + " is one of " + possible + ", not " + value);
+            throw new IllegalArgumentException(key + " must be one of " + possible + ", not " + value);
         }
         return Tag.of(key, value);
     }

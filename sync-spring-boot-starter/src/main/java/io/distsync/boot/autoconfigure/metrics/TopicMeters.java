@@ -8,7 +8,7 @@ import io.micrometer.core.instrument.Tags;
 import io.micrometer.core.instrument.Timer;
 import java.time.Duration;
 
-/** The meters of one topic, or of all that share the tag "other". */
+/** The meters of one value of the topic tag. */
 record TopicMeters(
         Counter applied,
         Counter notApplied,
@@ -21,9 +21,9 @@ record TopicMeters(
         Counter resets,
         Counter undecodable) {
 
-    static TopicMeters register(MeterRegistry registry, String tag, FeedView view) {
+    static TopicMeters register(MeterRegistry registry, String tag, TopicStatusCache statusCache) {
         Tags tags = Tags.of(SyncTag.TOPIC.of(tag));
-        registerGauges(registry, tag, tags, view);
+        registerGauges(registry, tag, tags, statusCache);
         return new TopicMeters(
                 updates(registry, tags, "applied"),
                 updates(registry, tags, "not_applied"),
@@ -61,16 +61,22 @@ record TopicMeters(
                 .register(registry);
     }
 
-    private static void registerGauges(MeterRegistry registry, String tag, Tags tags, FeedView view) {
+    private static void registerGauges(MeterRegistry registry, String tag, Tags tags, TopicStatusCache statusCache) {
         SyncMeter.UPDATES_PENDING
-                .gauge(view, it -> it.of(tag).pending())
+                .gauge(statusCache, it -> it.of(tag).pending())
                 .tags(tags)
                 .register(registry);
-        SyncMeter.LISTENER_LAG.gauge(view, it -> it.of(tag).lag()).tags(tags).register(registry);
-        SyncMeter.VIEW_AGE.gauge(view, it -> it.of(tag).ageSeconds()).tags(tags).register(registry);
+        SyncMeter.LISTENER_LAG
+                .gauge(statusCache, it -> it.of(tag).lag())
+                .tags(tags)
+                .register(registry);
+        SyncMeter.VIEW_AGE
+                .gauge(statusCache, it -> it.of(tag).ageSeconds())
+                .tags(tags)
+                .register(registry);
         for (FeedState state : FeedState.values()) {
             SyncMeter.FEED_STATE
-                    .gauge(view, it -> it.of(tag).topicsIn(state))
+                    .gauge(statusCache, it -> it.of(tag).topicsIn(state))
                     .tags(tags.and(SyncTag.FEED_STATE.of(state)))
                     .register(registry);
         }

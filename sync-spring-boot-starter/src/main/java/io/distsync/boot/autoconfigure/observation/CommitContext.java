@@ -3,7 +3,7 @@ package io.distsync.boot.autoconfigure.observation;
 import io.micrometer.observation.Observation;
 import org.jspecify.annotations.Nullable;
 
-/** An attempt to commit what one or more calls make of a topic. */
+/** The observation context of one attempt to commit a batch of calls. */
 public final class CommitContext extends Observation.Context {
 
     private final String topic;
@@ -15,17 +15,17 @@ public final class CommitContext extends Observation.Context {
         this.calls = calls;
     }
 
-    /** Name of the topic. */
+    /** Returns the name of the topic. */
     public String topic() {
         return topic;
     }
 
-    /** How many calls travel in it. */
+    /** Returns the number of calls in the batch. */
     public int calls() {
         return calls;
     }
 
-    /** What came of it, {@code null} while it goes on. */
+    /** Returns the outcome, or {@code null} while the operation is in flight. */
     public @Nullable String outcome() {
         return outcome;
     }

@@ -14,7 +14,7 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How an observation is named and tagged if the application does not say otherwise, which it does by a {@code
+ * The default name and key values of an observation. Applications can override them with a {@code
  * GlobalObservationConvention}.
  */
 record DefaultConvention<C extends Observation.Context>(

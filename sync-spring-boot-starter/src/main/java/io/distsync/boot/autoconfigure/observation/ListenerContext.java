@@ -4,7 +4,7 @@ import io.micrometer.observation.transport.Kind;
 import io.micrometer.observation.transport.ReceiverContext;
 import java.util.Map;
 
-/** A call of a listener; the carrier is what travelled with the change it is told. */
+/** The observation context of a listener call. The carrier contains the headers of the delivered change. */
 public final class ListenerContext extends ReceiverContext<Map<String, String>> {
 
     private final String topic;
@@ -17,12 +17,12 @@ public final class ListenerContext extends ReceiverContext<Map<String, String>> 
         setCarrier(headers);
     }
 
-    /** Name of the topic. */
+    /** Returns the name of the topic. */
     public String topic() {
         return topic;
     }
 
-    /** Name of the listener. */
+    /** Returns the name of the listener. */
     public String listener() {
         return listener;
     }

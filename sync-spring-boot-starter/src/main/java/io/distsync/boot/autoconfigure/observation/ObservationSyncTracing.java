@@ -11,14 +11,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Observes calls, commits and listeners. The topics of recipes are left out: nodes write them by themselves, to renew and
- * to hand over, and nobody has asked for that. A handler that throws spoils nothing but its observation.
+ * Creates observations for calls, commits and listeners. Recipe topics are excluded, because renewals and hand-offs
+ * write to them in the background. An exception from a handler affects only its observation.
  */
 final class ObservationSyncTracing implements SyncTracing {
 
     private static final Logger log = LoggerFactory.getLogger(ObservationSyncTracing.class);
 
-    private static final List<String> RECIPES =
+    private static final List<String> RECIPE_PREFIXES =
             List.of("lock:", "held:", "semaphore:", "counter:leased:", "election:", "registry:");
 
     private final ObservationRegistry registry;
@@ -29,12 +29,12 @@ final class ObservationSyncTracing implements SyncTracing {
 
     @Override
     public Span call(String topic, String operation) {
-        if (isOfARecipe(topic)) {
+        if (isRecipeTopic(topic)) {
             return Span.NONE;
         }
         UpdateContext context = new UpdateContext(topic, operation);
         Observation observation =
-                started(() -> Observation.start(null, DefaultConvention.UPDATE, () -> context, registry));
+                startOrNoop(() -> Observation.start(null, DefaultConvention.UPDATE, () -> context, registry));
         return new Update(observation, context);
     }
 
@@ -44,19 +44,19 @@ final class ObservationSyncTracing implements SyncTracing {
             return Span.NONE;
         }
         CommitContext context = new CommitContext(topic, calls);
-        // Inside of the call's scope, because a tracer prefers what is current to what is said to be the parent.
-        Observation observation = started(() -> update.observation()
+        // Start in the call's scope, because tracers prefer the current span to an explicit parent.
+        Observation observation = startOrNoop(() -> update.observation()
                 .scoped(() -> Observation.start(null, DefaultConvention.COMMIT, () -> context, registry)));
         return new Commit(observation, context);
     }
 
     @Override
     public void deliver(String topic, String listener, Map<String, String> headers, Call call) throws Exception {
-        if (isOfARecipe(topic)) {
+        if (isRecipeTopic(topic)) {
             call.run();
             return;
         }
-        Observation observation = started(() -> Observation.start(
+        Observation observation = startOrNoop(() -> Observation.start(
                 null, DefaultConvention.LISTENER_CALL, () -> new ListenerContext(topic, listener, headers), registry));
         try {
             observation.<Exception>scopedChecked(call::run);
@@ -65,8 +65,8 @@ final class ObservationSyncTracing implements SyncTracing {
         }
     }
 
-    private static boolean isOfARecipe(String topic) {
-        for (String prefix : RECIPES) {
+    private static boolean isRecipeTopic(String topic) {
+        for (String prefix : RECIPE_PREFIXES) {
             if (topic.startsWith(prefix)) {
                 return true;
             }
@@ -74,11 +74,11 @@ final class ObservationSyncTracing implements SyncTracing {
         return false;
     }
 
-    private static Observation started(Supplier<Observation> observation) {
+    private static Observation startOrNoop(Supplier<Observation> observation) {
         try {
             return observation.get();
         } catch (RuntimeException e) {
-            log.debug("an observation could not be started", e);
+            log.debug("Failed to start an observation", e);
             return Observation.NOOP;
         }
     }
@@ -94,7 +94,7 @@ final class ObservationSyncTracing implements SyncTracing {
         try {
             observation.stop();
         } catch (RuntimeException e) {
-            log.debug("an observation could not be stopped", e);
+            log.debug("Failed to stop an observation", e);
         }
     }
 
@@ -102,8 +102,8 @@ final class ObservationSyncTracing implements SyncTracing {
 
         @Override
         public Map<String, String> headers() {
-            Map<String, String> carried = context.getCarrier();
-            return carried == null ? Map.of() : carried;
+            Map<String, String> carrier = context.getCarrier();
+            return carrier == null ? Map.of() : carrier;
         }
 
         @Override

@@ -3,33 +3,35 @@ package io.distsync.boot.autoconfigure.observation;
 import io.micrometer.common.docs.KeyName;
 import io.micrometer.observation.docs.ObservationDocumentation;
 
-/** What is observed. Names of topics and listeners are on spans only: there may be any number of them. */
+/**
+ * The definitions of all observations. Topic and listener names have high cardinality, so they appear only on spans.
+ */
 public enum SyncObservation implements ObservationDocumentation {
 
-    /** A call that may change a topic, from when it was made to its outcome. */
+    /** A call that may change a topic, from invocation to outcome. */
     UPDATE("sync.update", "sync update"),
 
-    /** An attempt to commit what one or more calls make of a topic. */
+    /** One attempt to commit a batch of calls. */
     COMMIT("sync.commit", "sync commit"),
 
-    /** A call of a listener. */
+    /** A listener call. */
     LISTENER("sync.listener", "sync listener");
 
-    /** Names of key values. */
+    /** The key names of the observations. */
     public enum Key implements KeyName {
-        /** What was called: {@code update}, {@code send}, {@code delete}, {@code compare_and_set}, {@code commit}. */
+        /** The operation: {@code update}, {@code send}, {@code delete}, {@code compare_and_set} or {@code commit}. */
         OPERATION("operation"),
 
-        /** What came of it. */
+        /** The outcome of the call or commit. */
         OUTCOME("outcome"),
 
-        /** Name of the topic. */
+        /** The name of the topic. */
         TOPIC("sync.topic"),
 
-        /** How many calls travel in a commit. */
+        /** The number of calls in a commit. */
         CALLS("sync.calls"),
 
-        /** Name of the listener. */
+        /** The name of the listener. */
         LISTENER("sync.listener.name");
 
         private final String key;

@@ -13,7 +13,7 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Conditional;
 
-/** Auto-configuration of observations: where there is a tracer, or where they are asked for. */
+/** Auto-configuration for observations. Applies if a tracer is present or observations are explicitly enabled. */
 @AutoConfiguration(
         after = SyncAutoConfiguration.class,
         afterName = {
@@ -23,7 +23,7 @@ import org.springframework.context.annotation.Conditional;
         })
 @ConditionalOnClass(ObservationRegistry.class)
 @ConditionalOnBean({SyncProperties.class, ObservationRegistry.class})
-@Conditional(SyncObservationAutoConfiguration.AskedForOrTraced.class)
+@Conditional(SyncObservationAutoConfiguration.OnEnabledOrTracerCondition.class)
 public final class SyncObservationAutoConfiguration {
 
     private static final String ENABLED = "sync.observation.enabled";
@@ -34,18 +34,18 @@ public final class SyncObservationAutoConfiguration {
         return new ObservationSyncTracing(registry);
     }
 
-    /** Without a tracer the meters tell all there is to know, at lower costs. */
-    static final class AskedForOrTraced extends AnyNestedCondition {
+    /** Without a tracer, observations are off by default, because the meters provide the same data at a lower cost. */
+    static final class OnEnabledOrTracerCondition extends AnyNestedCondition {
 
-        AskedForOrTraced() {
+        OnEnabledOrTracerCondition() {
             super(ConfigurationPhase.REGISTER_BEAN);
         }
 
         @ConditionalOnFlag(ENABLED)
-        static final class AskedFor {}
+        static final class ExplicitlyEnabled {}
 
         @ConditionalOnFlag(value = ENABLED, matchIfMissing = true)
         @ConditionalOnBean(type = "io.micrometer.tracing.Tracer")
-        static final class Traced {}
+        static final class TracerPresent {}
     }
 }

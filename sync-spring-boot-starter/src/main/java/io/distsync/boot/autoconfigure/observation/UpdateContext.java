@@ -6,7 +6,9 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** A call that may change a topic; what is put into the carrier travels with its changes. */
+/**
+ * The observation context of a call that may change a topic. The carrier's entries are sent as headers of the changes.
+ */
 public final class UpdateContext extends SenderContext<Map<String, String>> {
 
     private final String topic;
@@ -23,20 +25,20 @@ public final class UpdateContext extends SenderContext<Map<String, String>> {
                 Kind.PRODUCER);
         this.topic = topic;
         this.operation = operation;
-        setCarrier(new LinkedHashMap<>()); // propagators write the most important headers first
+        setCarrier(new LinkedHashMap<>()); // Keep the order: propagators write the most important headers first.
     }
 
-    /** Name of the topic. */
+    /** Returns the name of the topic. */
     public String topic() {
         return topic;
     }
 
-    /** One of {@code update}, {@code send}, {@code delete}, {@code compare_and_set} and {@code commit}. */
+    /** Returns {@code update}, {@code send}, {@code delete}, {@code compare_and_set} or {@code commit}. */
     public String operation() {
         return operation;
     }
 
-    /** What came of it, {@code null} while it goes on. */
+    /** Returns the outcome, or {@code null} while the operation is in flight. */
     public @Nullable String outcome() {
         return outcome;
     }

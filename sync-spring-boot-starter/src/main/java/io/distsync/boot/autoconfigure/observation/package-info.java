@@ -1,4 +1,4 @@
-/** Micrometer observations of what the synchronisation service does: spans of traces, and timers. */
+/** Micrometer observations, which provide spans and timers for the synchronisation service. */
 @NullMarked
 package io.distsync.boot.autoconfigure.observation;
 

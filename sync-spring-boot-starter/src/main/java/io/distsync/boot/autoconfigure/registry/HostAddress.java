@@ -8,15 +8,15 @@ import java.net.NetworkInterface;
 import java.util.Comparator;
 import java.util.Optional;
 
-/** Where this machine is reached, if the application does not say so. */
+/** Determines the address to register if the application does not configure a host. */
 @FunctionalInterface
 public interface HostAddress {
 
     String find();
 
     /**
-     * The first IPv4 address that is not a loopback address, of the interface with the lowest index that is up; if there is
-     * none, that of the local host.
+     * Returns the first non-loopback IPv4 address of the active interfaces, in index order. Falls back to the address
+     * of the local host.
      */
     static String ofThisMachine() {
         try {
@@ -28,7 +28,7 @@ public interface HostAddress {
                     .findFirst();
             return (first.isPresent() ? first.get() : InetAddress.getLocalHost()).getHostAddress();
         } catch (IOException e) {
-            throw new UncheckedIOException("this machine has no address; set sync.registry.host", e);
+            throw new UncheckedIOException("cannot determine the address of this machine; set sync.registry.host", e);
         }
     }
 

@@ -11,17 +11,15 @@ import org.springframework.beans.factory.DisposableBean;
 import org.springframework.context.SmartLifecycle;
 
 /**
- * Registers the application while its context runs.
+ * Keeps the application registered while its context runs.
  *
- * <p>It begins after the web server, whose port is known then. When the context stops it is told first: callers are to go
- * elsewhere before the graceful shutdown of the web server (phase {@code DEFAULT_PHASE - 1024}) refuses them. The instance is
- * taken off the list as a bean, when the last request has been served, before the registry and the service are closed.
+ * <p>This bean starts after the web server, when the port is known. At shutdown, it drains the instance before the web
+ * server's graceful shutdown (phase {@code DEFAULT_PHASE - 1024}) starts to reject requests. It removes the instance on
+ * bean destruction, after the last request and before the registry and the service close.
  */
 final class OwnRegistration implements SyncOwnRegistration, SmartLifecycle, DisposableBean {
 
-    /*
-     * Threads. Those of the container, which does not start and stop at once; others only read.
-     */
+    /* Threads. The container never calls start and stop concurrently. Other threads only read. */
 
     static final int PHASE = SmartLifecycle.DEFAULT_PHASE - 512;
 
@@ -32,10 +30,10 @@ final class OwnRegistration implements SyncOwnRegistration, SmartLifecycle, Disp
     private volatile boolean running;
 
     /**
-     * The registration of an application.
+     * Creates the lifecycle bean.
      *
-     * @param instance describes the application; called when the web server is up
-     * @param participant looked up then, too, because it may depend on this bean
+     * @param instance describes the application; called after the web server has started
+     * @param participant resolved lazily, because the participant may depend on this bean
      */
     OwnRegistration(
             Supplier<ServiceInstance> instance,
@@ -48,16 +46,16 @@ final class OwnRegistration implements SyncOwnRegistration, SmartLifecycle, Disp
 
     @Override
     public Registration current() {
-        Registration known = registration;
-        if (known == null) {
-            throw new IllegalStateException("the application is registered when its web server is up");
+        Registration existing = registration;
+        if (existing == null) {
+            throw new IllegalStateException("the application is not registered until its web server has started");
         }
-        return known;
+        return existing;
     }
 
     @Override
     public void start() {
-        destroy(); // of a time before; the port may be another one
+        destroy(); // Close the registration from before a restart, because the port may have changed.
         participant.get().register(instance.get(), described -> registration = register.apply(described));
         running = true;
     }
@@ -72,9 +70,9 @@ final class OwnRegistration implements SyncOwnRegistration, SmartLifecycle, Disp
 
     @Override
     public void destroy() {
-        Registration known = registration;
-        if (known != null) {
-            known.close();
+        Registration existing = registration;
+        if (existing != null) {
+            existing.close();
         }
     }
 

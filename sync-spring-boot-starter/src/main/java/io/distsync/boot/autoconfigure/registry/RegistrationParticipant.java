@@ -6,7 +6,7 @@ import java.util.function.Consumer;
 /** Runs code before and after the application registers itself, and before and after it drains. */
 public interface RegistrationParticipant {
 
-    /** Registers and drains without more. */
+    /** Registers and drains without additional steps. */
     RegistrationParticipant NONE = new RegistrationParticipant() {
 
         @Override
@@ -21,17 +21,17 @@ public interface RegistrationParticipant {
     };
 
     /**
-     * Called when the web server is up. Must register the instance, which it may change before.
+     * Registers the instance, optionally after modifying it. Called after the web server has started.
      *
-     * @param instance as the properties describe it
-     * @param register registers an instance; to be called once
+     * @param instance the instance that the properties describe
+     * @param register performs the registration; must be called exactly once
      */
     void register(ServiceInstance instance, Consumer<ServiceInstance> register);
 
     /**
-     * Called when the application begins to stop. Must drain the instance.
+     * Drains the instance. Called when the application begins to stop.
      *
-     * @param drain sets the status {@code DRAINING}; to be called once
+     * @param drain sets the status to {@code DRAINING}; must be called exactly once
      */
     void drain(Runnable drain);
 }

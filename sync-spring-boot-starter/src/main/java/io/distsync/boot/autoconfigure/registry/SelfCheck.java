@@ -6,14 +6,14 @@ import java.net.InetAddress;
 import org.springframework.core.env.Environment;
 import org.springframework.util.StringUtils;
 
-/** The health check of the application's own registration. */
+/** Creates the health check for the application's registration. */
 final class SelfCheck {
 
     private SelfCheck() {}
 
     /**
-     * Checks at the address of the instance, unless the path is that of an Actuator endpoint and these have a server of their
-     * own: that address is not part of the registration.
+     * Returns a check of the given path at the instance's address. For an Actuator path on a separate management
+     * server, the check uses that server's address, which is not part of the registration.
      */
     static HealthCheck http(String path, Environment environment) {
         HealthCheck check = HealthCheck.http(path);
@@ -35,7 +35,10 @@ final class SelfCheck {
                 .withSecure(server.secure());
     }
 
-    /** Its port is often reached from this machine only. A certificate is for the name that others know. */
+    /**
+     * Defaults to loopback, because management ports are often reachable only locally. With TLS, defaults to the
+     * registered host, which matches the certificate.
+     */
     private static String host(WebServerAddress server, ServiceInstance instance) {
         if (server.host() != null) {
             return server.host();

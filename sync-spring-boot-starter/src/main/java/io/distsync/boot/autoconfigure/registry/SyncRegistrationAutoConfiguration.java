@@ -19,7 +19,7 @@ import org.springframework.boot.context.properties.EnableConfigurationProperties
 import org.springframework.context.annotation.Bean;
 import org.springframework.core.env.Environment;
 
-/** Auto-configuration of the application's own registration. The property of Spring Cloud switches it off, too. */
+/** Auto-configuration that registers the application. Spring Cloud's auto-registration property can also disable it. */
 @AutoConfiguration(after = SyncAutoConfiguration.class)
 @ConditionalOnBean({SyncRegistry.class, SyncProperties.class})
 @ConditionalOnFlag("sync.registry.register")
@@ -32,7 +32,7 @@ public final class SyncRegistrationAutoConfiguration {
     OwnRegistration syncOwnRegistration(
             SyncRegistry registry,
             SyncRegistrationProperties properties,
-            SyncProperties recipes,
+            SyncProperties syncProperties,
             Environment environment,
             ObjectProvider<HostAddress> address,
             ObjectProvider<RegistrationParticipant> participant) {
@@ -40,7 +40,7 @@ public final class SyncRegistrationAutoConfiguration {
         return new OwnRegistration(
                 () -> instance(
                         service, properties, environment, address.getIfAvailable(() -> HostAddress::ofThisMachine)),
-                instance -> register(registry, instance, properties.healthCheck(), recipes, environment),
+                instance -> register(registry, instance, properties.healthCheck(), syncProperties, environment),
                 () -> participant.getIfAvailable(() -> RegistrationParticipant.NONE));
     }
 
@@ -62,10 +62,10 @@ public final class SyncRegistrationAutoConfiguration {
         WebServerAddress server = WebServerAddress.ofApplication(environment);
         int port = properties.port() == null ? server.port() : properties.port();
         if (port != server.port()) {
-            server = WebServerAddress.NONE; // callers reach a proxy, or a port that is mapped
+            server = WebServerAddress.NONE; // Callers connect through a proxy or a mapped port.
         }
         String host = properties.host() == null ? server.host() : properties.host();
-        // All machines have the same loopback address, so it does not tell instances apart.
+        // A loopback address is the same on every machine, so it cannot identify an instance.
         boolean ambiguous = properties.host() == null && server.isLoopback();
         String machine = host == null || ambiguous ? address.find() : host;
         return ServiceInstance.of(service, host == null ? machine : host, port)
@@ -88,7 +88,7 @@ public final class SyncRegistrationAutoConfiguration {
             SyncRegistry registry,
             ServiceInstance instance,
             SyncRegistrationProperties.Check check,
-            SyncProperties recipes,
+            SyncProperties syncProperties,
             Environment environment) {
         if (check.path() == null) {
             return registry.register(instance);
@@ -96,7 +96,7 @@ public final class SyncRegistrationAutoConfiguration {
         return registry.register(
                 instance,
                 RegistrationOptions.defaults()
-                        .withLease(recipes.registry().lease())
+                        .withLease(syncProperties.registry().lease())
                         .withHealthCheck(
                                 SelfCheck.http(check.path(), environment),
                                 HealthCheckOptions.defaults().withInterval(check.interval())));

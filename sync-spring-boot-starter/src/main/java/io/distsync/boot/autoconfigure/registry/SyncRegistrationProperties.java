@@ -12,19 +12,19 @@ import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.context.properties.bind.DefaultValue;
 
 /**
- * What the application says of itself in the registry.
+ * Configuration properties for the application's registration.
  *
- * @param register Whether the application registers itself when its web server is up.
- * @param service Name of the service it is an instance of. If not set, spring.application.name.
- * @param id Tells it apart from the other instances. If not set, host and port; without a port, a random one at each start.
- * @param host Where it is reached. If not set, server.address, or else the first address of this machine that is not a
- *     loopback address.
- * @param port Where it is reached. From 0, which stands for none, to 65535. If not set, the port of the web server.
- * @param secure Whether it is reached by TLS. If the web server itself uses TLS, always.
- * @param weight Share of the calls it gets, relative to the others. From 0 to 1000.
- * @param pool Part of the service that it belongs to.
- * @param zone Where it runs.
- * @param metadata Whatever else callers are to know.
+ * @param register Whether to register the application after its web server has started.
+ * @param service Name of the service. Defaults to spring.application.name.
+ * @param id Unique id of this instance. Defaults to host:port, or to a new random id at each startup if there is no
+ *     port.
+ * @param host Host to register. Defaults to server.address, or else to the first non-loopback address of this machine.
+ * @param port Port to register. From 0 (no port) to 65535. Defaults to the port of the web server.
+ * @param secure Whether callers must use TLS. Always true if the registered web server uses TLS.
+ * @param weight Share of calls that this instance receives, relative to other instances. From 0 to 1000.
+ * @param pool Pool of instances within the service that this instance belongs to.
+ * @param zone Zone in which this instance runs.
+ * @param metadata Additional key-value pairs to publish to callers.
  */
 @ConfigurationProperties("sync.registry")
 public record SyncRegistrationProperties(
@@ -56,23 +56,23 @@ public record SyncRegistrationProperties(
     }
 
     /**
-     * The health check.
+     * Health check properties.
      *
-     * @param path Path at which the application checks itself, such as /actuator/health/readiness; it is up while it is
-     *     answered with 2xx. If not set, it is not checked.
-     * @param interval Time between two checks. From 10ms to 1d.
+     * @param path HTTP path at which the application checks itself, such as /actuator/health/readiness. The instance is
+     *     up while the response status is 2xx. If not set, the check is disabled.
+     * @param interval Interval between checks. From 10ms to 1d.
      */
     public record Check(
             @Nullable String path, @DefaultValue("10s") Duration interval) {
 
-        private static final Duration SHORTEST = Duration.ofMillis(10);
-        private static final Duration LONGEST = Duration.ofDays(1);
+        private static final Duration MIN_INTERVAL = Duration.ofMillis(10);
+        private static final Duration MAX_INTERVAL = Duration.ofDays(1);
 
         public Check {
             if (path != null) {
                 requirePath(path);
             }
-            if (interval.compareTo(SHORTEST) < 0 || interval.compareTo(LONGEST) > 0) {
+            if (interval.compareTo(MIN_INTERVAL) < 0 || interval.compareTo(MAX_INTERVAL) > 0) {
                 throw new InvalidSyncPropertyException(
                         "sync.registry.health-check.interval", interval.toMillis() + "ms", "must be from 10ms to 1d");
             }

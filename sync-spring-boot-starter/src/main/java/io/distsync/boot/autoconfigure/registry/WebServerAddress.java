@@ -11,52 +11,52 @@ import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.core.env.Environment;
 
 /**
- * Where a web server of this application listens, by its properties. Complete when the server is up. The types of Spring Boot's
- * web servers are not used here, because applications without one do not have them.
+ * The address of one of the application's web servers, read from the environment after the server has started. This
+ * record avoids Spring Boot's web server types, because they may be missing from the class path.
  *
- * @param host as configured; {@code null} if it listens on all addresses of this machine
- * @param port 0 if there is no such server
- * @param secure whether it uses TLS
+ * @param host the configured host, or {@code null} if the server listens on all addresses
+ * @param port the port, or 0 if the server does not exist
+ * @param secure whether the server uses TLS
  */
 record WebServerAddress(@Nullable String host, int port, boolean secure) {
 
     static final WebServerAddress NONE = new WebServerAddress(null, 0, false);
 
-    /** The server of the application itself. */
+    /** Returns the address of the main web server. */
     static WebServerAddress ofApplication(Environment environment) {
         return read(environment, "local.server.port", "server", NONE);
     }
 
-    /** The server of the Actuator's endpoints; that of the application if they have none of their own. */
+    /** Returns the address of the management server, or of the main server if there is no separate management port. */
     static WebServerAddress ofManagement(Environment environment) {
         WebServerAddress application = ofApplication(environment);
         WebServerAddress management = read(environment, "local.management.port", "management.server", application);
         return management.port == application.port ? application : management;
     }
 
-    /** @param otherwise what holds if there is no such server, and its TLS if there are no properties for that */
+    /** @param fallback the result if the server does not exist; also provides the default TLS setting */
     private static WebServerAddress read(
-            Environment environment, String portProperty, String prefix, WebServerAddress otherwise) {
+            Environment environment, String portProperty, String prefix, WebServerAddress fallback) {
         int port = Objects.requireNonNull(environment.getProperty(portProperty, Integer.class, 0));
         if (port == 0) {
-            return otherwise;
+            return fallback;
         }
         Binder binder = Binder.get(environment);
         String host = binder.bind(prefix + ".address", String.class).orElse("").trim();
-        boolean any = host.isEmpty() || is(host, InetAddress::isAnyLocalAddress);
+        boolean wildcard = host.isEmpty() || resolvesTo(host, InetAddress::isAnyLocalAddress);
         boolean tls = binder.bind(prefix + ".ssl", Bindable.mapOf(String.class, Object.class))
                 .isBound();
         return new WebServerAddress(
-                any ? null : host,
+                wildcard ? null : host,
                 port,
-                tls ? binder.bind(prefix + ".ssl.enabled", Boolean.class).orElse(true) : otherwise.secure);
+                tls ? binder.bind(prefix + ".ssl.enabled", Boolean.class).orElse(true) : fallback.secure);
     }
 
     boolean isLoopback() {
-        return host != null && is(host, InetAddress::isLoopbackAddress);
+        return host != null && resolvesTo(host, InetAddress::isLoopbackAddress);
     }
 
-    private static boolean is(String host, Predicate<InetAddress> kind) {
+    private static boolean resolvesTo(String host, Predicate<InetAddress> kind) {
         try {
             return Arrays.stream(InetAddress.getAllByName(host)).allMatch(kind);
         } catch (UnknownHostException e) {

@@ -1,4 +1,4 @@
-/** The application as an instance of a service in the registry. */
+/** Automatic registration of the application in the service registry. */
 @NullMarked
 package io.distsync.boot.autoconfigure.registry;
 

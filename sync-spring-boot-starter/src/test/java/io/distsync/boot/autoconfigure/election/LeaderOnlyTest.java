@@ -122,7 +122,7 @@ class LeaderOnlyTest {
                 assertThat(other.later()).isCompletedWithValue(null);
                 assertThatThrownBy(other::refused)
                         .isInstanceOf(NotLeaderException.class)
-                        .hasMessageContaining("does not lead 'importer'")
+                        .hasMessageContaining("is not the leader of 'importer'")
                         .hasMessageContaining("Importer.refused() was not called");
                 assertThat(other.refusedLater())
                         .failsWithin(LONG)

@@ -146,7 +146,7 @@ class LocksAndTransactionsTest {
             });
         });
         assertThat(output)
-                .contains("lock 'x' was lost while the transaction around")
+                .contains("Lock 'x' was lost while the transaction around")
                 .contains("Ledger.book() was running");
     }
 

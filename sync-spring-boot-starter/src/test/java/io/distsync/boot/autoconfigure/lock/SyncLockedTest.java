@@ -118,7 +118,7 @@ class SyncLockedTest {
             shop.atLeast("nightly report");
             assertThatThrownBy(() -> shop.atLeast("nightly report"))
                     .isInstanceOf(LockNotAcquiredException.class)
-                    .hasMessageContaining("lock 'nightly report' counts as busy");
+                    .hasMessageContaining("lock 'nightly report' is busy until");
             shop.atLeast("nightly  report");
         });
     }
@@ -138,7 +138,7 @@ class SyncLockedTest {
                 "x",
                 shop -> assertThatThrownBy(() -> shop.impatient("x"))
                         .isInstanceOf(LockNotAcquiredException.class)
-                        .hasMessageContaining("lock 'x' was taken")
+                        .hasMessageContaining("lock 'x' was not acquired within")
                         .hasMessageContaining("Shop.impatient(String) was not called"));
     }
 
@@ -266,7 +266,7 @@ class SyncLockedTest {
             assertThat(FencingToken.parse(token).revision()).isPositive();
             assertThatThrownBy(outside)
                     .isInstanceOf(IllegalStateException.class)
-                    .hasMessageContaining("in no @SyncLocked method");
+                    .hasMessageContaining("not in a @SyncLocked method");
         });
     }
 
@@ -345,7 +345,7 @@ class SyncLockedTest {
             shop.atLeastOrThrow();
             assertThatThrownBy(shop::atLeastOrThrow)
                     .isInstanceOf(LockNotAcquiredException.class)
-                    .hasMessageContaining("lock 'y' counts as busy for a minimal time, which is not waited for")
+                    .hasMessageContaining("lock 'y' is busy until its minimum hold time (atLeastFor) elapses")
                     .hasMessageContaining("Shop.atLeastOrThrow() was not called");
         });
     }
@@ -774,7 +774,7 @@ class SyncLockedTest {
 
         @Override
         public String get() {
-            return "there is no #idd among the parameters of run";
+            return "variable #idd is not a parameter of run";
         }
     }
 
@@ -807,7 +807,7 @@ class SyncLockedTest {
 
         @Override
         public String get() {
-            return "has lease = '99ms', which cannot be used: the lease must be from";
+            return "has lease = '99ms', which is invalid: the lease must be from";
         }
     }
 
@@ -855,7 +855,7 @@ class SyncLockedTest {
 
         @Override
         public String get() {
-            return "returns Mono, and it cannot be told";
+            return "returns Mono, which is an unsupported asynchronous type";
         }
     }
 
@@ -868,7 +868,7 @@ class SyncLockedTest {
 
         @Override
         public String get() {
-            return "returns Publisher, and it cannot be told";
+            return "returns Publisher, which is an unsupported asynchronous type";
         }
     }
 
@@ -881,7 +881,7 @@ class SyncLockedTest {
 
         @Override
         public String get() {
-            return "returns Future, and it cannot be told";
+            return "returns Future, which is an unsupported asynchronous type";
         }
     }
 

@@ -112,7 +112,7 @@ class MetersTest {
         assertThat(SyncTag.TOPIC.of("anything")).isEqualTo(Tag.of("topic", "anything"));
         assertThatThrownBy(() -> SyncTag.UPDATE_OUTCOME.of("lost"))
                 .isInstanceOf(IllegalArgumentException.class)
-                .hasMessage("outcome is one of [applied, not_applied, unknown], not lost");
+                .hasMessage("outcome must be one of [applied, not_applied, unknown], not lost");
     }
 
     private static void assertIs(SyncMeter documented, Meter.Id registered) {

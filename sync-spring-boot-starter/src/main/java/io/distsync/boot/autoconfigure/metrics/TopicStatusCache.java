@@ -16,52 +16,48 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the gauges read: the service's status, added up by tag. One scrape reads many gauges, so a status serves all of
- * them for a moment.
+ * Aggregates the service status by topic tag for the gauges. One scrape reads many gauges, so the result is cached
+ * briefly.
  */
-final class FeedView {
+final class TopicStatusCache {
 
-    private static final long FRESH_NANOS = Duration.ofMillis(100).toNanos();
-    private static final Sum NOTHING = new Sum();
+    private static final long TTL_NANOS = Duration.ofMillis(100).toNanos();
+    private static final Aggregate EMPTY = new Aggregate();
 
     private final Supplier<SyncService> service;
     private final TimeSource time;
     private final UnaryOperator<String> tagOf;
-    private @Nullable Map<String, Sum> sums;
+    private @Nullable Map<String, Aggregate> aggregates;
     private long takenAtNanos;
 
-    /**
-     * A view of the service.
-     *
-     * @param tagOf the tag of a topic
-     */
-    FeedView(Supplier<SyncService> service, TimeSource time, UnaryOperator<String> tagOf) {
+    /** @param tagOf maps a topic name to its tag value */
+    TopicStatusCache(Supplier<SyncService> service, TimeSource time, UnaryOperator<String> tagOf) {
         this.service = service;
         this.time = time;
         this.tagOf = tagOf;
     }
 
-    synchronized Sum of(String tag) {
-        Map<String, Sum> known = sums;
+    synchronized Aggregate of(String tag) {
+        Map<String, Aggregate> cached = aggregates;
         long now = time.nanos();
-        if (known == null || now - takenAtNanos >= FRESH_NANOS) {
-            known = addUp(service.get().status(), time.instant());
-            sums = known;
+        if (cached == null || now - takenAtNanos >= TTL_NANOS) {
+            cached = aggregate(service.get().status(), time.instant());
+            aggregates = cached;
             takenAtNanos = now;
         }
-        return known.getOrDefault(tag, NOTHING);
+        return cached.getOrDefault(tag, EMPTY);
     }
 
-    private Map<String, Sum> addUp(SyncStatus status, Instant now) {
-        Map<String, Sum> byTag = new HashMap<>();
+    private Map<String, Aggregate> aggregate(SyncStatus status, Instant now) {
+        Map<String, Aggregate> byTag = new HashMap<>();
         status.topics()
-                .forEach(topic -> byTag.computeIfAbsent(tagOf.apply(topic.name()), tag -> new Sum())
+                .forEach(topic -> byTag.computeIfAbsent(tagOf.apply(topic.name()), tag -> new Aggregate())
                         .add(topic, now));
         return byTag;
     }
 
-    /** The topics of one tag. */
-    static final class Sum {
+    /** The aggregated status of the topics that share a tag value. */
+    static final class Aggregate {
 
         private final Map<FeedState, Integer> states = new EnumMap<>(FeedState.class);
         private long pending;
@@ -87,7 +83,7 @@ final class FeedView {
             return lag;
         }
 
-        /** Not a number if none of the topics is followed. */
+        /** Returns the age of the oldest view, or NaN if no topic has a view. */
         double ageSeconds() {
             return ageSeconds;
         }
