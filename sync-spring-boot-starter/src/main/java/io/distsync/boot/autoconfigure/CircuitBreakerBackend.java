@@ -181,6 +181,8 @@ final class CircuitBreakerBackend implements SyncBackend {
     }
 
     @Override
+    @Deprecated
+    @SuppressWarnings({"deprecation", "InlineMeSuggester"})
     public @Nullable Version foresee(Version head, Commit commit, int mutation) {
         return backend.foresee(head, commit, mutation);
     }

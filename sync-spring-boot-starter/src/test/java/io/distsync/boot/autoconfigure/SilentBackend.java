@@ -89,6 +89,8 @@ public final class SilentBackend implements SyncBackend {
     }
 
     @Override
+    @Deprecated
+    @SuppressWarnings({"deprecation", "InlineMeSuggester"})
     public @Nullable Version foresee(Version head, Commit commit, int mutation) {
         return store.foresee(head, commit, mutation);
     }
