@@ -1,7 +1,6 @@
 package io.distsync.boot.autoconfigure;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.distsync.Delivery;
@@ -9,45 +8,16 @@ import io.distsync.SyncService;
 import io.distsync.SyncStatus;
 import io.distsync.Topic;
 import io.distsync.Versioned;
-import io.distsync.boot.ErrorHandling;
 import io.distsync.boot.SyncListener;
-import io.distsync.boot.SyncListenerErrorHandler;
-import io.distsync.boot.SyncListenerRegistry;
 import io.distsync.version.Version;
-import java.lang.annotation.Retention;
-import java.lang.annotation.RetentionPolicy;
-import java.time.Duration;
-import java.util.ArrayList;
-import java.util.List;
-import java.util.concurrent.BlockingQueue;
-import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicInteger;
-import org.aopalliance.intercept.MethodInterceptor;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
-import org.springframework.aop.framework.ProxyFactory;
-import org.springframework.aop.support.AopUtils;
-import org.springframework.beans.factory.annotation.Autowired;
-import org.springframework.beans.factory.config.BeanPostProcessor;
-import org.springframework.boot.autoconfigure.AutoConfigurations;
-import org.springframework.boot.test.context.assertj.AssertableApplicationContext;
-import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
-import org.springframework.context.annotation.Lazy;
-import org.springframework.context.annotation.Scope;
-import org.springframework.core.annotation.AliasFor;
 import org.springframework.stereotype.Component;
 
-class SyncListenerTest {
-
-    private static final Duration BOUND = Duration.ofSeconds(20);
-
-    private final ApplicationContextRunner runner = new ApplicationContextRunner()
-            .withConfiguration(AutoConfigurations.of(SyncAutoConfiguration.class, SyncListenerAutoConfiguration.class))
-            .withBean(Heard.class);
+/** Tests topic resolution and the values that {@link SyncListener} methods receive. */
+class SyncListenerTest extends AbstractSyncListenerTest {
 
     @Test
     void methodIsToldEveryChangeInOrder() {
@@ -156,81 +126,6 @@ class SyncListenerTest {
     }
 
     @Test
-    void privateStaticAndInheritedMethodsAreTold() {
-        runner.withUserConfiguration(Inheriting.class).run(context -> {
-            send(context, 1);
-            await().atMost(BOUND).until(() -> heard(context).size() == 2);
-            assertThat(heard(context).all()).containsExactlyInAnyOrder("private 1", "inherited 1");
-        });
-    }
-
-    @Test
-    void inheritedMethodOfAGenericClassKnowsItsState() {
-        runner.withUserConfiguration(Concrete.class).run(context -> {
-            send(context, 1);
-            assertThat(heard(context).next()).isEqualTo("generic 1");
-        });
-    }
-
-    @Test
-    void annotationMayBeComposed() {
-        runner.withUserConfiguration(Composed.class).run(context -> {
-            send(context, 1);
-            assertThat(heard(context).next()).isEqualTo("composed 1");
-            assertThat(registry(context).ids()).containsExactly("my-id");
-        });
-    }
-
-    @Test
-    void methodOfAConfigurationClassIsTold() {
-        runner.withUserConfiguration(Full.class).run(context -> {
-            send(context, 1);
-            assertThat(heard(context).next()).isEqualTo("configuration 1");
-        });
-    }
-
-    @Test
-    void aspectsApplyToAClassProxy() {
-        runner.withUserConfiguration(Proxies.class, Proxied.class).run(context -> {
-            assertThat(AopUtils.isCglibProxy(context.getBean(Proxied.class))).isTrue();
-            send(context, 1);
-            await().atMost(BOUND).until(() -> heard(context).size() == 3);
-            assertThat(heard(context).all()).containsExactlyInAnyOrder("package 1", "private 1", "final 1");
-            assertThat(context.getBean(Intercepted.class).names).containsExactly("ofPackage");
-        });
-    }
-
-    @Test
-    void aspectsApplyToAnInterfaceProxy() {
-        runner.withUserConfiguration(Proxies.class, ProxiedByInterface.class).run(context -> {
-            send(context, 1);
-            await().atMost(BOUND).until(() -> heard(context).size() == 2);
-            assertThat(heard(context).all()).containsExactlyInAnyOrder("interface 1", "class 1");
-            assertThat(context.getBean(Intercepted.class).names).containsExactly("ofInterface");
-        });
-    }
-
-    @Test
-    void lazyBeanIsCreatedByTheFirstCall() {
-        runner.withUserConfiguration(LazyOne.class).run(context -> {
-            assertThat(context.getBeanFactory().containsSingleton("syncListenerTest.LazyOne"))
-                    .isFalse();
-            send(context, 1);
-            assertThat(heard(context).next()).isEqualTo("lazy 1");
-        });
-    }
-
-    @Test
-    void prototypeIsCreatedForEachCall() {
-        runner.withUserConfiguration(PrototypeOne.class).run(context -> {
-            send(context, 1);
-            send(context, 2);
-            assertThat(heard(context).next()).isNotEqualTo(heard(context).next());
-            assertThat(registry(context).ids()).hasSize(1);
-        });
-    }
-
-    @Test
     void deliveryReachesTheService() {
         runner.withUserConfiguration(LatestOnly.class).run(context -> {
             SyncStatus.TopicStatus status = service(context).status().topics().get(0);
@@ -239,60 +134,6 @@ class SyncListenerTest {
                     .satisfies(it -> assertThat(it.delivery()).isEqualTo(Delivery.LATEST))
                     .satisfies(it -> assertThat(it.name()).isEqualTo("latest-only"));
         });
-    }
-
-    @Test
-    void failureIsSkippedByDefault() {
-        runner.withUserConfiguration(FailsOnOdd.class).run(context -> {
-            send(context, 1);
-            send(context, 2);
-            assertThat(heard(context).next()).isEqualTo("heard 2");
-            assertThat(registry(context).isRunning("fails")).isTrue();
-        });
-    }
-
-    @Test
-    void failureStopsAListenerThatAsksForIt() {
-        runner.withUserConfiguration(StopsOnFailure.class).run(context -> {
-            send(context, 2);
-            assertThat(heard(context).next()).isEqualTo("heard 2");
-            send(context, 3);
-            await().atMost(BOUND).until(() -> !registry(context).isRunning("stops"));
-            send(context, 4);
-            registry(context).start("stops");
-            assertThat(heard(context).next()).isEqualTo("heard 4");
-        });
-    }
-
-    @Test
-    void errorHandlerDecides() {
-        runner.withUserConfiguration(WithErrorHandler.class)
-                .withBean("decide", SyncListenerErrorHandler.class, () -> (id, error) -> {
-                    assertThat(id).isEqualTo("handled");
-                    return "3".equals(error.getMessage())
-                            ? ErrorHandling.STOP_LISTENER
-                            : ErrorHandling.LOG_AND_CONTINUE;
-                })
-                .run(context -> {
-                    send(context, 1);
-                    send(context, 2);
-                    assertThat(heard(context).next()).isEqualTo("heard 2");
-                    send(context, 3);
-                    await().atMost(BOUND).until(() -> !registry(context).isRunning("handled"));
-                });
-    }
-
-    @Test
-    void failingErrorHandlerChangesNothing() {
-        runner.withUserConfiguration(WithErrorHandler.class)
-                .withBean("decide", SyncListenerErrorHandler.class, () -> (id, error) -> {
-                    throw new IllegalStateException("handler");
-                })
-                .run(context -> {
-                    send(context, 1);
-                    send(context, 2);
-                    assertThat(heard(context).next()).isEqualTo("heard 2");
-                });
     }
 
     @Test
@@ -307,81 +148,6 @@ class SyncListenerTest {
                                     .counter()
                             == 10);
         });
-    }
-
-    @Test
-    void listenerStartsByHandIfItAsksForIt() {
-        runner.withUserConfiguration(ByHand.class)
-                .withPropertyValues("auto=false")
-                .run(context -> {
-                    assertThat(registry(context).isRunning("by-hand")).isFalse();
-                    send(context, 1);
-                    registry(context).start("by-hand");
-                    assertThat(heard(context).next()).isEqualTo("by hand 1");
-                    registry(context).stop("by-hand");
-                    assertThat(registry(context).isRunning("by-hand")).isFalse();
-                    send(context, 2);
-                    assertThat(heard(context).size()).isZero();
-                });
-    }
-
-    @Test
-    void listenerMayStopItself() {
-        runner.withUserConfiguration(StopsItself.class).run(context -> {
-            send(context, 1);
-            await().atMost(BOUND).until(() -> !registry(context).isRunning("self"));
-            assertThat(heard(context).next()).isEqualTo("heard 1");
-        });
-    }
-
-    @Test
-    void unknownIdIsRefused() {
-        runner.withUserConfiguration(ByHand.class)
-                .withPropertyValues("auto=true")
-                .run(context -> assertThatThrownBy(() -> registry(context).start("nobody"))
-                        .isInstanceOf(IllegalArgumentException.class)
-                        .hasMessageContaining("'nobody'")
-                        .hasMessageContaining("by-hand"));
-    }
-
-    private static SyncService service(AssertableApplicationContext context) {
-        return context.getBean(SyncService.class);
-    }
-
-    private static SyncListenerRegistry registry(AssertableApplicationContext context) {
-        return context.getBean(SyncListenerRegistry.class);
-    }
-
-    private static Heard heard(AssertableApplicationContext context) {
-        return context.getBean(Heard.class);
-    }
-
-    private static Versioned<AppState> send(AssertableApplicationContext context, long counter) {
-        return service(context).send(AppState.class, new AppState(counter, ""));
-    }
-
-    /** What the listeners were told. */
-    static class Heard {
-
-        private final BlockingQueue<Object> queue = new LinkedBlockingQueue<>();
-
-        void add(Object what) {
-            queue.add(what);
-        }
-
-        Object next() throws InterruptedException {
-            Object next = queue.poll(BOUND.toSeconds(), TimeUnit.SECONDS);
-            assertThat(next).as("a delivery").isNotNull();
-            return next;
-        }
-
-        int size() {
-            return queue.size();
-        }
-
-        List<Object> all() {
-            return new ArrayList<>(queue);
-        }
     }
 
     @Component
@@ -476,40 +242,6 @@ class SyncListenerTest {
     }
 
     @Component
-    record FailsOnOdd(Heard heard) {
-
-        @SyncListener(id = "fails")
-        void listen(AppState state) {
-            failOnOdd(heard, state);
-        }
-    }
-
-    @Component
-    record StopsOnFailure(Heard heard) {
-
-        @SyncListener(id = "stops", errorHandling = ErrorHandling.STOP_LISTENER)
-        void listen(AppState state) {
-            failOnOdd(heard, state);
-        }
-    }
-
-    @Component
-    record WithErrorHandler(Heard heard) {
-
-        @SyncListener(id = "handled", errorHandler = "decide")
-        void listen(AppState state) {
-            failOnOdd(heard, state);
-        }
-    }
-
-    private static void failOnOdd(Heard heard, AppState state) {
-        if (state.counter() % 2 == 1) {
-            throw new IllegalStateException(String.valueOf(state.counter()));
-        }
-        heard.add("heard " + state.counter());
-    }
-
-    @Component
     record CountsToTen(SyncService service) {
 
         @SyncListener
@@ -520,25 +252,6 @@ class SyncListenerTest {
         }
     }
 
-    @Component
-    record ByHand(Heard heard) {
-
-        @SyncListener(id = "by-hand", autoStartup = "${auto}")
-        void listen(AppState state) {
-            heard.add("by hand " + state.counter());
-        }
-    }
-
-    @Component
-    record StopsItself(Heard heard, @Lazy SyncListenerRegistry registry) {
-
-        @SyncListener(id = "self")
-        void listen(AppState state) {
-            heard.add("heard " + state.counter());
-            registry.stop("self");
-        }
-    }
-
     @Configuration(proxyBeanMethods = false)
     static class SendsBeforeStart {
 
@@ -546,210 +259,6 @@ class SyncListenerTest {
         String sent(SyncService service) {
             service.send(AppState.class, new AppState(42, "before"));
             return "sent";
-        }
-    }
-
-    @Configuration
-    static class Full {
-
-        private final Heard heard;
-
-        Full(Heard heard) {
-            this.heard = heard;
-        }
-
-        @SyncListener
-        void listen(AppState state) {
-            heard.add("configuration " + state.counter());
-        }
-    }
-
-    abstract static class Parent {
-
-        abstract Heard heard();
-
-        @SyncListener
-        void inherited(AppState state) {
-            heard().add("inherited " + state.counter());
-        }
-    }
-
-    @Component
-    static class Inheriting extends Parent {
-
-        private final Heard heard;
-
-        Inheriting(Heard heard) {
-            this.heard = heard;
-        }
-
-        @Override
-        Heard heard() {
-            return heard;
-        }
-
-        @SyncListener
-        @SuppressWarnings("UnusedMethod")
-        private void hidden(AppState state) {
-            heard.add("private " + state.counter());
-        }
-    }
-
-    abstract static class Generic<T> {
-
-        @SyncListener
-        void listen(T state) {
-            heard(state);
-        }
-
-        abstract void heard(T state);
-    }
-
-    @Component
-    static class Concrete extends Generic<AppState> {
-
-        private final Heard heard;
-
-        Concrete(Heard heard) {
-            this.heard = heard;
-        }
-
-        @Override
-        void heard(AppState state) {
-            heard.add("generic " + state.counter());
-        }
-    }
-
-    @Retention(RetentionPolicy.RUNTIME)
-    @SyncListener
-    @interface MyListener {
-
-        @AliasFor(annotation = SyncListener.class, attribute = "id")
-        String name();
-    }
-
-    @Component
-    record Composed(Heard heard) {
-
-        @MyListener(name = "my-id")
-        void listen(AppState state) {
-            heard.add("composed " + state.counter());
-        }
-    }
-
-    @Component
-    @Lazy
-    record LazyOne(Heard heard) {
-
-        @SyncListener
-        void listen(AppState state) {
-            heard.add("lazy " + state.counter());
-        }
-    }
-
-    @Component
-    @Scope("prototype")
-    static class PrototypeOne {
-
-        private static final AtomicInteger CREATED = new AtomicInteger();
-
-        private final Heard heard;
-        private final int number = CREATED.incrementAndGet();
-
-        PrototypeOne(Heard heard) {
-            this.heard = heard;
-        }
-
-        @SyncListener
-        void listen(AppState state) {
-            heard.add("instance " + number);
-        }
-    }
-
-    @Component
-    static class Proxied {
-
-        private Heard heard;
-
-        @Autowired
-        void use(Heard it) {
-            heard = it;
-        }
-
-        @SyncListener
-        void ofPackage(AppState state) {
-            heard.add("package " + state.counter());
-        }
-
-        @SyncListener
-        @SuppressWarnings("UnusedMethod")
-        private void ofPrivate(AppState state) {
-            heard.add("private " + state.counter());
-        }
-
-        @SyncListener
-        public final void ofFinal(AppState state) {
-            heard.add("final " + state.counter());
-        }
-    }
-
-    interface Listening {
-
-        void ofInterface(AppState state);
-    }
-
-    @Component
-    static class ProxiedByInterface implements Listening {
-
-        private final Heard heard;
-
-        ProxiedByInterface(Heard heard) {
-            this.heard = heard;
-        }
-
-        @Override
-        @SyncListener
-        public void ofInterface(AppState state) {
-            heard.add("interface " + state.counter());
-        }
-
-        @SyncListener
-        void ofClass(AppState state) {
-            heard.add("class " + state.counter());
-        }
-    }
-
-    static class Intercepted {
-
-        private final List<String> names = new CopyOnWriteArrayList<>();
-    }
-
-    /** Puts an aspect around the beans above, as an auto-proxy creator would. */
-    @Configuration(proxyBeanMethods = false)
-    static class Proxies {
-
-        @Bean
-        static Intercepted intercepted() {
-            return new Intercepted();
-        }
-
-        @Bean
-        static BeanPostProcessor proxying(Intercepted intercepted) {
-            return new BeanPostProcessor() {
-                @Override
-                public Object postProcessAfterInitialization(Object bean, String beanName) {
-                    if (!(bean instanceof Proxied || bean instanceof ProxiedByInterface)) {
-                        return bean;
-                    }
-                    ProxyFactory factory = new ProxyFactory(bean);
-                    factory.setProxyTargetClass(bean instanceof Proxied);
-                    factory.addAdvice((MethodInterceptor) invocation -> {
-                        intercepted.names.add(invocation.getMethod().getName());
-                        return invocation.proceed();
-                    });
-                    return factory.getProxy();
-                }
-            };
         }
     }
 }

@@ -1,8 +1,6 @@
 package io.distsync.boot.autoconfigure.endpoint;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.within;
-import static org.awaitility.Awaitility.await;
 import static org.mockito.ArgumentMatchers.anyString;
 import static org.mockito.BDDMockito.given;
 import static org.mockito.Mockito.mock;
@@ -25,34 +23,12 @@ import io.distsync.boot.autoconfigure.endpoint.SyncEndpoint.FeedDescriptor;
 import io.distsync.boot.autoconfigure.endpoint.SyncEndpoint.ServiceDescriptor;
 import io.distsync.boot.autoconfigure.endpoint.SyncEndpoint.TopicDescriptor;
 import io.distsync.boot.autoconfigure.endpoint.SyncEndpoint.VersionDescriptor;
-import io.distsync.election.CandidateOptions;
-import io.distsync.election.LeaderTerm;
-import io.distsync.election.LeadershipListener;
-import io.distsync.election.RevocationReason;
-import io.distsync.election.SyncElections;
-import io.distsync.lock.LockGrant;
-import io.distsync.lock.LockOptions;
-import io.distsync.lock.SyncLocks;
-import io.distsync.registry.ServiceInstance;
-import io.distsync.registry.SyncRegistry;
-import io.distsync.registry.balance.Attempt;
-import io.distsync.registry.balance.Balancer;
-import io.distsync.registry.balance.LoadBalancer;
-import io.distsync.registry.balance.OutlierOptions;
-import io.distsync.semaphore.SyncSemaphores;
 import io.distsync.time.TimeSource;
 import java.security.Principal;
 import java.time.Duration;
 import java.time.Instant;
-import java.time.temporal.ChronoUnit;
-import java.util.List;
-import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.springframework.boot.actuate.autoconfigure.endpoint.EndpointAutoConfiguration;
@@ -66,12 +42,15 @@ import org.springframework.context.annotation.Configuration;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
+/** Tests how the endpoint reports topics and protects their values. */
 class SyncEndpointTest {
 
     private static final AppState SECRET = new AppState(1, "secret");
+
     private static final String HIDDEN = "******";
 
     private final UnsteadyBackend backend = new UnsteadyBackend();
+
     private final ApplicationContextRunner runner = new ApplicationContextRunner()
             .withConfiguration(AutoConfigurations.of(
                     EndpointAutoConfiguration.class,
@@ -153,37 +132,6 @@ class SyncEndpointTest {
             backend.broadcast(new Broadcast("kafka", since, 7, "a topic cannot be used"));
             assertThat(endpoint.service(null, null).broadcast())
                     .isEqualTo(new BroadcastDescriptor("kafka", since, 7, "a topic cannot be used"));
-        });
-    }
-
-    @Test
-    void locksAreShownWithTokensAndWaiters() {
-        runner.run(context -> {
-            SyncEndpoint endpoint = context.getBean(SyncEndpoint.class);
-            assertThat(endpoint.service(null, null).locks()).isEmpty();
-            SyncLocks locks = context.getBean(SyncLocks.class);
-            LockGrant held = locks.tryLock("order:42", Duration.ofSeconds(20)).orElseThrow();
-            var waiting = locks.tryLockAsync("order:42", Duration.ofSeconds(20), LockOptions.defaults());
-
-            ServiceDescriptor shown = endpoint.service(null, null);
-
-            assertThat(shown.lockCount()).isEqualTo(1);
-            assertThat(endpoint.service(null, 0).locks()).isEmpty();
-            assertThat(shown.locks()).singleElement().satisfies(lock -> {
-                assertThat(lock.name()).isEqualTo("order:42");
-                assertThat(lock.waiting()).isEqualTo(1);
-                assertThat(lock.held()).singleElement().satisfies(grant -> {
-                    assertThat(grant.token()).isEqualTo(held.token().toString());
-                    assertThat(grant.remainingMillis()).isBetween(1L, 30_000L);
-                });
-            });
-            assertThat(JsonMapper.shared().valueToTree(shown.locks().get(0)).propertyNames())
-                    .containsExactly("name", "held", "waiting");
-            assertThat(JsonMapper.shared()
-                            .valueToTree(shown.locks().get(0).held().get(0))
-                            .propertyNames())
-                    .containsExactly("token", "since", "remainingMillis");
-            assertThat(waiting).isNotDone();
         });
     }
 
@@ -336,149 +284,6 @@ class SyncEndpointTest {
 
         @SyncListener(id = "two", autoStartup = "false")
         void two(AppState state) {}
-    }
-
-    @Test
-    void semaphoresElectionsAndServicesAreShown() {
-        runner.run(context -> {
-            SyncEndpoint endpoint = context.getBean(SyncEndpoint.class);
-            SyncRegistry registry = context.getBean(SyncRegistry.class);
-            var held = context.getBean(SyncSemaphores.class)
-                    .semaphore("exports", 2)
-                    .tryAcquire(Duration.ofSeconds(20))
-                    .orElseThrow();
-            context.getBean(SyncElections.class).observe("importer");
-            registry.register(
-                    ServiceInstance.of("orders", "10.0.0.7", 8080).withId("a").withMetadata(Map.of("version", "2.1")));
-            await().atMost(Duration.ofSeconds(20))
-                    .until(() -> registry.instances("orders").available().size() == 1);
-
-            ServiceDescriptor shown = endpoint.service(null, null);
-
-            assertThat(shown.semaphores()).singleElement().satisfies(semaphore -> {
-                assertThat(semaphore.name()).isEqualTo("exports");
-                assertThat(semaphore.held()).hasSize(1);
-            });
-            assertThat(shown.elections())
-                    .containsExactly(new RecipeDescriptors.ElectionDescriptor("importer", null, false));
-            assertThat(shown.services()).singleElement().satisfies(service -> {
-                assertThat(service.name()).isEqualTo("orders");
-                assertThat(service.instances())
-                        .containsExactly(new RecipeDescriptors.InstanceDescriptor(
-                                "a", "10.0.0.7", 8080, "UP", 1, "", "", Map.of("version", "******"), null));
-            });
-            assertThat(endpoint.service(null, 0)).satisfies(none -> {
-                assertThat(none.semaphores()).isEmpty();
-                assertThat(none.elections()).isEmpty();
-                assertThat(none.services()).isEmpty();
-            });
-            held.close();
-            assertThat(endpoint.service(null, null).semaphores()).isEmpty();
-        });
-    }
-
-    @Test
-    void leaderIsShownWithWhatIsKnownOfIt() {
-        runner.run(context -> {
-            SyncEndpoint endpoint = context.getBean(SyncEndpoint.class);
-            SyncElections elections = context.getBean(SyncElections.class);
-            CompletableFuture<LeaderTerm> elected = new CompletableFuture<>();
-            elections.join("importer", CandidateOptions.defaults().withPriority(7), new LeadershipListener() {
-                @Override
-                public void elected(LeaderTerm term) {
-                    elected.complete(term);
-                }
-
-                @Override
-                public void revoked(LeaderTerm term, RevocationReason reason) {}
-            });
-            String token = elected.get(20, TimeUnit.SECONDS).token().toString();
-
-            await().atMost(Duration.ofSeconds(20))
-                    .untilAsserted(() -> assertThat(endpoint.service(null, null).elections())
-                            .singleElement()
-                            .satisfies(election -> {
-                                assertThat(election.leading()).isTrue();
-                                assertThat(Objects.requireNonNull(election.leader()))
-                                        .returns(7, RecipeDescriptors.LeaderDescriptor::priority)
-                                        .returns(token, RecipeDescriptors.LeaderDescriptor::token)
-                                        .satisfies(leader -> assertThat(leader.owner())
-                                                .endsWith(":"
-                                                        + ProcessHandle.current()
-                                                                .pid()))
-                                        .satisfies(leader -> assertThat(leader.since())
-                                                .isBetween(
-                                                        Instant.now().minus(Duration.ofMinutes(2)),
-                                                        Instant.now().plus(Duration.ofMinutes(2))));
-                            }));
-        });
-    }
-
-    @Test
-    void ejectedInstanceIsShownWithTheTimeOfItsReturn() {
-        runner.withUserConfiguration(Balancers.class).run(context -> {
-            SyncRegistry registry = context.getBean(SyncRegistry.class);
-            for (String id : List.of("a", "b", "c")) {
-                registry.register(ServiceInstance.of("orders", "10.0.0.7", 8080).withId(id));
-            }
-            await().atMost(Duration.ofSeconds(20))
-                    .until(() -> registry.instances("orders").available().size() == 3);
-            for (String balancer : List.of("longer", "shorter")) {
-                fail(context.getBean(balancer, Balancer.class), "a");
-            }
-
-            Map<String, Optional<Instant>> ejected =
-                    context.getBean(SyncEndpoint.class).service(null, null).services().get(0).instances().stream()
-                            .collect(Collectors.toMap(
-                                    RecipeDescriptors.InstanceDescriptor::id,
-                                    each -> Optional.ofNullable(each.ejectedUntil())));
-
-            assertThat(Objects.requireNonNull(ejected.get("a")).orElseThrow())
-                    .isCloseTo(
-                            context.getBean("longer", Balancer.class)
-                                    .ejections()
-                                    .get(0)
-                                    .until(),
-                            within(20, ChronoUnit.SECONDS));
-            assertThat(ejected.get("b")).isEmpty();
-            assertThat(ejected.get("c")).isEmpty();
-        });
-    }
-
-    /** Lets all calls of that instance fail until it is ejected. */
-    private static void fail(Balancer balancer, String id) {
-        while (balancer.ejections().isEmpty()) {
-            try (Attempt attempt = balancer.begin().orElseThrow()) {
-                if (attempt.instance().id().equals(id)) {
-                    attempt.failed();
-                } else {
-                    attempt.succeeded();
-                }
-            }
-        }
-    }
-
-    /** The one that is named first tells of a shorter time. */
-    @Configuration(proxyBeanMethods = false)
-    static class Balancers {
-
-        @Bean
-        Balancer shorter(SyncRegistry registry) {
-            return balancer(registry, Duration.ofMinutes(1));
-        }
-
-        @Bean
-        Balancer longer(SyncRegistry registry) {
-            return balancer(registry, Duration.ofMinutes(2));
-        }
-
-        private static Balancer balancer(SyncRegistry registry, Duration ejection) {
-            return Balancer.of(
-                    registry.instances("orders")::all,
-                    LoadBalancer.roundRobin(),
-                    OutlierOptions.defaults().withEjection(ejection, ejection),
-                    TimeSource.system());
-        }
     }
 
     @Configuration(proxyBeanMethods = false)

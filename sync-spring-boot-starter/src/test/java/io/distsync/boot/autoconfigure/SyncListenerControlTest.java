@@ -1,0 +1,159 @@
+package io.distsync.boot.autoconfigure;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import io.distsync.boot.ErrorHandling;
+import io.distsync.boot.SyncListener;
+import io.distsync.boot.SyncListenerErrorHandler;
+import io.distsync.boot.SyncListenerRegistry;
+import org.junit.jupiter.api.Test;
+import org.springframework.context.annotation.Lazy;
+import org.springframework.stereotype.Component;
+
+/** Tests error handling and the manual start and stop of listeners. */
+class SyncListenerControlTest extends AbstractSyncListenerTest {
+
+    @Test
+    void failureIsSkippedByDefault() {
+        runner.withUserConfiguration(FailsOnOdd.class).run(context -> {
+            send(context, 1);
+            send(context, 2);
+            assertThat(heard(context).next()).isEqualTo("heard 2");
+            assertThat(registry(context).isRunning("fails")).isTrue();
+        });
+    }
+
+    @Test
+    void failureStopsAListenerThatAsksForIt() {
+        runner.withUserConfiguration(StopsOnFailure.class).run(context -> {
+            send(context, 2);
+            assertThat(heard(context).next()).isEqualTo("heard 2");
+            send(context, 3);
+            await().atMost(BOUND).until(() -> !registry(context).isRunning("stops"));
+            send(context, 4);
+            registry(context).start("stops");
+            assertThat(heard(context).next()).isEqualTo("heard 4");
+        });
+    }
+
+    @Test
+    void errorHandlerDecides() {
+        runner.withUserConfiguration(WithErrorHandler.class)
+                .withBean("decide", SyncListenerErrorHandler.class, () -> (id, error) -> {
+                    assertThat(id).isEqualTo("handled");
+                    return "3".equals(error.getMessage())
+                            ? ErrorHandling.STOP_LISTENER
+                            : ErrorHandling.LOG_AND_CONTINUE;
+                })
+                .run(context -> {
+                    send(context, 1);
+                    send(context, 2);
+                    assertThat(heard(context).next()).isEqualTo("heard 2");
+                    send(context, 3);
+                    await().atMost(BOUND).until(() -> !registry(context).isRunning("handled"));
+                });
+    }
+
+    @Test
+    void failingErrorHandlerChangesNothing() {
+        runner.withUserConfiguration(WithErrorHandler.class)
+                .withBean("decide", SyncListenerErrorHandler.class, () -> (id, error) -> {
+                    throw new IllegalStateException("handler");
+                })
+                .run(context -> {
+                    send(context, 1);
+                    send(context, 2);
+                    assertThat(heard(context).next()).isEqualTo("heard 2");
+                });
+    }
+
+    @Test
+    void listenerStartsByHandIfItAsksForIt() {
+        runner.withUserConfiguration(ByHand.class)
+                .withPropertyValues("auto=false")
+                .run(context -> {
+                    assertThat(registry(context).isRunning("by-hand")).isFalse();
+                    send(context, 1);
+                    registry(context).start("by-hand");
+                    assertThat(heard(context).next()).isEqualTo("by hand 1");
+                    registry(context).stop("by-hand");
+                    assertThat(registry(context).isRunning("by-hand")).isFalse();
+                    send(context, 2);
+                    assertThat(heard(context).size()).isZero();
+                });
+    }
+
+    @Test
+    void listenerMayStopItself() {
+        runner.withUserConfiguration(StopsItself.class).run(context -> {
+            send(context, 1);
+            await().atMost(BOUND).until(() -> !registry(context).isRunning("self"));
+            assertThat(heard(context).next()).isEqualTo("heard 1");
+        });
+    }
+
+    @Test
+    void unknownIdIsRefused() {
+        runner.withUserConfiguration(ByHand.class)
+                .withPropertyValues("auto=true")
+                .run(context -> assertThatThrownBy(() -> registry(context).start("nobody"))
+                        .isInstanceOf(IllegalArgumentException.class)
+                        .hasMessageContaining("'nobody'")
+                        .hasMessageContaining("by-hand"));
+    }
+
+    @Component
+    record FailsOnOdd(Heard heard) {
+
+        @SyncListener(id = "fails")
+        void listen(AppState state) {
+            failOnOdd(heard, state);
+        }
+    }
+
+    @Component
+    record StopsOnFailure(Heard heard) {
+
+        @SyncListener(id = "stops", errorHandling = ErrorHandling.STOP_LISTENER)
+        void listen(AppState state) {
+            failOnOdd(heard, state);
+        }
+    }
+
+    @Component
+    record WithErrorHandler(Heard heard) {
+
+        @SyncListener(id = "handled", errorHandler = "decide")
+        void listen(AppState state) {
+            failOnOdd(heard, state);
+        }
+    }
+
+    private static void failOnOdd(Heard heard, AppState state) {
+        if (state.counter() % 2 == 1) {
+            throw new IllegalStateException(String.valueOf(state.counter()));
+        }
+        heard.add("heard " + state.counter());
+    }
+
+    @Component
+    record ByHand(Heard heard) {
+
+        @SyncListener(id = "by-hand", autoStartup = "${auto}")
+        void listen(AppState state) {
+            heard.add("by hand " + state.counter());
+        }
+    }
+
+    @Component
+    record StopsItself(Heard heard, @Lazy SyncListenerRegistry registry) {
+
+        @SyncListener(id = "self")
+        void listen(AppState state) {
+            heard.add("heard " + state.counter());
+            registry.stop("self");
+        }
+    }
+}
