@@ -50,6 +50,10 @@ class RedisModeTest {
             // Nobody answers there, and no test waits for it.
             .withPropertyValues("sync.mode=redis", "spring.data.redis.host=127.0.0.1", "spring.data.redis.port=1");
 
+    /** Creates the client without a Redis backend, which would connect to the example hosts. */
+    private final ApplicationContextRunner clientOnly =
+            runner.withPropertyValues("sync.mode=local").withUserConfiguration(RedisClientConfiguration.class);
+
     @AfterEach
     void everythingIsClosed() {
         LibraryThreads.awaitNone();
@@ -132,7 +136,8 @@ class RedisModeTest {
 
     @Test
     void propertiesOfSpringDataRedisApply() {
-        runner.withPropertyValues(
+        clientOnly
+                .withPropertyValues(
                         "spring.data.redis.host=redis.example",
                         "spring.data.redis.port=6390",
                         "spring.data.redis.database=3",
@@ -163,7 +168,8 @@ class RedisModeTest {
 
     @Test
     void urlApplies() {
-        runner.withPropertyValues("spring.data.redis.url=rediss://app:secret@redis.example:6390/2")
+        clientOnly
+                .withPropertyValues("spring.data.redis.url=rediss://app:secret@redis.example:6390/2")
                 .run(context -> {
                     RedisURI uri = context.getBean(DerivedRedisClient.class).uri();
                     assertThat(uri.getHost()).isEqualTo("redis.example");
@@ -193,7 +199,8 @@ class RedisModeTest {
 
     @Test
     void sentinelsApply() {
-        runner.withPropertyValues(
+        clientOnly
+                .withPropertyValues(
                         "spring.data.redis.sentinel.master=shop",
                         "spring.data.redis.sentinel.nodes=10.0.0.1:26379,10.0.0.2:26380",
                         "spring.data.redis.sentinel.username=watcher",
@@ -221,7 +228,8 @@ class RedisModeTest {
 
     @Test
     void clusterApplies() {
-        runner.withPropertyValues(
+        clientOnly
+                .withPropertyValues(
                         "spring.data.redis.cluster.nodes=10.0.0.1:7000,10.0.0.2:7001",
                         "spring.data.redis.username=app",
                         "spring.data.redis.password=secret",
@@ -245,7 +253,8 @@ class RedisModeTest {
 
     @Test
     void connectionDetailsGoBeforeTheProperties() {
-        runner.withBean(DataRedisConnectionDetails.class, () -> new DataRedisConnectionDetails() {
+        clientOnly
+                .withBean(DataRedisConnectionDetails.class, () -> new DataRedisConnectionDetails() {
                     @Override
                     public Standalone getStandalone() {
                         return Standalone.of("container.example", 32_768, 1);
