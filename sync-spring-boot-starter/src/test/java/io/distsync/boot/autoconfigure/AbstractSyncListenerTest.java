@@ -18,11 +18,11 @@ import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 /** The context runner and the delivery recorder of the listener tests. */
 abstract class AbstractSyncListenerTest {
 
-    static final Duration BOUND = Duration.ofSeconds(20);
+    static final Duration TIMEOUT = Duration.ofSeconds(20);
 
     final ApplicationContextRunner runner = new ApplicationContextRunner()
             .withConfiguration(AutoConfigurations.of(SyncAutoConfiguration.class, SyncListenerAutoConfiguration.class))
-            .withBean(Heard.class);
+            .withBean(Deliveries.class);
 
     static SyncService service(AssertableApplicationContext context) {
         return context.getBean(SyncService.class);
@@ -32,25 +32,25 @@ abstract class AbstractSyncListenerTest {
         return context.getBean(SyncListenerRegistry.class);
     }
 
-    static Heard heard(AssertableApplicationContext context) {
-        return context.getBean(Heard.class);
+    static Deliveries received(AssertableApplicationContext context) {
+        return context.getBean(Deliveries.class);
     }
 
     static Versioned<AppState> send(AssertableApplicationContext context, long counter) {
         return service(context).send(AppState.class, new AppState(counter, ""));
     }
 
-    /** What the listeners were told. */
-    static class Heard {
+    /** Records the values that the listeners receive. */
+    static class Deliveries {
 
         private final BlockingQueue<Object> queue = new LinkedBlockingQueue<>();
 
-        void add(Object what) {
-            queue.add(what);
+        void add(Object delivery) {
+            queue.add(delivery);
         }
 
         Object next() throws InterruptedException {
-            Object next = queue.poll(BOUND.toSeconds(), TimeUnit.SECONDS);
+            Object next = queue.poll(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
             assertThat(next).as("a delivery").isNotNull();
             return next;
         }

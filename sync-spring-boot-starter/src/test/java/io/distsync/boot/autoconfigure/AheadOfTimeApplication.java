@@ -30,7 +30,7 @@ import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 
-/** An application that uses what the starter makes, with everything on its class path. */
+/** An application that uses the starter's features with all optional libraries on the class path. */
 @Configuration(proxyBeanMethods = false)
 @EnableAutoConfiguration
 public class AheadOfTimeApplication {
@@ -55,9 +55,9 @@ public class AheadOfTimeApplication {
                         .toArray(String[]::new));
     }
 
-    /** Starts it, uses it, and says what came of that. */
+    /** Starts and exercises the application, and returns the results. */
     public static Map<String, String> outcome(String... arguments) throws Exception {
-        // A JVM has one, and tests in another class loader may have set it.
+        // The factory is global to the JVM, and a test in another class loader may already have set it.
         boolean unused = TomcatURLStreamHandlerFactory.disable();
         try (ConfigurableApplicationContext context = start(arguments)) {
             SyncLeadership leadership = context.getBean(SyncLeadership.class);
@@ -65,12 +65,12 @@ public class AheadOfTimeApplication {
             context.getBean(SyncService.class).optimisticUpdate(AppState.class, AppState::increment);
             Awaitility.await()
                     .atMost(Duration.ofSeconds(20))
-                    .until(() -> leadership.term("importer").isPresent() && jobs.heard() > 0);
+                    .until(() -> leadership.term("importer").isPresent() && jobs.received() > 0);
             Map<String, String> outcome = new TreeMap<>();
             outcome.put("leads", String.valueOf(jobs.leads()));
             outcome.put("lock", jobs.lock("42"));
             outcome.put("counter", String.valueOf(jobs.counter()));
-            outcome.put("heard", String.valueOf(jobs.heard()));
+            outcome.put("received", String.valueOf(jobs.received()));
             outcome.put("rooms", context.getBean(Rooms.class).toString());
             outcome.put(
                     "registration",
@@ -129,7 +129,7 @@ public class AheadOfTimeApplication {
         private final SyncLeadership leadership;
         private final SyncLockedGrants grants;
         private final DistributedSync<AppState> state;
-        private volatile long heard;
+        private volatile long received;
 
         Jobs(SyncLeadership leadership, SyncLockedGrants grants, DistributedSync<AppState> state) {
             this.leadership = leadership;
@@ -149,11 +149,11 @@ public class AheadOfTimeApplication {
 
         @SyncListener
         void listen(AppState state) {
-            heard = state.counter();
+            received = state.counter();
         }
 
-        long heard() {
-            return heard;
+        long received() {
+            return received;
         }
 
         long counter() {

@@ -32,7 +32,7 @@ import org.springframework.context.aot.AbstractAotProcessor.Settings;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
-/** Applications whose beans are made by code that Spring wrote when they were built. */
+/** Tests applications that start from AOT-generated code. */
 @ServerTest
 @FullBuildTest
 class AheadOfTimeTest {
@@ -41,7 +41,7 @@ class AheadOfTimeTest {
     private static final String ENABLED = "spring.aot.enabled";
 
     @TempDir
-    private static Path made;
+    private static Path outputDirectory;
 
     @BeforeAll
     static void process() throws Exception {
@@ -57,7 +57,7 @@ class AheadOfTimeTest {
                 .containsEntry("leads", "true")
                 .containsEntry("lock", "order:42")
                 .containsEntry("counter", "1")
-                .containsEntry("heard", "1")
+                .containsEntry("received", "1")
                 .containsEntry("rooms", "room:lobby, room:attic, room:attic")
                 .containsEntry("registration", "REGISTERED");
         JsonNode endpoint = JsonMapper.shared().readTree(String.valueOf(outcome.get("endpoint")));
@@ -65,9 +65,9 @@ class AheadOfTimeTest {
         assertThat(endpoint.at("/listeners/0/name").asString()).isEqualTo("jobs.listen");
     }
 
-    /** The beans are those of the mode that was set when they were processed. */
+    /** AOT processing fixes the beans of the mode that was configured at build time. */
     @Test
-    void anotherModeThanThatOfTheBuildIsRefused() {
+    void modeCannotChangeAfterAotProcessing() {
         assertThatThrownBy(() ->
                         call(AheadOfTimeApplication.class, "outcome", (Object) new String[] {"--sync.mode=redis"}))
                 .isInstanceOf(InvocationTargetException.class)
@@ -75,15 +75,15 @@ class AheadOfTimeTest {
                 .hasMessage("sync.mode must be local (fixed at build time by AOT processing), but is 'redis'");
     }
 
-    /** A native image has no class path to search for them. */
+    /** A native image has no class path to scan. */
     @Test
-    void topicsThatTypesDeclareAreFoundAheadOfTime() throws Exception {
+    void annotatedTypesAreScannedAtBuildTime() throws Exception {
         assertThat(call(DeclaringApplication.class, "declared"))
                 .isEqualTo("DeclaredTopics[names=[as-interface, as-nested, as-record]]");
     }
 
     private static Path classesOf(Class<?> application) {
-        return made.resolve(application.getSimpleName()).resolve("classes");
+        return outputDirectory.resolve(application.getSimpleName()).resolve("classes");
     }
 
     private static void process(Class<?> application) throws Exception {
@@ -103,24 +103,24 @@ class AheadOfTimeTest {
         assertThat(compile(sources, classes)).isEmpty();
     }
 
-    /** What the compiler has to say. */
+    /** Returns the compiler's errors, or an empty string on success. */
     private static String compile(Path sources, Path classes) throws Exception {
         JavaCompiler compiler = ToolProvider.getSystemJavaCompiler();
-        StringWriter said = new StringWriter();
+        StringWriter diagnostics = new StringWriter();
         try (StandardJavaFileManager files =
                         compiler.getStandardFileManager(null, Locale.ROOT, StandardCharsets.UTF_8);
                 Stream<Path> all = Files.walk(sources)) {
-            List<Path> written =
+            List<Path> generated =
                     all.filter(path -> path.toString().endsWith(".java")).toList();
             List<String> options = List.of("-proc:none", "-nowarn", "-cp", CLASS_PATH, "-d", classes.toString());
             boolean compiled = compiler.getTask(
-                            said, files, null, options, null, files.getJavaFileObjectsFromPaths(written))
+                            diagnostics, files, null, options, null, files.getJavaFileObjectsFromPaths(generated))
                     .call();
-            return compiled ? "" : said.toString();
+            return compiled ? "" : diagnostics.toString();
         }
     }
 
-    /** In a loader for all classes, because those that were written are in packages of others. */
+    /** Uses one class loader for all classes, because generated classes need package access to library classes. */
     private static Object call(Class<?> application, String name, Object... arguments) throws Exception {
         List<URL> path = new ArrayList<>(List.of(classesOf(application).toUri().toURL()));
         for (String each : CLASS_PATH.split(File.pathSeparator, -1)) {

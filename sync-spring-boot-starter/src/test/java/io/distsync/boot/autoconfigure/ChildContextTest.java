@@ -28,10 +28,10 @@ import org.springframework.context.ApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 
-/** Two contexts with auto-configuration, one the parent of the other, as {@code SpringApplicationBuilder.child} makes them. */
+/** Tests auto-configuration in parent and child contexts, as created by {@code SpringApplicationBuilder.child}. */
 class ChildContextTest {
 
-    private static final Duration BOUND = Duration.ofSeconds(20);
+    private static final Duration TIMEOUT = Duration.ofSeconds(20);
 
     private final ApplicationContextRunner contexts = new ApplicationContextRunner()
             .withConfiguration(AutoConfigurations.of(
@@ -41,26 +41,26 @@ class ChildContextTest {
                     SyncElectionAutoConfiguration.class));
 
     @Test
-    void bothContextsShareTheServiceAndHearOfChanges() {
+    void bothContextsShareTheServiceAndReceiveChanges() {
         run(child -> {
             SyncService service = child.getBean(SyncService.class);
             assertThat(service).isSameAs(parent(child).getBean(SyncService.class));
 
             service.send(AppState.class, new AppState(1, ""));
 
-            await().atMost(BOUND)
+            await().atMost(TIMEOUT)
                     .untilAsserted(
-                            () -> assertThat(child.getBean("child", Jobs.class).heard())
+                            () -> assertThat(child.getBean("child", Jobs.class).received())
                                     .containsExactly(1L));
-            await().atMost(BOUND)
+            await().atMost(TIMEOUT)
                     .untilAsserted(
-                            () -> assertThat(child.getBean("parent", Jobs.class).heard())
+                            () -> assertThat(child.getBean("parent", Jobs.class).received())
                                     .containsExactly(1L));
         });
     }
 
     @Test
-    void registryOfTheChildKnowsTheListenersOfBoth() {
+    void childRegistryIncludesParentListeners() {
         run(child -> {
             SyncListenerRegistry registry = child.getBean(SyncListenerRegistry.class);
             assertThat(registry.ids()).containsExactly("child.listen", "parent.listen");
@@ -74,7 +74,7 @@ class ChildContextTest {
     }
 
     @Test
-    void lockOfTheChildIsTakenAgainInTheParent() {
+    void lockIsReentrantAcrossContexts() {
         run(child -> assertThat(child.getBean("child", Jobs.class).lockedWith(child.getBean("parent", Jobs.class)))
                 .isEqualTo("job"));
     }
@@ -98,7 +98,7 @@ class ChildContextTest {
     }
 
     @Test
-    void childMayHaveAServiceOfItsOwn() {
+    void childCanDefineItsOwnService() {
         contexts.run(parent -> contexts.withParent(parent)
                 .withBean("syncService", SyncService.class, SyncService::local)
                 .withBean("child", OfAppState.class)
@@ -147,7 +147,7 @@ class ChildContextTest {
 
     static class Jobs {
 
-        private final List<Long> heard = new CopyOnWriteArrayList<>();
+        private final List<Long> received = new CopyOnWriteArrayList<>();
         private final SyncLockedGrants grants;
         private final SyncLeadership leadership;
 
@@ -158,11 +158,11 @@ class ChildContextTest {
 
         @SyncListener
         void listen(AppState state) {
-            heard.add(state.counter());
+            received.add(state.counter());
         }
 
-        List<Long> heard() {
-            return heard;
+        List<Long> received() {
+            return received;
         }
 
         @SyncLocked(name = "job", waitFor = "0s")

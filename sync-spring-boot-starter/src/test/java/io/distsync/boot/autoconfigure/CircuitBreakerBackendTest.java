@@ -39,7 +39,7 @@ import org.assertj.core.api.AbstractThrowableAssert;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** When the circuit opens and closes, in virtual time. */
+/** Tests the circuit's transitions in virtual time. */
 class CircuitBreakerBackendTest {
 
     private static final String TOPIC = "app_state";
@@ -59,19 +59,19 @@ class CircuitBreakerBackendTest {
     }
 
     @Test
-    void shortSilenceOfManyCallsDoesNotOpenIt() {
-        store.refuse(CircuitBreakerBackendTest::away);
+    void shortOutageWithManyFailuresKeepsCircuitClosed() {
+        store.refuse(CircuitBreakerBackendTest::unavailable);
         for (int i = 0; i < 1_000; i++) {
             assertFails(read(), BackendUnavailableException.class);
         }
-        pass(OPEN_AFTER.minusMillis(1));
+        advanceTime(OPEN_AFTER.minusMillis(1));
         assertFails(read(), BackendUnavailableException.class);
         assertThat(breaker.getState()).isEqualTo(State.CLOSED);
     }
 
     @Test
-    void longSilenceOpensItAndNothingIsSentAnyMore() {
-        open(CircuitBreakerBackendTest::away);
+    void longOutageOpensCircuitAndBlocksRequests() {
+        open(CircuitBreakerBackendTest::unavailable);
 
         int before = store.requests();
         for (int i = 0; i < 100; i++) {
@@ -87,57 +87,57 @@ class CircuitBreakerBackendTest {
     }
 
     @Test
-    void refusedCallIsOfNoKindThatTheServiceRepeats() {
-        open(CircuitBreakerBackendTest::away);
+    void openCircuitThrowsNonRetryableException() {
+        open(CircuitBreakerBackendTest::unavailable);
         assertThatThrownBy(() -> commit().toCompletableFuture().join())
                 .cause()
                 .isExactlyInstanceOf(NotAppliedException.class);
     }
 
     @Test
-    void unknownOutcomesAreSilenceToo() {
-        open(() -> new OutcomeUnknownException("no answer"));
+    void unknownOutcomesCountAsOutage() {
+        open(() -> new OutcomeUnknownException("no response"));
         assertFails(commit(), NotAppliedException.class);
     }
 
     @Test
-    void oneAnswerEndsTheOutage() {
-        store.refuse(CircuitBreakerBackendTest::away);
+    void oneResponseEndsTheOutage() {
+        store.refuse(CircuitBreakerBackendTest::unavailable);
         assertFails(read(), BackendUnavailableException.class);
-        pass(OPEN_AFTER.minusMillis(1));
+        advanceTime(OPEN_AFTER.minusMillis(1));
         store.refuse(null);
         assertThat(read().toCompletableFuture()).isCompleted();
-        store.refuse(CircuitBreakerBackendTest::away);
-        pass(Duration.ofMillis(500));
+        store.refuse(CircuitBreakerBackendTest::unavailable);
+        advanceTime(Duration.ofMillis(500));
         assertFails(read(), BackendUnavailableException.class);
         assertThat(breaker.getState()).isEqualTo(State.CLOSED);
     }
 
     @Test
-    void twoFailuresFarApartAreNoOutage() {
-        store.refuse(CircuitBreakerBackendTest::away);
+    void distantFailuresAreSeparateOutages() {
+        store.refuse(CircuitBreakerBackendTest::unavailable);
         assertFails(read(), BackendUnavailableException.class);
         store.refuse(null);
-        pass(Duration.ofMinutes(1));
-        store.refuse(CircuitBreakerBackendTest::away);
+        advanceTime(Duration.ofMinutes(1));
+        store.refuse(CircuitBreakerBackendTest::unavailable);
         assertFails(read(), BackendUnavailableException.class);
         assertThat(breaker.getState()).isEqualTo(State.CLOSED);
     }
 
     @Test
-    void aLonelyFailureIsFollowedUp() {
-        store.refuse(CircuitBreakerBackendTest::away);
+    void singleFailureStartsProbes() {
+        store.refuse(CircuitBreakerBackendTest::unavailable);
         assertFails(read(), BackendUnavailableException.class);
-        pass(OPEN_AFTER);
+        advanceTime(OPEN_AFTER);
         assertThat(breaker.getState()).isEqualTo(State.OPEN);
     }
 
     @Test
-    void conflictsAndRejectionsDoNotOpenIt() {
-        store.refuse(() -> new RejectedException("no right"));
+    void conflictsAndRejectionsKeepCircuitClosed() {
+        store.refuse(() -> new RejectedException("permission denied"));
         for (int i = 0; i < 20; i++) {
             assertFails(commit(), RejectedException.class);
-            pass(PROBE);
+            advanceTime(PROBE);
         }
         store.refuse(null);
         for (int i = 0; i < 20; i++) {
@@ -145,48 +145,48 @@ class CircuitBreakerBackendTest {
                             .toCompletableFuture()
                             .join())
                     .isInstanceOf(CommitResult.Conflict.class);
-            pass(PROBE);
+            advanceTime(PROBE);
         }
         assertThat(breaker.getState()).isEqualTo(State.CLOSED);
         assertThat(scheduler.tasks).isEmpty();
     }
 
     @Test
-    void badArgumentIsThrownAsItIs() {
+    void invalidArgumentExceptionPropagates() {
         assertThatThrownBy(() -> backend.read("a topic", Selection.none()))
                 .isInstanceOf(IllegalArgumentException.class);
         assertThat(breaker.getState()).isEqualTo(State.CLOSED);
     }
 
     @Test
-    void itIsProbedWhileOpenAndClosesWithTheFirstAnswer() {
-        open(CircuitBreakerBackendTest::away);
+    void firstSuccessfulProbeClosesCircuit() {
+        open(CircuitBreakerBackendTest::unavailable);
         int before = store.requests();
-        pass(PROBE.multipliedBy(3));
+        advanceTime(PROBE.multipliedBy(3));
         assertThat(store.requests()).isEqualTo(before + 3);
         assertThat(breaker.getState()).isEqualTo(State.OPEN);
 
         List<State> seen = new ArrayList<>();
         store.refuse(() -> {
             seen.add(breaker.getState());
-            return away();
+            return unavailable();
         });
-        pass(PROBE);
+        advanceTime(PROBE);
         assertThat(seen).containsExactly(State.HALF_OPEN);
         assertThat(breaker.getState()).isEqualTo(State.OPEN);
 
         store.refuse(null);
-        pass(PROBE);
+        advanceTime(PROBE);
         assertThat(breaker.getState()).isEqualTo(State.CLOSED);
         assertThat(read().toCompletableFuture()).isCompleted();
-        pass(PROBE);
+        advanceTime(PROBE);
         assertThat(scheduler.tasks).isEmpty();
     }
 
     @Test
-    void leasesAreRenewedWhileItIsOpenAndTheAnswerClosesIt() {
+    void renewalBypassesAndClosesOpenCircuit() {
         commit(Mutation.put("held", Payload.ofBytes(new byte[] {1}), LeaseRule.set("id", Duration.ofDays(1))));
-        open(CircuitBreakerBackendTest::away);
+        open(CircuitBreakerBackendTest::unavailable);
         List<Lease> leases = List.of(new Lease(TOPIC, "held", "id"));
 
         assertFails(backend.keepAlive(leases), BackendUnavailableException.class);
@@ -199,22 +199,23 @@ class CircuitBreakerBackendTest {
     }
 
     @Test
-    void infoTellsHowItStands() {
+    void infoReportsCircuitState() {
         assertThat(backend.info().details()).containsEntry("circuitBreaker", "CLOSED");
         assertThat(backend.info().unreachableSince()).isNull();
-        Instant begun = time.instant();
-        open(CircuitBreakerBackendTest::away);
+        Instant outageStart = time.instant();
+        open(CircuitBreakerBackendTest::unavailable);
 
-        assertThat(backend.info().unreachableSince()).isEqualTo(begun);
+        assertThat(backend.info().unreachableSince()).isEqualTo(outageStart);
         assertThat(backend.info().details())
                 .containsEntry("circuitBreaker", "OPEN")
-                .containsEntry("circuitBreakerSince", begun.plus(OPEN_AFTER).toString())
+                .containsEntry(
+                        "circuitBreakerSince", outageStart.plus(OPEN_AFTER).toString())
                 .containsEntry(
                         "circuitBreakerRetryAt",
-                        begun.plus(OPEN_AFTER).plus(PROBE).toString());
+                        outageStart.plus(OPEN_AFTER).plus(PROBE).toString());
 
         store.refuse(null);
-        pass(PROBE);
+        advanceTime(PROBE);
         assertThat(backend.info().details())
                 .containsEntry("circuitBreaker", "CLOSED")
                 .doesNotContainKeys("circuitBreakerSince", "circuitBreakerRetryAt");
@@ -222,7 +223,7 @@ class CircuitBreakerBackendTest {
     }
 
     @Test
-    void operatorsMayForceIt() {
+    void forcedOpenCircuitStaysOpen() {
         breaker.transitionToForcedOpenState();
         assertFails(read(), NotAppliedException.class).hasMessageContaining("is open; nothing was sent");
         assertThat(backend.keepAlive(List.of(new Lease(TOPIC, "none", "id"))).toCompletableFuture())
@@ -231,7 +232,7 @@ class CircuitBreakerBackendTest {
     }
 
     @Test
-    void infoTellsOfACircuitThatWasOpenedByHand() {
+    void infoReportsManuallyOpenedCircuit() {
         Instant opened = time.instant();
         breaker.transitionToForcedOpenState();
         assertFails(read(), NotAppliedException.class);
@@ -252,17 +253,17 @@ class CircuitBreakerBackendTest {
         assertThat(backend.info().unreachableSince()).isEqualTo(time.instant());
     }
 
-    /** Threads meet in every transition there is; none of them may be told anything but what the store said. */
+    /** Threads race through every transition. No caller may receive an internal exception of the breaker. */
     @Test
-    void outcomesStandWhileTheCircuitFlaps() {
-        CircuitBreaker hasty = CircuitBreaker.of(
+    void flappingCircuitPreservesOutcomes() {
+        CircuitBreaker fastBreaker = CircuitBreaker.of(
                 "sync",
                 CircuitBreakerConfig.from(CircuitBreakerGuard.CONFIG)
                         .waitDurationInOpenState(Duration.ofMillis(1))
                         .build());
         try (Scheduler probes = Scheduler.threaded("distsync-flapping")) {
             SyncBackend flapping = new CircuitBreakerBackend(
-                    store, hasty, Duration.ZERO, Duration.ofMillis(1), probes, TimeSource.system());
+                    store, fastBreaker, Duration.ZERO, Duration.ofMillis(1), probes, TimeSource.system());
             List<CompletableFuture<Void>> threads = new ArrayList<>();
             for (int i = 0; i < 4; i++) {
                 threads.add(CompletableFuture.runAsync(() -> callOften(flapping)));
@@ -270,20 +271,20 @@ class CircuitBreakerBackendTest {
             assertThat(CompletableFuture.allOf(threads.toArray(CompletableFuture[]::new)))
                     .succeedsWithin(Duration.ofSeconds(60));
             store.refuse(null);
-            await().atMost(Duration.ofSeconds(60)).until(() -> hasty.getState() == State.CLOSED);
+            await().atMost(Duration.ofSeconds(60)).until(() -> fastBreaker.getState() == State.CLOSED);
         }
     }
 
     private void callOften(SyncBackend flapping) {
         List<Lease> leases = List.of(new Lease(TOPIC, "none", "id"));
         for (int i = 0; i < 5_000; i++) {
-            store.refuse(i % 7 < 3 ? CircuitBreakerBackendTest::away : null);
-            assertSaysWhatIsKnown(flapping.read(TOPIC, Selection.none()));
-            assertSaysWhatIsKnown(flapping.keepAlive(leases));
+            store.refuse(i % 7 < 3 ? CircuitBreakerBackendTest::unavailable : null);
+            assertSuccessOrNotApplied(flapping.read(TOPIC, Selection.none()));
+            assertSuccessOrNotApplied(flapping.keepAlive(leases));
         }
     }
 
-    private static void assertSaysWhatIsKnown(CompletionStage<?> stage) {
+    private static void assertSuccessOrNotApplied(CompletionStage<?> stage) {
         stage.exceptionally(failure -> {
                     Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
                     assertThat(cause).isInstanceOf(NotAppliedException.class);
@@ -293,9 +294,9 @@ class CircuitBreakerBackendTest {
                 .join();
     }
 
-    /** A default method that is added to the interface must not be answered by the interface. */
+    /** A new default method of the interface must also be delegated. */
     @Test
-    void everyMethodOfABackendIsPassedOn() {
+    void overridesEveryBackendMethod() {
         for (Method method : SyncBackend.class.getDeclaredMethods()) {
             assertThat(CircuitBreakerBackend.class.getDeclaredMethods())
                     .as(method.toString())
@@ -307,11 +308,11 @@ class CircuitBreakerBackendTest {
     private void open(Supplier<RuntimeException> failure) {
         store.refuse(failure);
         assertFails(read(), failure.get().getClass());
-        pass(OPEN_AFTER);
+        advanceTime(OPEN_AFTER);
         assertThat(breaker.getState()).isEqualTo(State.OPEN);
     }
 
-    private static RuntimeException away() {
+    private static RuntimeException unavailable() {
         return new BackendUnavailableException("away");
     }
 
@@ -334,15 +335,15 @@ class CircuitBreakerBackendTest {
     }
 
     private static AbstractThrowableAssert<?, ? extends Throwable> assertFails(
-            CompletionStage<?> stage, Class<? extends Throwable> how) {
+            CompletionStage<?> stage, Class<? extends Throwable> expectedType) {
         return assertThatThrownBy(() -> stage.toCompletableFuture().join())
                 .isInstanceOf(CompletionException.class)
                 .cause()
-                .isInstanceOf(how);
+                .isInstanceOf(expectedType);
     }
 
-    /** Lets time pass, and what is due in it happen at its time. */
-    private void pass(Duration length) {
+    /** Advances the clock and runs each task at its due time. */
+    private void advanceTime(Duration length) {
         long end = time.nanos() + length.toNanos();
         while (true) {
             ManualScheduler.Task next = scheduler.tasks.stream()

@@ -36,13 +36,13 @@ import org.springframework.boot.test.context.FilteredClassLoader;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.context.ApplicationContext;
 
-/** What the circuit breaker means to callers of a service, on a scripted store and on a real one. */
+/** Tests the circuit breaker through the service, with a scripted store and with Redis. */
 class CircuitBreakerTest {
 
-    private static final Duration BOUND = Duration.ofSeconds(60);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
-    /** A refusal takes microseconds; this allows for a machine that is busy with something else. */
-    private static final Duration AT_ONCE = Duration.ofMillis(500);
+    /** A rejection takes microseconds. This limit allows for a busy machine. */
+    private static final Duration FAIL_FAST_LIMIT = Duration.ofMillis(500);
 
     private final SilentBackend store = new SilentBackend();
 
@@ -57,68 +57,68 @@ class CircuitBreakerTest {
                     "sync.health.down-after=1m");
 
     @AfterEach
-    void everythingIsClosed() {
+    void awaitLibraryShutdown() {
         store.close();
         LibraryThreads.awaitNone();
     }
 
     @Test
-    void openCircuitFailsCallsAtOnceAsNotApplied() {
+    void openCircuitFailsFastAsNotApplied() {
         scripted.run(context -> {
             SyncService service = context.getBean(SyncService.class);
             increment(service);
             store.refuse(() -> new BackendUnavailableException("away"));
 
             assertThatThrownBy(() -> increment(service)).isInstanceOf(NotAppliedException.class);
-            long begun = System.nanoTime();
+            long startNanos = System.nanoTime();
             for (int i = 0; i < 10; i++) {
                 assertThatThrownBy(() -> increment(service))
                         .isInstanceOf(NotAppliedException.class)
                         .hasCauseInstanceOf(CallNotPermittedException.class);
                 assertThatThrownBy(() -> service.fetchLatest(AppState.class)).isInstanceOf(NotAppliedException.class);
             }
-            assertThat(Duration.ofNanos(System.nanoTime() - begun)).isLessThan(AT_ONCE.multipliedBy(10));
+            assertThat(Duration.ofNanos(System.nanoTime() - startNanos)).isLessThan(FAIL_FAST_LIMIT.multipliedBy(10));
             assertThat(health(context).getStatus()).isEqualTo(SyncHealthIndicator.DEGRADED);
 
             store.refuse(null);
-            await().atMost(BOUND).until(() -> circuit(context).equals("CLOSED"));
+            await().atMost(TIMEOUT).until(() -> circuit(context).equals("CLOSED"));
             assertThat(health(context).getStatus()).isEqualTo(Status.UP);
             assertThat(increment(service)).isEqualTo(2);
         });
     }
 
-    /** It was applied, and so "not applied" would be a lie. */
+    /** The store applied the update, so "not applied" would be wrong. */
     @Test
-    void whatMayHaveBeenAppliedStaysUnknown() {
+    void openCircuitPreservesUnknownOutcome() {
         scripted.run(context -> {
             SyncService service = context.getBean(SyncService.class);
             increment(service);
             store.loseReplies(() -> new OutcomeUnknownException("the reply was lost"));
             CompletableFuture<?> sent = service.optimisticUpdateAsync(AppState.class, AppState::increment);
-            await().atMost(BOUND).until(() -> circuit(context).matches("OPEN|HALF_OPEN"));
+            await().atMost(TIMEOUT).until(() -> circuit(context).matches("OPEN|HALF_OPEN"));
             assertThatThrownBy(sent::join).hasCauseInstanceOf(OutcomeUnknownException.class);
 
             store.loseReplies(null);
-            await().atMost(BOUND).until(() -> circuit(context).equals("CLOSED"));
+            await().atMost(TIMEOUT).until(() -> circuit(context).equals("CLOSED"));
             assertThat(increment(service)).isEqualTo(3);
         });
     }
 
     @Test
-    void shortOutageIsStillBridgedByTheService() {
+    void serviceRetriesThroughShortOutage() {
         scripted.withPropertyValues("sync.circuit-breaker.open-after=20s").run(context -> {
             SyncService service = context.getBean(SyncService.class);
             store.refuse(() -> new BackendUnavailableException("away"));
             CompletableFuture<?> waiting = service.optimisticUpdateAsync(AppState.class, AppState::increment);
-            await().atMost(BOUND).until(() -> store.requests() > 5);
+            await().atMost(TIMEOUT).until(() -> store.requests() > 5);
             assertThat(waiting).isNotDone();
             store.refuse(null);
-            assertThat(waiting).succeedsWithin(BOUND);
+            assertThat(waiting).succeedsWithin(TIMEOUT);
         });
     }
 
     @Test
-    void instanceOfTheApplicationIsUsedWithItsOwnNumbers() {
+    void customBreakerKeepsItsThresholds() {
         CircuitBreakerRegistry registry = CircuitBreakerRegistry.ofDefaults();
         CircuitBreaker own = registry.circuitBreaker(
                 "sync",
@@ -137,7 +137,7 @@ class CircuitBreakerTest {
     }
 
     @Test
-    void registryOfTheApplicationGetsTheInstance() {
+    void breakerIsAddedToApplicationRegistry() {
         CircuitBreakerRegistry registry = CircuitBreakerRegistry.ofDefaults();
         scripted.withBean(CircuitBreakerRegistry.class, () -> registry).run(context -> {
             increment(context.getBean(SyncService.class));
@@ -148,7 +148,7 @@ class CircuitBreakerTest {
     }
 
     @Test
-    void thereIsNoneWithoutTheLibraryOrIfSwitchedOffOrInLocalMode() {
+    void backsOffWithoutLibraryOrWhenDisabledOrInLocalMode() {
         scripted.withClassLoader(new FilteredClassLoader("io.github.resilience4j"))
                 .run(context -> assertThat(details(context)).doesNotContainKey("circuitBreaker"));
         scripted.withPropertyValues("sync.circuit-breaker.enabled=false")
@@ -158,7 +158,7 @@ class CircuitBreakerTest {
 
     @ServerTest
     @Test
-    void serverThatIsKilledAndStartedAgain() {
+    void circuitOpensOnServerCrashAndClosesAfterRestart() {
         try (RedisServer server = RedisServer.start(Durability.ALWAYS)) {
             bare.withConfiguration(AutoConfigurations.of(DataRedisAutoConfiguration.class))
                     .withPropertyValues(
@@ -177,7 +177,7 @@ class CircuitBreakerTest {
         SyncLocks locks = context.getBean(SyncLocks.class);
         LockOptions options = LockOptions.defaults().withLease(Duration.ofSeconds(20));
         try (DistributedSync<AppState> view = service.sync(AppState.class)) {
-            await().atMost(BOUND).until(() -> health(context).getStatus().equals(Status.UP));
+            await().atMost(TIMEOUT).until(() -> health(context).getStatus().equals(Status.UP));
             increment(service);
             LockGrant held =
                     locks.tryLock("job", Duration.ofSeconds(5), options).orElseThrow();
@@ -185,24 +185,24 @@ class CircuitBreakerTest {
 
             server.kill();
             assertThatThrownBy(() -> increment(service))
-                    .as("whether it was sent before the connection was seen to be lost, nobody knows")
+                    .as("the outcome depends on whether the commit was sent before the disconnect was detected")
                     .isInstanceOf(SyncException.class);
-            await().atMost(BOUND).until(() -> circuit(context).equals("OPEN"));
+            await().atMost(TIMEOUT).until(() -> circuit(context).equals("OPEN"));
             assertThat(health(context).getStatus()).isEqualTo(SyncHealthIndicator.DEGRADED);
             assertThat(details(context)).containsKeys("circuitBreakerSince", "circuitBreakerRetryAt");
             for (int i = 0; i < 10; i++) {
-                long begun = System.nanoTime();
+                long startNanos = System.nanoTime();
                 assertThatThrownBy(() -> increment(service)).isInstanceOf(NotAppliedException.class);
-                assertThat(Duration.ofNanos(System.nanoTime() - begun)).isLessThan(AT_ONCE);
+                assertThat(Duration.ofNanos(System.nanoTime() - startNanos)).isLessThan(FAIL_FAST_LIMIT);
             }
             assertThat(view.get().counter()).isEqualTo(1);
 
             server.start();
-            await().atMost(BOUND).until(() -> health(context).getStatus().equals(Status.UP));
+            await().atMost(TIMEOUT).until(() -> health(context).getStatus().equals(Status.UP));
             assertThat(circuit(context)).isEqualTo("CLOSED");
-            await().atMost(BOUND).until(() -> view.status().state() == FeedState.CURRENT);
+            await().atMost(TIMEOUT).until(() -> view.status().state() == FeedState.CURRENT);
             assertThat(increment(service)).isEqualTo(2);
-            await().atMost(BOUND).until(() -> view.get().counter() == 2);
+            await().atMost(TIMEOUT).until(() -> view.get().counter() == 2);
 
             assertThat(held.isValid()).isTrue();
             try (SyncLocks others = SyncLocks.using(service)) {

@@ -22,7 +22,7 @@ import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.core.env.MapPropertySource;
 import org.springframework.integration.support.locks.LockRegistry;
 
-/** A property decides with each spelling that Spring Boot's binder takes for its value. */
+/** Tests that conditions accept every spelling that Spring Boot's binder accepts. */
 class ConditionsTest {
 
     private final ApplicationContextRunner runner = new ApplicationContextRunner()
@@ -34,7 +34,7 @@ class ConditionsTest {
             .withBean(ObservationRegistry.class, ObservationRegistry::create)
             .withPropertyValues("spring.application.name=orders");
 
-    /** The runner's own way to set properties removes blanks. */
+    /** Adds a property source directly, because {@code withPropertyValues} trims whitespace. */
     private ApplicationContextRunner with(String value, String... properties) {
         Map<String, Object> values = Arrays.stream(properties).collect(Collectors.toMap(name -> name, name -> value));
         return runner.withInitializer(context ->
@@ -43,7 +43,7 @@ class ConditionsTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"true", "TRUE", "true ", " true", "yes", "on", "1"})
-    void whatTheBinderTakesForTrueSwitchesOn(String value) {
+    void everySpellingOfTrueEnables(String value) {
         with(
                         value,
                         "sync.enabled",
@@ -64,7 +64,7 @@ class ConditionsTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"false", "False", "false ", "no", "off", "0"})
-    void whatTheBinderTakesForFalseSwitchesOff(String value) {
+    void everySpellingOfFalseDisables(String value) {
         with(
                         value,
                         "sync.lock.shedlock.enabled",
@@ -83,7 +83,7 @@ class ConditionsTest {
     }
 
     @Test
-    void emptyValueCountsAsNone() {
+    void emptyValueCountsAsUnset() {
         with("", "sync.mode", "sync.lock.shedlock.enabled", "sync.registry.register", "sync.observation.enabled")
                 .run(context -> assertThat(context)
                         .hasSingleBean(LocalSyncBackend.class)
@@ -91,9 +91,9 @@ class ConditionsTest {
                         .doesNotHaveBean(SyncOwnRegistration.class));
     }
 
-    /** The binder takes no empty value for a setting that is always true or false. */
+    /** The binder rejects an empty value for a primitive boolean. */
     @Test
-    void emptyValueNeverSwitchesTheServiceOffWithoutAMessage() {
+    void emptyEnabledPropertyFailsStartup() {
         with("", "sync.enabled")
                 .run(context -> assertThat(context)
                         .getFailure()
@@ -102,7 +102,7 @@ class ConditionsTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"sync.enabled", "sync.registry.register", "sync.lock.shedlock.enabled"})
-    void otherValueEndsTheStart(String property) {
+    void invalidBooleanFailsStartup(String property) {
         with("ja", property)
                 .run(context -> assertThat(context)
                         .getFailure()
@@ -113,14 +113,17 @@ class ConditionsTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"local", "LOCAL", "local ", " Local"})
-    void localModeIsFoundWhateverItsSpelling(String value) {
+    void localModeUsesRelaxedBinding(String value) {
         with(value, "sync.mode").run(context -> assertThat(context).hasSingleBean(LocalSyncBackend.class));
     }
 
-    /** There is no connection factory here, which only the configuration of the mode notices. */
+    /**
+     * Only the mode's configuration reports the missing connection factory, so the failure proves that the mode
+     * matched.
+     */
     @ParameterizedTest
     @ValueSource(strings = {"redis", "REDIS", "redis ", " Redis", "re-dis", "kafka", "kafka ", "Kafka"})
-    void otherModesAreFoundWhateverTheirSpelling(String value) {
+    void remoteModesUseRelaxedBinding(String value) {
         with(value, "sync.mode")
                 .run(context -> assertThat(context)
                         .getFailure()

@@ -11,10 +11,10 @@ import org.junit.jupiter.api.Test;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
-/** What editors show for the properties, against the list in the guide. */
+/** Tests the configuration metadata that IDEs display. */
 class ConfigurationMetadataTest {
 
-    /** Name, and default as it is shown. */
+    /** The expected default of each property. */
     private static final Map<String, String> PROPERTIES = new TreeMap<>(Map.ofEntries(
             Map.entry("sync.enabled", "true"),
             Map.entry("sync.mode", "local"),

@@ -11,7 +11,7 @@ import org.testcontainers.containers.GenericContainer;
 import org.testcontainers.containers.wait.strategy.Wait;
 import org.testcontainers.kafka.KafkaContainer;
 
-/** Servers in containers, and what looks like them and needs no Docker. */
+/** Creates server containers, and stand-ins that work without Docker. */
 final class Containers {
 
     static final int REDIS = 6379;
@@ -22,8 +22,8 @@ final class Containers {
     private Containers() {}
 
     /**
-     * Skips the test where Docker does not answer. Inside a container itself, Testcontainers starts another one to find its
-     * host, and fails if it has no image for that.
+     * Skips the test if Docker is unavailable. The check itself can throw inside a container, where Testcontainers
+     * needs an additional image to find its host.
      */
     static void assumeDocker() {
         boolean available = false;
@@ -32,15 +32,15 @@ final class Containers {
         } catch (RuntimeException e) {
             abort("Docker cannot be used from here: " + e.getMessage());
         }
-        assumeTrue(available, "Docker does not answer");
+        assumeTrue(available, "Docker is unavailable");
     }
 
-    /** Starts it, or skips the test if its image cannot be had. */
+    /** Starts the container, or skips the test if its image is unavailable. */
     static void start(GenericContainer<?> container) {
         try {
             container.start();
         } catch (ContainerFetchException e) {
-            abort("an image cannot be had: " + e.getMessage());
+            abort("Cannot pull the image: " + e.getMessage());
         }
     }
 

@@ -43,7 +43,10 @@ import org.springframework.kafka.core.KafkaAdmin;
 import org.springframework.kafka.core.ProducerFactory;
 import org.springframework.stereotype.Component;
 
-/** What an application prints that is set up wrongly: what is wrong, and what to change. */
+/**
+ * Tests the description and the action that a misconfigured application prints. The class is long because each case
+ * needs its own invalid bean.
+ */
 @ExtendWith(OutputCaptureExtension.class)
 class FailureAnalysisTest {
 
@@ -65,14 +68,14 @@ class FailureAnalysisTest {
         "kafka, org.springframework.kafka",
         "kafka, org.apache.kafka",
     })
-    void missingClientLibraryIsNamed(String mode, String missing, CapturedOutput output) {
+    void missingClientLibraryIsReported(String mode, String missing, CapturedOutput output) {
         ClassLoader without = new FilteredClassLoader(missing);
         runner.withClassLoader(without)
                 .withPropertyValues("sync.mode=" + mode)
                 .run(context ->
                         assertThat(context).getFailure().rootCause().isInstanceOf(ClientLibraryMissingException.class));
 
-        fail(App.class, new DefaultResourceLoader(without), "--sync.mode=" + mode);
+        startAndExpectFailure(App.class, new DefaultResourceLoader(without), "--sync.mode=" + mode);
 
         assertThat(output)
                 .contains("APPLICATION FAILED TO START")
@@ -88,15 +91,16 @@ class FailureAnalysisTest {
     }
 
     @Test
-    void fixedListOfMasterAndReplicasIsRefused(CapturedOutput output) {
-        fail(Redis.class, null, "--sync.mode=redis", "--spring.data.redis.masterreplica.nodes=127.0.0.1:7000");
+    void staticMasterReplicaIsRejected(CapturedOutput output) {
+        startAndExpectFailure(
+                Redis.class, null, "--sync.mode=redis", "--spring.data.redis.masterreplica.nodes=127.0.0.1:7000");
 
         assertThat(output).contains("has a static master/replica configuration").contains("to sentinels");
     }
 
     @Test
-    void otherClientIsRefused(CapturedOutput output) {
-        fail(Redis.class, null, "--sync.mode=redis", "--spring.data.redis.client-type=jedis");
+    void jedisIsRejected(CapturedOutput output) {
+        startAndExpectFailure(Redis.class, null, "--sync.mode=redis", "--spring.data.redis.client-type=jedis");
 
         assertThat(output)
                 .containsPattern("sync\\.mode is 'redis', but there is no bean of type LettuceConnectionFactory, only"
@@ -105,8 +109,8 @@ class FailureAnalysisTest {
     }
 
     @Test
-    void missingConnectionFactoryIsNamed(CapturedOutput output) {
-        fail(App.class, null, "--sync.mode=redis");
+    void missingConnectionFactoryIsReported(CapturedOutput output) {
+        startAndExpectFailure(App.class, null, "--sync.mode=redis");
 
         assertThat(output)
                 .contains("sync.mode is 'redis', but there is no bean of type LettuceConnectionFactory.")
@@ -115,7 +119,7 @@ class FailureAnalysisTest {
 
     @Test
     void severalConnectionFactoriesNeedAPrimaryOne(CapturedOutput output) {
-        fail(TwoFactories.class, null, "--sync.mode=redis");
+        startAndExpectFailure(TwoFactories.class, null, "--sync.mode=redis");
 
         assertThat(output)
                 .contains("there are several beans of type LettuceConnectionFactory: one, other.")
@@ -123,8 +127,8 @@ class FailureAnalysisTest {
     }
 
     @Test
-    void modeKafkaIsNamedInWhatIsWrongWithRedis(CapturedOutput output) {
-        fail(App.class, null, "--sync.mode=kafka");
+    void redisProblemInKafkaModeReportsTheMode(CapturedOutput output) {
+        startAndExpectFailure(App.class, null, "--sync.mode=kafka");
 
         assertThat(output)
                 .contains("sync.mode is 'kafka', but there is no bean of type LettuceConnectionFactory.")
@@ -132,8 +136,8 @@ class FailureAnalysisTest {
     }
 
     @Test
-    void missingKafkaFactoryIsNamed(CapturedOutput output) {
-        fail(Redis.class, null, "--sync.mode=kafka");
+    void missingKafkaFactoryIsReported(CapturedOutput output) {
+        startAndExpectFailure(Redis.class, null, "--sync.mode=kafka");
 
         assertThat(output)
                 .contains("sync.mode is 'kafka', but there is no bean of type KafkaAdmin.")
@@ -142,7 +146,7 @@ class FailureAnalysisTest {
 
     @Test
     void severalKafkaFactoriesNeedAPrimaryOne(CapturedOutput output) {
-        fail(TwoProducerFactories.class, null, "--sync.mode=kafka");
+        startAndExpectFailure(TwoProducerFactories.class, null, "--sync.mode=kafka");
 
         assertThat(output)
                 .contains("there are several beans of type ProducerFactory: one, other.")
@@ -150,27 +154,29 @@ class FailureAnalysisTest {
     }
 
     @Test
-    void kafkaFactoryThatDoesNotTellItsSettingsIsNamed(CapturedOutput output) {
-        fail(SilentFactory.class, null, "--sync.mode=kafka");
+    void kafkaFactoryWithoutSettingsIsReported(CapturedOutput output) {
+        startAndExpectFailure(OpaqueFactoryConfiguration.class, null, "--sync.mode=kafka");
 
         assertThat(output)
-                .contains("the bean of type ProducerFactory does not expose its settings: " + Silent.class.getName())
+                .contains("the bean of type ProducerFactory does not expose its settings: "
+                        + OpaqueProducerFactory.class.getName())
                 .contains("Implement that method, or use Spring Kafka's default implementation");
     }
 
     @Test
-    void settingThatKafkaDoesNotTakeIsNamed(CapturedOutput output) {
-        fail(Kafka.class, null, "--sync.mode=kafka", "--spring.kafka.properties.security.protocol=NONSENSE");
+    void invalidKafkaSettingIsReported(CapturedOutput output) {
+        startAndExpectFailure(
+                Kafka.class, null, "--sync.mode=kafka", "--spring.kafka.properties.security.protocol=INVALID");
 
         assertThat(output)
                 .contains("the Kafka clients rejected the application's settings: ")
-                .contains("NONSENSE")
+                .contains("INVALID")
                 .contains("most likely one of spring.kafka.*");
     }
 
     @Test
-    void topicThatIsTooLongForKafkaIsNamed(CapturedOutput output) {
-        fail(Kafka.class, null, "--sync.mode=kafka", "--sync.kafka.topics=" + ":".repeat(100));
+    void topicThatIsTooLongForKafkaIsReported(CapturedOutput output) {
+        startAndExpectFailure(Kafka.class, null, "--sync.mode=kafka", "--sync.kafka.topics=" + ":".repeat(100));
 
         assertThat(output)
                 .contains("A declared topic cannot be mapped to a Kafka topic: topic '::::")
@@ -178,8 +184,8 @@ class FailureAnalysisTest {
     }
 
     @Test
-    void valueOutOfRangeIsNamedWithItsOrigin(CapturedOutput output) {
-        fail(App.class, null, "--sync.timeout=0s");
+    void valueOutOfRangeIsReportedWithItsOrigin(CapturedOutput output) {
+        startAndExpectFailure(App.class, null, "--sync.timeout=0s");
 
         assertThat(output)
                 .contains("sync.timeout must be from 1ms to 1d, but is '0s' (\"sync.timeout\" from property source")
@@ -188,15 +194,15 @@ class FailureAnalysisTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"sync.enabled", "sync.circuit-breaker.enabled"})
-    void valueThatIsNeitherTrueNorFalseIsNamed(String property, CapturedOutput output) {
-        fail(App.class, null, "--" + property + "=ja");
+    void valueThatIsNeitherTrueNorFalseIsReported(String property, CapturedOutput output) {
+        startAndExpectFailure(App.class, null, "--" + property + "=ja");
 
         assertThat(output).contains("Property: " + property).contains("Value: \"ja\"");
     }
 
     @Test
-    void unknownModeIsListedWithTheKnownOnes(CapturedOutput output) {
-        fail(App.class, null, "--sync.mode=redsi");
+    void unknownModeListsValidModes(CapturedOutput output) {
+        startAndExpectFailure(App.class, null, "--sync.mode=redsi");
 
         assertThat(output)
                 .contains("Property: sync.mode")
@@ -205,15 +211,15 @@ class FailureAnalysisTest {
     }
 
     @Test
-    void unreadableDurationIsNamed(CapturedOutput output) {
-        fail(App.class, null, "--sync.timeout=soon");
+    void unreadableDurationIsReported(CapturedOutput output) {
+        startAndExpectFailure(App.class, null, "--sync.timeout=soon");
 
         assertThat(output).contains("Property: sync.timeout").contains("Value: \"soon\"");
     }
 
     @Test
-    void badTopicNameOfAListenerIsNamed(CapturedOutput output) {
-        check(BadListenerTopic.class, InvalidSyncTopicException.class);
+    void invalidTopicNameOfAListenerIsReported(CapturedOutput output) {
+        assertFailsWith(BadListenerTopic.class, InvalidSyncTopicException.class);
 
         assertThat(output)
                 .contains("Invalid topic name in @SyncListener method " + BadListenerTopic.class.getName()
@@ -222,8 +228,8 @@ class FailureAnalysisTest {
     }
 
     @Test
-    void badTopicNameOfAnAnnotatedTypeIsNamed(CapturedOutput output) {
-        check(BadAnnotation.class, InvalidSyncTopicException.class);
+    void invalidTopicNameOfAnAnnotatedTypeIsReported(CapturedOutput output) {
+        assertFailsWith(BadAnnotation.class, InvalidSyncTopicException.class);
 
         assertThat(output)
                 .contains("Invalid topic name in @SyncTopic on " + Misnamed.class.getName())
@@ -231,8 +237,8 @@ class FailureAnalysisTest {
     }
 
     @Test
-    void stateWithoutTopicIsNamed(CapturedOutput output) {
-        check(NoTopic.class, InvalidSyncTopicException.class);
+    void stateWithoutTopicIsReported(CapturedOutput output) {
+        assertFailsWith(NoTopic.class, InvalidSyncTopicException.class);
 
         assertThat(output)
                 .contains("Cannot determine the topic for parameter 0 of the constructor of " + NoTopic.class.getName())
@@ -240,8 +246,8 @@ class FailureAnalysisTest {
     }
 
     @Test
-    void listenerOfAStateWithoutTopicIsNamed(CapturedOutput output) {
-        check(ListenerWithoutTopic.class, InvalidSyncTopicException.class);
+    void listenerOfAStateWithoutTopicIsReported(CapturedOutput output) {
+        assertFailsWith(ListenerWithoutTopic.class, InvalidSyncTopicException.class);
 
         assertThat(output)
                 .contains("Cannot determine the topic for @SyncListener method " + ListenerWithoutTopic.class.getName())
@@ -249,8 +255,8 @@ class FailureAnalysisTest {
     }
 
     @Test
-    void topicWithTwoTypesIsNamedWithBothPlaces(CapturedOutput output) {
-        check(TwoTypes.class, TopicTypeMismatchException.class);
+    void topicWithTwoTypesIsReportedWithBothLocations(CapturedOutput output) {
+        assertFailsWith(TwoTypes.class, TopicTypeMismatchException.class);
 
         assertThat(output)
                 .contains("The topic 'app_state' is used with two types: ")
@@ -260,8 +266,8 @@ class FailureAnalysisTest {
     }
 
     @Test
-    void topicDescribedInTwoWaysIsNamed(CapturedOutput output) {
-        check(TwoWays.class, InvalidSyncTopicException.class);
+    void conflictingTopicDefinitionsAreReported(CapturedOutput output) {
+        assertFailsWith(TwoWays.class, InvalidSyncTopicException.class);
 
         assertThat(output)
                 .contains("The topic of listener 'failureAnalysisTest.TwoWays.listen' cannot be opened: topic"
@@ -271,8 +277,8 @@ class FailureAnalysisTest {
     }
 
     @Test
-    void listenerThatReturnsSomethingIsNamed(CapturedOutput output) {
-        check(Returning.class, InvalidSyncListenerException.class);
+    void nonVoidListenerIsReported(CapturedOutput output) {
+        assertFailsWith(Returning.class, InvalidSyncListenerException.class);
 
         assertThat(output)
                 .contains("The @SyncListener method " + Returning.class.getName() + ".listen(AppState) returns String.")
@@ -280,64 +286,65 @@ class FailureAnalysisTest {
     }
 
     @Test
-    void listenerWithoutParameterIsNamed(CapturedOutput output) {
-        check(WithoutParameter.class, InvalidSyncListenerException.class);
+    void listenerWithoutParameterIsReported(CapturedOutput output) {
+        assertFailsWith(WithoutParameter.class, InvalidSyncListenerException.class);
 
         assertThat(output).contains(".listen() has no parameter.");
     }
 
     @Test
-    void listenerWithOtherParametersIsNamed(CapturedOutput output) {
-        check(TooMany.class, InvalidSyncListenerException.class);
+    void listenerWithOtherParametersIsReported(CapturedOutput output) {
+        assertFailsWith(ExtraParameter.class, InvalidSyncListenerException.class);
 
         assertThat(output).contains("has parameters that are neither the state nor its version.");
     }
 
     @Test
-    void listenerOfAnythingIsNamed(CapturedOutput output) {
-        check(OfAnything.class, InvalidSyncTopicException.class);
+    void wildcardStateTypeIsReported(CapturedOutput output) {
+        assertFailsWith(WildcardListener.class, InvalidSyncTopicException.class);
 
         assertThat(output).contains("the state type cannot be resolved");
     }
 
     @Test
-    void idUsedTwiceIsNamed(CapturedOutput output) {
-        check(SameId.class, InvalidSyncListenerException.class);
+    void idUsedTwiceIsReported(CapturedOutput output) {
+        assertFailsWith(SameId.class, InvalidSyncListenerException.class);
 
         assertThat(output).contains("has the id 'same', which another listener already uses.");
     }
 
     @Test
-    void missingErrorHandlerIsNamed(CapturedOutput output) {
-        check(NoHandler.class, InvalidSyncListenerException.class);
+    void missingErrorHandlerIsReported(CapturedOutput output) {
+        assertFailsWith(NoHandler.class, InvalidSyncListenerException.class);
 
         assertThat(output).contains("names the error handler 'nobody', which is not a bean of type");
     }
 
     @Test
-    void unresolvablePlaceholderIsNamed(CapturedOutput output) {
-        check(BadPlaceholder.class, InvalidSyncListenerException.class);
+    void unresolvablePlaceholderIsReported(CapturedOutput output) {
+        assertFailsWith(BadPlaceholder.class, InvalidSyncListenerException.class);
 
         assertThat(output).contains("has topic = '${nowhere}', which cannot be resolved");
     }
 
     @Test
-    void badAutoStartupIsNamed(CapturedOutput output) {
-        check(BadAutoStartup.class, InvalidSyncListenerException.class);
+    void invalidAutoStartupIsReported(CapturedOutput output) {
+        assertFailsWith(BadAutoStartup.class, InvalidSyncListenerException.class);
 
         assertThat(output).contains("has autoStartup = 'perhaps'.");
     }
 
-    /** Checks the failure, and starts an application for what it prints. */
-    private void check(Class<?> bean, Class<? extends SyncConfigurationException> failure) {
+    /** Asserts the exception type, then starts an application to print the failure analysis. */
+    private void assertFailsWith(Class<?> bean, Class<? extends SyncConfigurationException> failure) {
         runner.withUserConfiguration(bean)
                 .run(context -> assertThat(
                                 Stream.iterate(context.getStartupFailure(), Objects::nonNull, Throwable::getCause))
                         .hasAtLeastOneElementOfType(failure));
-        fail(bean, null);
+        startAndExpectFailure(bean, null);
     }
 
-    private static void fail(Class<?> source, @Nullable ResourceLoader resources, String... arguments) {
+    private static void startAndExpectFailure(
+            Class<?> source, @Nullable ResourceLoader resources, String... arguments) {
         SpringApplication application = new SpringApplicationBuilder(App.class, source)
                 .web(WebApplicationType.NONE)
                 .bannerMode(Banner.Mode.OFF)
@@ -400,7 +407,7 @@ class FailureAnalysisTest {
 
     @Configuration(proxyBeanMethods = false)
     @Import(Redis.class)
-    static class SilentFactory {
+    static class OpaqueFactoryConfiguration {
 
         @Bean
         KafkaAdmin admin() {
@@ -408,16 +415,16 @@ class FailureAnalysisTest {
         }
 
         @Bean
-        Silent producers() {
-            return new Silent();
+        OpaqueProducerFactory producers() {
+            return new OpaqueProducerFactory();
         }
     }
 
-    static final class Silent implements ProducerFactory<String, String> {
+    static final class OpaqueProducerFactory implements ProducerFactory<String, String> {
 
         @Override
         public Producer<String, String> createProducer() {
-            throw new IllegalStateException("nobody needs one");
+            throw new IllegalStateException("no producer should be created");
         }
     }
 
@@ -479,14 +486,14 @@ class FailureAnalysisTest {
     }
 
     @Component
-    static class TooMany {
+    static class ExtraParameter {
 
         @SyncListener
-        void listen(AppState state, String what) {}
+        void listen(AppState state, String extra) {}
     }
 
     @Component
-    static class OfAnything {
+    static class WildcardListener {
 
         @SyncListener
         void listen(Versioned<?> state) {}

@@ -33,7 +33,7 @@ class FixedSettingsTest {
                     "management.endpoints.web.exposure.include=sync");
 
     @Test
-    void refreshOfSpringCloudLogsNothing(CapturedOutput output) {
+    void springCloudRefreshLogsNothing(CapturedOutput output) {
         runner.run(context -> {
             assertThat(context)
                     .hasSingleBean(SyncJsonProperties.class)

@@ -24,7 +24,7 @@ import org.springframework.context.annotation.Configuration;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
-/** Endpoint and health as an operator sees them. */
+/** Tests the endpoint and the health indicator over HTTP. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @ServerTest
 class HttpTest {
@@ -34,12 +34,12 @@ class HttpTest {
 
     @BeforeAll
     void start() {
-        context = new SpringApplicationBuilder(WholeApplication.class, Unsteady.class)
+        context = new SpringApplicationBuilder(WholeApplication.class, BackendConfiguration.class)
                 .bannerMode(Banner.Mode.OFF)
                 .properties(
                         "server.port=0",
                         "management.endpoints.web.exposure.include=*",
-                        "management.health.redis.enabled=false") // there is a client, but no server
+                        "management.health.redis.enabled=false") // No Redis server is running.
                 .run();
         SyncService service = context.getBean(SyncService.class);
         service.send(AppState.class, new AppState(7, "secret"));
@@ -53,22 +53,22 @@ class HttpTest {
 
     @Test
     void endpointListsTheTopics() throws Exception {
-        JsonNode answer = json("/actuator/sync");
-        assertThat(answer.at("/mode").asString()).isEqualTo("unsteady");
-        assertThat(answer.at("/topics/0/name").asString()).isEqualTo("app_state");
-        assertThat(answer.at("/topics/0/version/revision").asLong()).isEqualTo(1);
-        assertThat(answer.at("/topics/1/name").asString()).isEqualTo("room/42:a");
-        assertThat(answer.at("/listenerMethods/wholeApplication.listen").asString())
+        JsonNode body = json("/actuator/sync");
+        assertThat(body.at("/mode").asString()).isEqualTo("controllable");
+        assertThat(body.at("/topics/0/name").asString()).isEqualTo("app_state");
+        assertThat(body.at("/topics/0/version/revision").asLong()).isEqualTo(1);
+        assertThat(body.at("/topics/1/name").asString()).isEqualTo("room/42:a");
+        assertThat(body.at("/listenerMethods/wholeApplication.listen").asString())
                 .isEqualTo("RUNNING");
         assertThat(json("/actuator/sync?prefix=room&limit=1").at("/topics")).hasSize(1);
     }
 
     @Test
-    void endpointTellsATopicWithoutItsValue() throws Exception {
-        JsonNode answer = json("/actuator/sync/app_state");
-        assertThat(answer.at("/value").asString()).isEqualTo("******");
-        assertThat(answer.at("/listeners/0/name").asString()).isEqualTo("wholeApplication.listen");
-        assertThat(answer.toString()).doesNotContain("secret");
+    void endpointHidesTopicValue() throws Exception {
+        JsonNode body = json("/actuator/sync/app_state");
+        assertThat(body.at("/value").asString()).isEqualTo("******");
+        assertThat(body.at("/listeners/0/name").asString()).isEqualTo("wholeApplication.listen");
+        assertThat(body.toString()).doesNotContain("secret");
     }
 
     @Test
@@ -78,8 +78,8 @@ class HttpTest {
     }
 
     @Test
-    void degradedIsTheHealthOfTheApplicationAndAnsweredWith200() throws Exception {
-        UnsteadyBackend backend = context.getBean(UnsteadyBackend.class);
+    void degradedHealthRespondsWith200() throws Exception {
+        ControllableBackend backend = context.getBean(ControllableBackend.class);
         assertThat(json("/actuator/health").at("/status").asString()).isEqualTo("UP");
         backend.feed("app_state", FeedState.STALE);
         try {
@@ -106,11 +106,11 @@ class HttpTest {
     }
 
     @Configuration(proxyBeanMethods = false)
-    static class Unsteady {
+    static class BackendConfiguration {
 
         @Bean
-        UnsteadyBackend unsteadyBackend() {
-            return new UnsteadyBackend();
+        ControllableBackend controllableBackend() {
+            return new ControllableBackend();
         }
     }
 }

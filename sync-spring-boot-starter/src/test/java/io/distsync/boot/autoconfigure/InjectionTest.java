@@ -62,11 +62,14 @@ class InjectionTest {
 
     @Test
     void stateTypeMayComeFromASubclass() {
-        runner.withUserConfiguration(OfAppState.class, OfSettings.class).run(context -> {
-            context.getBean(SyncService.class).send(AppState.class, SENT);
-            assertThat(context.getBean(OfAppState.class).sync.get()).isEqualTo(SENT);
-            assertThat(context.getBean(OfSettings.class).sync.get()).isEqualTo(new Settings("default"));
-        });
+        runner.withUserConfiguration(AppStateConsumer.class, SettingsConsumer.class)
+                .run(context -> {
+                    context.getBean(SyncService.class).send(AppState.class, SENT);
+                    assertThat(context.getBean(AppStateConsumer.class).sync.get())
+                            .isEqualTo(SENT);
+                    assertThat(context.getBean(SettingsConsumer.class).sync.get())
+                            .isEqualTo(new Settings("default"));
+                });
     }
 
     @Test
@@ -77,21 +80,21 @@ class InjectionTest {
     }
 
     @Test
-    void ownBeanTakesPrecedence() {
+    void customBeanTakesPrecedence() {
         runner.withUserConfiguration(ByConstructor.class, OwnHandle.class)
                 .run(context ->
                         assertThat(context.getBean(ByConstructor.class).sync()).isSameAs(context.getBean("ownHandle")));
     }
 
     @Test
-    void ownBeanOfARawTypeTakesPrecedence() {
+    void customBeanOfARawTypeTakesPrecedence() {
         runner.withUserConfiguration(ByConstructor.class, OwnRawHandle.class)
                 .run(context ->
                         assertThat(context.getBean(ByConstructor.class).sync()).isSameAs(context.getBean("ownHandle")));
     }
 
     @Test
-    void ownBeanOfAnotherTypeDoesNotGetInTheWay() {
+    void customBeanOfAnotherTypeIsIgnored() {
         runner.withUserConfiguration(ByConstructor.class, OtherHandle.class)
                 .run(context -> assertThat(context.getBean(ByConstructor.class)
                                 .sync()
@@ -102,8 +105,8 @@ class InjectionTest {
 
     @Test
     void typeWithoutAnnotationIsFoundByItsTopicBean() {
-        runner.withUserConfiguration(OfRoom.class, LobbyTopic.class).run(context -> {
-            DistributedSync<Room> sync = context.getBean(OfRoom.class).sync();
+        runner.withUserConfiguration(RoomConsumer.class, LobbyTopic.class).run(context -> {
+            DistributedSync<Room> sync = context.getBean(RoomConsumer.class).sync();
             assertThat(sync.topic()).isSameAs(context.getBean("lobby"));
             assertThat(sync.get()).isEqualTo(new Room("empty"));
         });
@@ -111,9 +114,10 @@ class InjectionTest {
 
     @Test
     void genericStateIsFoundByItsTopicBean() {
-        runner.withUserConfiguration(OfNames.class, NamesTopic.class)
-                .run(context ->
-                        assertThat(context.getBean(OfNames.class).sync().get()).containsExactly("nobody"));
+        runner.withUserConfiguration(NamesConsumer.class, NamesTopic.class)
+                .run(context -> assertThat(
+                                context.getBean(NamesConsumer.class).sync().get())
+                        .containsExactly("nobody"));
     }
 
     @Test
@@ -127,7 +131,7 @@ class InjectionTest {
     }
 
     @Test
-    void eachPlaceHasAHandleOfItsOwnAndPrototypesShareOne() {
+    void eachInjectionPointHasOneHandle() {
         runner.withUserConfiguration(ByConstructor.class, ByField.class, Prototype.class)
                 .run(context -> {
                     assertThat(context.getBean(ByConstructor.class).sync())
@@ -147,25 +151,25 @@ class InjectionTest {
     }
 
     @Test
-    void beanIsNotCreatedUnlessAskedFor() {
+    void noHandleIsCreatedWithoutInjectionPoint() {
         runner.run(context ->
                 assertThat(context.getBean(SyncService.class).status().topics()).isEmpty());
     }
 
     @Test
-    void typeWithoutTopicEndsTheStart() {
-        runner.withUserConfiguration(OfRoom.class)
+    void typeWithoutTopicFailsStartup() {
+        runner.withUserConfiguration(RoomConsumer.class)
                 .run(context -> assertThat(context)
                         .getFailure()
                         .rootCause()
                         .isInstanceOf(InvalidSyncTopicException.class)
-                        .hasMessageContaining("parameter 0 of the constructor of " + OfRoom.class.getName())
+                        .hasMessageContaining("parameter 0 of the constructor of " + RoomConsumer.class.getName())
                         .hasMessageContaining(Room.class.getName()));
     }
 
     @Test
-    void unnamedTypeEndsTheStart() {
-        runner.withUserConfiguration(OfAnything.class)
+    void wildcardTypeFailsStartup() {
+        runner.withUserConfiguration(WildcardConsumer.class)
                 .run(context -> assertThat(context)
                         .getFailure()
                         .rootCause()
@@ -174,15 +178,15 @@ class InjectionTest {
     }
 
     @Test
-    void twoTypesForOneTopicEndTheStart() {
-        runner.withUserConfiguration(ByConstructor.class, OfImpostor.class)
+    void twoTypesForOneTopicFailStartup() {
+        runner.withUserConfiguration(ByConstructor.class, ConflictingConsumer.class)
                 .run(context -> assertThat(context)
                         .getFailure()
                         .rootCause()
                         .isInstanceOf(TopicTypeMismatchException.class)
                         .hasMessageContaining("'app_state'")
                         .hasMessageContaining(AppState.class.getName())
-                        .hasMessageContaining(Impostor.class.getName()));
+                        .hasMessageContaining(ConflictingState.class.getName()));
     }
 
     @SyncTopic("settings")
@@ -193,7 +197,7 @@ class InjectionTest {
     }
 
     @SyncTopic("app_state")
-    record Impostor(String other) {}
+    record ConflictingState(String other) {}
 
     @Component
     record ByConstructor(DistributedSync<AppState> sync) {}
@@ -202,13 +206,13 @@ class InjectionTest {
     record ByInternalName(DistributedSync<AppState> syncInjectedHandle) {}
 
     @Component
-    record OfRoom(DistributedSync<Room> sync) {}
+    record RoomConsumer(DistributedSync<Room> sync) {}
 
     @Component
-    record OfNames(DistributedSync<List<String>> sync) {}
+    record NamesConsumer(DistributedSync<List<String>> sync) {}
 
     @Component
-    record OfImpostor(DistributedSync<Impostor> sync) {}
+    record ConflictingConsumer(DistributedSync<ConflictingState> sync) {}
 
     record Holder(DistributedSync<AppState> sync) {}
 
@@ -220,7 +224,7 @@ class InjectionTest {
     }
 
     @Component
-    static class OfAnything {
+    static class WildcardConsumer {
 
         @Autowired
         @SuppressWarnings("UnusedVariable")
@@ -276,10 +280,10 @@ class InjectionTest {
     }
 
     @Component
-    static class OfAppState extends Base<AppState> {}
+    static class AppStateConsumer extends Base<AppState> {}
 
     @Component
-    static class OfSettings extends Base<Settings> {}
+    static class SettingsConsumer extends Base<Settings> {}
 
     @Configuration(proxyBeanMethods = false)
     static class OwnHandle {

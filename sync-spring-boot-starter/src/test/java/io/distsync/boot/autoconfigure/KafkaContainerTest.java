@@ -28,12 +28,12 @@ import org.springframework.context.annotation.Configuration;
 import org.testcontainers.containers.GenericContainer;
 import org.testcontainers.kafka.KafkaContainer;
 
-/** A Redis and a Kafka found by {@code @ServiceConnection}. */
+/** Tests Kafka mode with {@code @ServiceConnection}. */
 @ServerTest
 @FullBuildTest
 class KafkaContainerTest {
 
-    private static final Duration BOUND = Duration.ofSeconds(60);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
     private final ApplicationContextRunner runner = new ApplicationContextRunner()
             .withConfiguration(AutoConfigurations.of(
@@ -44,55 +44,56 @@ class KafkaContainerTest {
             .withPropertyValues("sync.mode=kafka", "sync.heartbeat=200ms");
 
     @AfterEach
-    void everythingIsClosed() {
+    void awaitLibraryShutdown() {
         LibraryThreads.awaitNone();
     }
 
     @Test
-    void serviceConnectionsLeadToWhatStandsInForContainers() {
+    void usesServiceConnectionsOfStandIns() {
         try (RedisServer server = RedisServer.start(Durability.NONE);
                 KafkaBroker broker = EmbeddedKafka.launch();
                 GenericContainer<?> redis = Containers.standIn(server);
                 KafkaContainer kafka = Containers.standIn(broker)) {
-            assertThatTheyAreUsed(redis, kafka);
+            assertConnectsTo(redis, kafka);
         }
     }
 
-    /** Skipped where Docker does not answer, or has no images. */
+    /** Skipped if Docker or the images are unavailable. */
     @Test
-    void serviceConnectionsLeadToTheContainers() {
+    void usesServiceConnectionsOfContainers() {
         Containers.assumeDocker();
         try (GenericContainer<?> redis = Containers.redis();
                 KafkaContainer kafka = Containers.kafka()) {
             Containers.start(redis);
             Containers.start(kafka);
-            assertThatTheyAreUsed(redis, kafka);
+            assertConnectsTo(redis, kafka);
         }
     }
 
-    private void assertThatTheyAreUsed(GenericContainer<?> redis, KafkaContainer kafka) {
-        runner.withBean(Started.class, () -> new Started(redis, kafka)).run(context -> {
-            KafkaSyncBackend backend = context.getBean(KafkaSyncBackend.class);
-            assertThat(context.getBean(DerivedRedisClient.class).uri().getPort())
-                    .isEqualTo(redis.getMappedPort(Containers.REDIS));
-            assertThat(context.getBean(DerivedKafkaSettings.class).producer())
-                    .containsEntry("bootstrap.servers", List.of(kafka.getBootstrapServers()));
-            context.getBean(SyncService.class).optimisticUpdate(AppState.class, AppState::increment);
-            await().atMost(BOUND).until(() -> {
-                BackendInfo.Broadcast broadcast =
-                        Objects.requireNonNull(backend.info().broadcast());
-                return broadcast.isWell() && broadcast.pending() == 0;
-            });
-        });
+    private void assertConnectsTo(GenericContainer<?> redis, KafkaContainer kafka) {
+        runner.withBean(ContainerConfiguration.class, () -> new ContainerConfiguration(redis, kafka))
+                .run(context -> {
+                    KafkaSyncBackend backend = context.getBean(KafkaSyncBackend.class);
+                    assertThat(context.getBean(DerivedRedisClient.class).uri().getPort())
+                            .isEqualTo(redis.getMappedPort(Containers.REDIS));
+                    assertThat(context.getBean(DerivedKafkaSettings.class).producer())
+                            .containsEntry("bootstrap.servers", List.of(kafka.getBootstrapServers()));
+                    context.getBean(SyncService.class).optimisticUpdate(AppState.class, AppState::increment);
+                    await().atMost(TIMEOUT).until(() -> {
+                        BackendInfo.Broadcast broadcast =
+                                Objects.requireNonNull(backend.info().broadcast());
+                        return broadcast.isWell() && broadcast.pending() == 0;
+                    });
+                });
     }
 
     @Configuration(proxyBeanMethods = false)
-    static class Started {
+    static class ContainerConfiguration {
 
         private final GenericContainer<?> redis;
         private final KafkaContainer kafka;
 
-        Started(GenericContainer<?> redis, KafkaContainer kafka) {
+        ContainerConfiguration(GenericContainer<?> redis, KafkaContainer kafka) {
             this.redis = redis;
             this.kafka = kafka;
         }

@@ -39,7 +39,7 @@ import org.springframework.kafka.core.DefaultKafkaProducerFactory;
 import org.springframework.kafka.core.KafkaAdmin;
 import org.springframework.kafka.core.ProducerFactory;
 
-/** What the mode {@code kafka} takes over from the application; no server is needed for that. */
+/** Tests how Kafka mode derives its settings from the application. Needs no server. */
 class KafkaModeTest {
 
     private final ApplicationContextRunner runner = new ApplicationContextRunner()
@@ -48,7 +48,7 @@ class KafkaModeTest {
                     DataRedisAutoConfiguration.class,
                     KafkaAutoConfiguration.class,
                     SyncAutoConfiguration.class))
-            // Nobody answers there, and no test waits for it.
+            // No server listens on this port, and no test waits for a connection.
             .withPropertyValues(
                     "sync.mode=kafka",
                     "sync.kafka.start-timeout=0s",
@@ -57,12 +57,12 @@ class KafkaModeTest {
                     "spring.kafka.bootstrap-servers=127.0.0.1:1");
 
     @AfterEach
-    void everythingIsClosed() {
+    void awaitLibraryShutdown() {
         LibraryThreads.awaitNone();
     }
 
     @Test
-    void backendIsThatOfKafkaOnTheClientOfRedis() {
+    void createsKafkaBackendAndRedisClient() {
         runner.run(context -> {
             assertThat(context)
                     .hasSingleBean(SyncService.class)
@@ -98,7 +98,7 @@ class KafkaModeTest {
     }
 
     @Test
-    void ownBackendOrServiceLeavesNoClient() {
+    void customBackendOrServiceLeavesNoClient() {
         runner.withBean("own", SyncBackend.class, LocalSyncBackend::create)
                 .run(context -> assertThat(context)
                         .hasSingleBean(SyncBackend.class)
@@ -114,7 +114,7 @@ class KafkaModeTest {
     }
 
     @Test
-    void otherModesAndSwitchedOffLeaveKafkaAlone() {
+    void createsNoKafkaClientInOtherModesOrWhenDisabled() {
         for (String setting : List.of("sync.mode=local", "sync.mode=redis", "sync.enabled=false")) {
             runner.withPropertyValues(setting).run(context -> {
                 assertThat(context)
@@ -130,7 +130,7 @@ class KafkaModeTest {
     }
 
     @Test
-    void settingsAreThoseOfEachClient() {
+    void copiesSettingsPerClientType() {
         runner.withPropertyValues(
                         "spring.kafka.client-id=shop",
                         "spring.kafka.security.protocol=SASL_SSL",
@@ -141,7 +141,7 @@ class KafkaModeTest {
                         "spring.kafka.consumer.bootstrap-servers=consumer.example:9092",
                         "spring.kafka.consumer.properties.client.rack=a",
                         "spring.kafka.admin.properties.request.timeout.ms=700",
-                        // Its clients would want to resolve these names, and to read that login.
+                        // A backend would try to resolve these hosts and parse the login.
                         "sync.enabled=false")
                 .withUserConfiguration(SettingsOnly.class)
                 .run(context -> {
@@ -167,7 +167,7 @@ class KafkaModeTest {
     }
 
     @Test
-    void loginOfSpringKafkaIsReadyBeforeTheClientsAreMade() {
+    void jaasLoginIsInstalledBeforeClientsAreCreated() {
         runner.withPropertyValues(
                         "spring.kafka.security.protocol=SASL_PLAINTEXT",
                         "spring.kafka.properties.sasl.mechanism=PLAIN",
@@ -176,11 +176,11 @@ class KafkaModeTest {
                         "spring.kafka.jaas.options.username=app",
                         "spring.kafka.jaas.options.password=secret")
                 .run(context -> assertThat(context).hasSingleBean(KafkaSyncBackend.class));
-        javax.security.auth.login.Configuration.setConfiguration(null); // Spring Kafka leaves its own to the JVM
+        javax.security.auth.login.Configuration.setConfiguration(null); // Reset Spring Kafka's JVM-wide login.
     }
 
     @Test
-    void interceptorsOfTheApplicationAreNotTakenOver() {
+    void applicationInterceptorsAreNotCopied() {
         runner.withPropertyValues(
                         "spring.kafka.producer.properties.interceptor.classes=no.such.Interceptor",
                         "spring.kafka.consumer.properties.interceptor.classes=no.such.Interceptor")
@@ -210,7 +210,7 @@ class KafkaModeTest {
     }
 
     @Test
-    void connectionDetailsGoBeforeTheProperties() {
+    void connectionDetailsOverrideProperties() {
         runner.withBean(KafkaConnectionDetails.class, () -> () -> List.of("127.0.0.1:2"))
                 .run(context -> {
                     DerivedKafkaSettings settings = context.getBean(DerivedKafkaSettings.class);
@@ -234,7 +234,7 @@ class KafkaModeTest {
     }
 
     @Test
-    void primaryOfSeveralFactoriesIsTaken() {
+    void primaryOfSeveralFactoriesIsUsed() {
         runner.withUserConfiguration(TwoFactories.class)
                 .run(context -> assertThat(
                                 context.getBean(DerivedKafkaSettings.class).producer())
@@ -242,7 +242,7 @@ class KafkaModeTest {
     }
 
     @Test
-    void settingsWithoutValueAreLeftOut() {
+    void settingsWithoutValueAreOmitted() {
         Map<String, Object> settings = new HashMap<>();
         settings.put("bootstrap.servers", "127.0.0.1:6");
         settings.put("client.rack", null);
@@ -269,14 +269,14 @@ class KafkaModeTest {
     }
 
     @Test
-    void onlyTheOnesOfPropertiesAndBeansAreDeclaredWithoutPackagesToSearch() {
+    void typesAreNotScannedWithoutAutoConfigurationPackages() {
         runner.withBean(Topic.class, () -> Topic.of("room:lobby", Room.class))
                 .run(context -> assertThat(context.getBean(DeclaredTopics.class).names())
                         .containsExactly("room:lobby"));
     }
 
     @Test
-    void badNameOfADeclaredTypeIsRefused() {
+    void invalidNameOfADeclaredTypeIsRejected() {
         runner.withUserConfiguration(DeclaringABadName.class)
                 .run(context -> assertThat(context)
                         .getFailure()
@@ -285,7 +285,7 @@ class KafkaModeTest {
                         .hasMessageContaining("Invalid topic name in @SyncTopic on " + Misnamed.class.getName()));
     }
 
-    /** Reads the settings of the factories without a backend on them. */
+    /** Reads the factory settings without creating a backend. */
     @Configuration(proxyBeanMethods = false)
     static class SettingsOnly {
 

@@ -62,19 +62,22 @@ import org.springframework.context.ApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 
-/** Applications in the mode {@code kafka} on a real Redis and a real Kafka. */
+/**
+ * Tests Kafka mode with real Redis and Kafka servers. The cases stay in one long class to share a broker, which is slow
+ * to start.
+ */
 @ExtendWith(OutputCaptureExtension.class)
 @ServerTest
 class KafkaServerModeTest {
 
-    private static final Duration BOUND = Duration.ofSeconds(60);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final String LOGIN =
             "org.apache.kafka.common.security.plain.PlainLoginModule required" + " username=\"app\" password=\"%s\";";
 
     private static RedisServer redis;
     private static KafkaBroker kafka;
 
-    private final ApplicationContextRunner anywhere = new ApplicationContextRunner()
+    private final ApplicationContextRunner baseRunner = new ApplicationContextRunner()
             .withConfiguration(AutoConfigurations.of(
                     SslAutoConfiguration.class,
                     DataRedisAutoConfiguration.class,
@@ -106,7 +109,7 @@ class KafkaServerModeTest {
     }
 
     @AfterEach
-    void everythingIsClosed() {
+    void awaitLibraryShutdown() {
         LibraryThreads.awaitNone();
     }
 
@@ -118,25 +121,25 @@ class KafkaServerModeTest {
             try (DistributedSync<AppState> view =
                     other.getBean(SyncService.class).sync(AppState.class)) {
                 increment(one);
-                await().atMost(BOUND).until(() -> view.get().counter() == 1);
+                await().atMost(TIMEOUT).until(() -> view.get().counter() == 1);
                 increment(other);
                 assertThat(fetch(one)).isEqualTo(2);
                 assertThat(view.get().counter()).isEqualTo(2);
-                await().atMost(BOUND).until(() -> records("shared_x3A_stream_app_state") == 2);
-                await().atMost(BOUND).until(() -> health(one).getStatus().equals(Status.UP));
+                await().atMost(TIMEOUT).until(() -> records("shared_x3A_stream_app_state") == 2);
+                await().atMost(TIMEOUT).until(() -> health(one).getStatus().equals(Status.UP));
                 assertThat(health(one).getDetails())
                         .containsEntry("mode", "kafka")
                         .containsKey("store")
                         .extractingByKey("broadcast", InstanceOfAssertFactories.MAP)
                         .containsEntry("system", "kafka")
                         .containsOnlyKeys("system", "pending");
-                await().atMost(BOUND).until(() -> gauge(one, "sync.broadcast.pending") == 0);
+                await().atMost(TIMEOUT).until(() -> gauge(one, "sync.broadcast.pending") == 0);
             }
         }));
     }
 
     @Test
-    void declaredTopicsHaveKafkaTopicsOfTheirOwnAndOthersShareOne() {
+    void onlyDeclaredTopicsGetDedicatedKafkaTopics() {
         on(kafka)
                 .withPropertyValues(
                         "sync.prefix=declared.",
@@ -160,12 +163,12 @@ class KafkaServerModeTest {
                             .hasSize(1);
                     assertThat(setting("declared.stream_orders", "retention.ms"))
                             .isEqualTo("3600000");
-                    await().atMost(BOUND).until(() -> records("declared.stream_shared") == 1);
+                    await().atMost(TIMEOUT).until(() -> records("declared.stream_shared") == 1);
                 });
     }
 
     @Test
-    void topicsThatOnlyKafkaTakesForTheSameDoNotEndTheStart() {
+    void namesThatCollideInKafkaDoNotFailStartup() {
         on(kafka)
                 .withPropertyValues("sync.prefix=same.", "sync.kafka.topics=orders.eu,orders_eu")
                 .run(context -> {
@@ -175,10 +178,11 @@ class KafkaServerModeTest {
     }
 
     @Test
-    void brokersThatAreDownAtTheStartAreUsedOnceTheyAreThere() {
-        try (KafkaBroker own = EmbeddedKafka.launch()) {
-            own.stop();
-            on(own).withPropertyValues("sync.kafka.start-timeout=500ms", "sync.health.down-after=0s")
+    void connectsToBrokersThatStartLater() {
+        try (KafkaBroker dedicated = EmbeddedKafka.launch()) {
+            dedicated.stop();
+            on(dedicated)
+                    .withPropertyValues("sync.kafka.start-timeout=500ms", "sync.health.down-after=0s")
                     .run(context -> {
                         assertThat(context).hasNotFailed();
                         increment(context);
@@ -188,30 +192,30 @@ class KafkaServerModeTest {
                                 .doesNotContainKey("unreachableSince")
                                 .extractingByKey("broadcast", InstanceOfAssertFactories.MAP)
                                 .containsKey("unreachableSince");
-                        await().atMost(BOUND).until(() -> gauge(context, "sync.broadcast.pending") == 1);
-                        await().atMost(BOUND).until(() -> unreachable(context) > 0);
+                        await().atMost(TIMEOUT).until(() -> gauge(context, "sync.broadcast.pending") == 1);
+                        await().atMost(TIMEOUT).until(() -> unreachable(context) > 0);
 
-                        own.start();
+                        dedicated.start();
 
-                        await().atMost(BOUND)
+                        await().atMost(TIMEOUT)
                                 .until(() -> health(context).getStatus().equals(Status.UP));
                         assertThat(unreachable(context)).isZero();
-                        await().atMost(BOUND).until(() -> gauge(context, "sync.broadcast.pending") == 0);
+                        await().atMost(TIMEOUT).until(() -> gauge(context, "sync.broadcast.pending") == 0);
                     });
         }
     }
 
     @Test
-    void lostBrokersAreDegradedAndNeverDown() {
-        try (KafkaBroker own = EmbeddedKafka.launch()) {
-            on(own).withPropertyValues("sync.health.down-after=0s").run(context -> {
-                await().atMost(BOUND).until(() -> health(context).getStatus().equals(Status.UP));
-                own.stop();
-                await().atMost(BOUND).until(() -> health(context).getStatus().equals(SyncHealthIndicator.DEGRADED));
+    void brokerOutageIsDegradedButNeverDown() {
+        try (KafkaBroker dedicated = EmbeddedKafka.launch()) {
+            on(dedicated).withPropertyValues("sync.health.down-after=0s").run(context -> {
+                await().atMost(TIMEOUT).until(() -> health(context).getStatus().equals(Status.UP));
+                dedicated.stop();
+                await().atMost(TIMEOUT).until(() -> health(context).getStatus().equals(SyncHealthIndicator.DEGRADED));
                 increment(context);
                 assertThat(health(context).getStatus()).isEqualTo(SyncHealthIndicator.DEGRADED);
-                own.start();
-                await().atMost(BOUND).until(() -> health(context).getStatus().equals(Status.UP));
+                dedicated.start();
+                await().atMost(TIMEOUT).until(() -> health(context).getStatus().equals(Status.UP));
             });
         }
     }
@@ -234,13 +238,13 @@ class KafkaServerModeTest {
     }
 
     @Test
-    void compactedTopicEndsTheStart(CapturedOutput output) {
+    void compactedTopicFailsStartup(CapturedOutput output) {
         create("compacted.stream_shared", Map.of("cleanup.policy", "compact"));
         on(kafka)
                 .withPropertyValues("sync.prefix=compacted.")
                 .run(context -> assertThat(context).getFailure().isInstanceOf(KafkaTopicRefusedException.class));
 
-        fail("--sync.prefix=compacted.");
+        startAndExpectFailure("--sync.prefix=compacted.");
 
         assertThat(output)
                 .contains("APPLICATION FAILED TO START")
@@ -251,8 +255,8 @@ class KafkaServerModeTest {
     }
 
     @Test
-    void missingTopicEndsTheStartIfNoneIsToBeMade(CapturedOutput output) throws Exception {
-        fail("--sync.prefix=missing.", "--sync.kafka.create-topics=false");
+    void missingTopicFailsStartupIfCreationIsDisabled(CapturedOutput output) throws Exception {
+        startAndExpectFailure("--sync.prefix=missing.", "--sync.kafka.create-topics=false");
 
         assertThat(output)
                 .contains("Kafka topic missing.stream_shared cannot be used: it does not exist")
@@ -261,13 +265,13 @@ class KafkaServerModeTest {
     }
 
     @Test
-    void healthNamesTheTopicIfTheStartDoesNotWait() {
+    void healthReportsUnusableTopicIfStartupCheckIsDisabled() {
         create("late.stream_shared", Map.of("cleanup.policy", "compact"));
         on(kafka)
                 .withPropertyValues("sync.prefix=late.", "sync.kafka.start-timeout=0s")
                 .run(context -> {
                     assertThat(context).hasNotFailed();
-                    await().atMost(BOUND)
+                    await().atMost(TIMEOUT)
                             .untilAsserted(() -> assertThat(health(context).getDetails())
                                     .extractingByKey("broadcast", InstanceOfAssertFactories.MAP)
                                     .extractingByKey("problem")
@@ -279,8 +283,8 @@ class KafkaServerModeTest {
     }
 
     @Test
-    void loginIsThatOfTheApplication() {
-        try (KafkaBroker own = EmbeddedKafka.launch(
+    void usesApplicationCredentials() {
+        try (KafkaBroker dedicated = EmbeddedKafka.launch(
                 "listener.security.protocol.map=PLAINTEXT:SASL_PLAINTEXT,CONTROLLER:PLAINTEXT",
                 "inter.broker.listener.name=PLAINTEXT",
                 "sasl.enabled.mechanisms=PLAIN",
@@ -289,7 +293,8 @@ class KafkaServerModeTest {
                         + "org.apache.kafka.common.security.plain.PlainLoginModule required"
                         + " username=\"broker\" password=\"its own\""
                         + " user_broker=\"its own\" user_app=\"secret\";")) {
-            ApplicationContextRunner runner = on(own).withPropertyValues(
+            ApplicationContextRunner runner = on(dedicated)
+                    .withPropertyValues(
                             "spring.kafka.security.protocol=SASL_PLAINTEXT",
                             "spring.kafka.properties.sasl.mechanism=PLAIN");
             runner.withPropertyValues("spring.kafka.properties.sasl.jaas.config=" + LOGIN.formatted("secret"))
@@ -300,13 +305,13 @@ class KafkaServerModeTest {
                             "spring.kafka.jaas.options.username=app",
                             "spring.kafka.jaas.options.password=secret")
                     .run(KafkaServerModeTest::assertBroadcasts);
-            javax.security.auth.login.Configuration.setConfiguration(null); // Spring Kafka leaves its own to the JVM
+            javax.security.auth.login.Configuration.setConfiguration(null); // Reset Spring Kafka's JVM-wide login.
             runner.withPropertyValues("spring.kafka.properties.sasl.jaas.config=" + LOGIN.formatted("wrong"))
                     .run(
-                            context -> { // as with Redis: it degrades, because somebody may be about to change it
+                            context -> { // As with Redis, a failed login only degrades health: it may be temporary.
                                 assertThat(context).hasNotFailed();
                                 increment(context);
-                                await().atMost(BOUND)
+                                await().atMost(TIMEOUT)
                                         .until(() -> health(context).getStatus().equals(SyncHealthIndicator.DEGRADED));
                                 assertThat(unreachable(context)).isPositive();
                             });
@@ -314,13 +319,13 @@ class KafkaServerModeTest {
     }
 
     private ApplicationContextRunner on(KafkaBroker broker) {
-        return anywhere.withPropertyValues(
+        return baseRunner.withPropertyValues(
                 "spring.data.redis.host=127.0.0.1",
                 "spring.data.redis.port=" + redis.port(),
                 "spring.kafka.bootstrap-servers=" + broker.bootstrapServers());
     }
 
-    private static void fail(String... arguments) {
+    private static void startAndExpectFailure(String... arguments) {
         assertThat(catchThrowable(() -> new SpringApplicationBuilder(App.class)
                         .web(WebApplicationType.NONE)
                         .bannerMode(Banner.Mode.OFF)
@@ -336,9 +341,9 @@ class KafkaServerModeTest {
     }
 
     private static void assertBroadcasts(ApplicationContext context) {
-        await().atMost(BOUND).until(() -> health(context).getStatus().equals(Status.UP));
+        await().atMost(TIMEOUT).until(() -> health(context).getStatus().equals(Status.UP));
         increment(context);
-        await().atMost(BOUND).until(() -> gauge(context, "sync.broadcast.pending") == 0);
+        await().atMost(TIMEOUT).until(() -> gauge(context, "sync.broadcast.pending") == 0);
     }
 
     private static void increment(ApplicationContext context) {
@@ -367,7 +372,7 @@ class KafkaServerModeTest {
                 .value();
     }
 
-    // --- the shared broker, as an operator sees it ----------------------------------------------------------------
+    // --- admin access to the shared broker ------------------------------------------------------------------------
 
     private static Set<String> topics(String prefix) throws Exception {
         try (Admin admin = admin()) {
@@ -393,14 +398,14 @@ class KafkaServerModeTest {
         }
     }
 
-    /** How many records there are in all its partitions. */
+    /** Returns the number of records across all partitions. */
     private static long records(String topic) throws Exception {
         try (Admin admin = admin()) {
             long count = 0;
             for (var partition : description(topic).partitions()) {
-                TopicPartition place = new TopicPartition(topic, partition.partition());
-                count += admin.listOffsets(Map.of(place, OffsetSpec.latest()))
-                        .partitionResult(place)
+                TopicPartition topicPartition = new TopicPartition(topic, partition.partition());
+                count += admin.listOffsets(Map.of(topicPartition, OffsetSpec.latest()))
+                        .partitionResult(topicPartition)
                         .get()
                         .offset();
             }
@@ -415,7 +420,7 @@ class KafkaServerModeTest {
                             .all()
                             .toCompletionStage()
                             .toCompletableFuture())
-                    .succeedsWithin(BOUND);
+                    .succeedsWithin(TIMEOUT);
         }
     }
 

@@ -9,15 +9,17 @@ import java.util.TreeSet;
 /** The threads the library has started in this JVM. */
 final class LibraryThreads {
 
-    /** Those of locks and permits that other tests have left in use run until the leases end. */
-    private static final Set<String> OF_LEASES = Set.of("distsync-locks", "distsync-semaphores");
+    /**
+     * Ignored, because locks and permits that other tests still hold keep these threads alive until their leases end.
+     */
+    private static final Set<String> RENEWAL_THREADS = Set.of("distsync-locks", "distsync-semaphores");
 
     private LibraryThreads() {}
 
     static Set<String> names() {
         Set<String> names = new TreeSet<>();
         for (Thread thread : Thread.getAllStackTraces().keySet()) {
-            if (thread.getName().startsWith("distsync") && !OF_LEASES.contains(thread.getName())) {
+            if (thread.getName().startsWith("distsync") && !RENEWAL_THREADS.contains(thread.getName())) {
                 names.add(thread.getName());
             }
         }

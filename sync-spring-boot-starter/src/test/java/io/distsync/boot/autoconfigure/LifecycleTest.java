@@ -21,17 +21,17 @@ import org.springframework.context.SmartLifecycle;
 
 class LifecycleTest {
 
-    private static final Duration BOUND = Duration.ofSeconds(20);
+    private static final Duration TIMEOUT = Duration.ofSeconds(20);
 
     private final ApplicationContextRunner runner = new ApplicationContextRunner()
             .withConfiguration(AutoConfigurations.of(SyncAutoConfiguration.class, SyncListenerAutoConfiguration.class))
-            .withBean("listening", Listening.class);
+            .withBean("listening", RecordingListener.class);
 
     @Test
-    void restartedContextTellsThePresentStateAndGoesOn() {
+    void restartDeliversCurrentStateThenChanges() {
         runner.run(context -> {
             SyncService service = context.getBean(SyncService.class);
-            Listening listening = context.getBean(Listening.class);
+            RecordingListener listening = context.getBean(RecordingListener.class);
             service.send(AppState.class, new AppState(1, ""));
             assertThat(listening.next()).isEqualTo(1);
 
@@ -53,11 +53,11 @@ class LifecycleTest {
         runner.run(one -> runner.run(two -> {
             one.getBean(SyncService.class).send(AppState.class, new AppState(1, ""));
             two.getBean(SyncService.class).send(AppState.class, new AppState(2, ""));
-            assertThat(one.getBean(Listening.class).next()).isEqualTo(1);
-            assertThat(two.getBean(Listening.class).next()).isEqualTo(2);
+            assertThat(one.getBean(RecordingListener.class).next()).isEqualTo(1);
+            assertThat(two.getBean(RecordingListener.class).next()).isEqualTo(2);
             two.close();
             one.getBean(SyncService.class).send(AppState.class, new AppState(3, ""));
-            assertThat(one.getBean(Listening.class).next()).isEqualTo(3);
+            assertThat(one.getBean(RecordingListener.class).next()).isEqualTo(3);
             assertThat(two.getBeanFactory().getSingletonCount()).isZero();
         }));
         LibraryThreads.awaitNone();
@@ -77,32 +77,33 @@ class LifecycleTest {
     }
 
     @Test
-    void stopWaitsForACallUnderWay() {
-        runner.withBean("slow", Slow.class).run(context -> {
-            Slow slow = context.getBean(Slow.class);
+    void stopWaitsForCallInProgress() {
+        runner.withBean("slow", BlockingListener.class).run(context -> {
+            BlockingListener slow = context.getBean(BlockingListener.class);
             context.getBean(SyncService.class).send(AppState.class, new AppState(1, ""));
-            assertThat(slow.entered.await(BOUND.toSeconds(), TimeUnit.SECONDS)).isTrue();
+            assertThat(slow.entered.await(TIMEOUT.toSeconds(), TimeUnit.SECONDS))
+                    .isTrue();
             Thread stopping = new Thread(context::stop);
             stopping.start();
-            await().atMost(BOUND)
+            await().atMost(TIMEOUT)
                     .until(() -> !context.getBean(SyncListenerRegistry.class).isRunning("slow.listen"));
             assertThat(slow.left).isFalse();
             slow.leave.countDown();
-            stopping.join(BOUND.toMillis());
+            stopping.join(TIMEOUT.toMillis());
             assertThat(stopping.isAlive()).isFalse();
             assertThat(slow.left).isTrue();
         });
     }
 
     @Test
-    void listenerThatNeverReturnsDoesNotHoldUpTheShutdownForEver() {
-        runner.withBean("slow", Slow.class)
+    void shutdownTimesOutOnBlockedListener() {
+        runner.withBean("slow", BlockingListener.class)
                 .withConfiguration(AutoConfigurations.of(LifecycleAutoConfiguration.class))
                 .withPropertyValues("sync.shutdown-grace=100ms", "spring.lifecycle.timeout-per-shutdown-phase=100ms")
                 .run(context -> {
-                    Slow slow = context.getBean(Slow.class);
+                    BlockingListener slow = context.getBean(BlockingListener.class);
                     context.getBean(SyncService.class).send(AppState.class, new AppState(1, ""));
-                    assertThat(slow.entered.await(BOUND.toSeconds(), TimeUnit.SECONDS))
+                    assertThat(slow.entered.await(TIMEOUT.toSeconds(), TimeUnit.SECONDS))
                             .isTrue();
                     context.close();
                     assertThat(slow.left).isFalse();
@@ -111,23 +112,23 @@ class LifecycleTest {
         LibraryThreads.awaitNone();
     }
 
-    static class Listening {
+    static class RecordingListener {
 
-        private final BlockingQueue<Long> heard = new LinkedBlockingQueue<>();
+        private final BlockingQueue<Long> received = new LinkedBlockingQueue<>();
 
         @SyncListener
         void listen(AppState state) {
-            heard.add(state.counter());
+            received.add(state.counter());
         }
 
         long next() throws InterruptedException {
-            Long next = heard.poll(BOUND.toSeconds(), TimeUnit.SECONDS);
+            Long next = received.poll(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
             assertThat(next).as("a delivery").isNotNull();
             return next == null ? -1 : next;
         }
     }
 
-    static class Slow {
+    static class BlockingListener {
 
         private final CountDownLatch entered = new CountDownLatch(1);
         private final CountDownLatch leave = new CountDownLatch(1);
@@ -141,7 +142,7 @@ class LifecycleTest {
         }
     }
 
-    /** In the phase of Spring Boot's web server. */
+    /** Runs in the lifecycle phase of Spring Boot's web server. */
     private static final class WebServer implements SmartLifecycle {
 
         private final List<Boolean> listenersRunning;
@@ -159,16 +160,16 @@ class LifecycleTest {
         @Override
         public void start() {
             running = true;
-            look();
+            recordListenerState();
         }
 
         @Override
         public void stop() {
-            look();
+            recordListenerState();
             running = false;
         }
 
-        private void look() {
+        private void recordListenerState() {
             registry.forEach(it -> listenersRunning.add(it.isRunning("listening.listen")));
         }
 

@@ -4,7 +4,7 @@ import io.distsync.time.TimeSource;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** A clock moved by the test. */
+/** A clock that the test advances manually. */
 public final class ManualTime implements TimeSource {
 
     private final AtomicLong nanos = new AtomicLong(1_000_000_000L);

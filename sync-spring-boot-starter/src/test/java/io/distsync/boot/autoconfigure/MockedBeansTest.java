@@ -28,7 +28,7 @@ import org.springframework.test.annotation.DirtiesContext;
 import org.springframework.test.context.bean.override.mockito.MockitoBean;
 import org.springframework.test.context.bean.override.mockito.MockitoSpyBean;
 
-/** Applications whose tests replace beans of the starter. */
+/** Tests that an application can mock the starter's beans. */
 class MockedBeansTest {
 
     @Nested
@@ -43,7 +43,7 @@ class MockedBeansTest {
         private Jobs jobs;
 
         @Test
-        void everythingElseWorksWithoutTheMock() {
+        void starterBeansBypassMockedService() {
             verifyNoInteractions(service);
 
             assertThat(jobs.state().get()).isEqualTo(new AppState());
@@ -66,7 +66,7 @@ class MockedBeansTest {
         private Jobs jobs;
 
         @Test
-        void spyIsTheService() {
+        void spyWritesToRealService() {
             service.send(AppState.class, new AppState(1, ""));
 
             assertThat(jobs.state().get()).isEqualTo(new AppState(1, ""));
@@ -83,7 +83,7 @@ class MockedBeansTest {
         private Jobs jobs;
 
         @Test
-        void annotatedMethodsWorkWithoutTheMocks() {
+        void annotatedMethodsBypassMocks() {
             assertThat(jobs.locked()).isTrue();
             assertThat(jobs.leads()).isTrue();
         }

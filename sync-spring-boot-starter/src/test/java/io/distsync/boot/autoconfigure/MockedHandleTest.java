@@ -13,7 +13,7 @@ import org.springframework.stereotype.Component;
 import org.springframework.test.context.bean.override.mockito.MockitoBean;
 import org.springframework.test.context.junit.jupiter.SpringJUnitConfig;
 
-/** How an application's own tests replace a handle. */
+/** Tests that an application can mock an injected handle. */
 @SpringJUnitConfig
 class MockedHandleTest {
 

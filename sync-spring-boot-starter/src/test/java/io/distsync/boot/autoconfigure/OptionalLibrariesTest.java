@@ -21,8 +21,8 @@ import org.springframework.boot.test.context.FilteredClassLoader;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 
 /**
- * Applications on class paths that lack a library. The jars are really gone: a loader that only hides classes leaves
- * behind the files by which Spring Boot finds the auto-configurations in them.
+ * Tests applications without optional libraries. The jars are removed from the class path, because a filtering class
+ * loader would still expose their auto-configuration import files.
  */
 @ServerTest
 @FullBuildTest
@@ -46,12 +46,12 @@ class OptionalLibrariesTest {
     private static final String SPRING_CLOUD_LOADBALANCER = "spring-cloud-loadbalancer-";
     private static final String SPRING_CLOUD = "spring-cloud-";
 
-    /** Always left out, because they only make the start slower here. */
+    /** Always excluded, because these jars only slow down startup. */
     private static final List<String> WEB =
             List.of("tomcat-", "spring-web", "spring-boot-tomcat", "spring-boot-webmvc");
 
     @Test
-    void everythingIsThereWithAllOfThem() {
+    void allBeansExistWithAllLibraries() {
         assertThat(WholeApplication.beans())
                 .contains(
                         "SyncService",
@@ -77,22 +77,22 @@ class OptionalLibrariesTest {
     }
 
     @Test
-    void healthIsLeftOutWithoutItsLibrary() throws Exception {
+    void healthIsOmittedWithoutItsLibrary() throws Exception {
         assertThat(beansWithout(HEALTH))
                 .contains("SyncService", "MicrometerSyncMetrics", "SyncEndpoint")
                 .doesNotContain("SyncHealthIndicator");
     }
 
-    /** Without Spring Kafka, too, which needs a part of Micrometer. */
+    /** Also removes Spring Kafka, which depends on Micrometer. */
     @Test
-    void endpointAndMetersAreLeftOutWithoutActuatorAndMicrometer() throws Exception {
+    void endpointAndMetersAreOmittedWithoutActuatorAndMicrometer() throws Exception {
         assertThat(beansWithout(ACTUATOR, MICROMETER, SPRING_BOOT_METRICS, SPRING_BOOT_KAFKA, SPRING_KAFKA))
                 .contains("SyncService", "SyncHealthIndicator")
                 .doesNotContain("SyncEndpoint", "MicrometerSyncMetrics");
     }
 
     @Test
-    void serviceNeedsNoneOfThem() throws Exception {
+    void serviceNeedsNoOptionalLibrary() throws Exception {
         assertThat(beansWithout(
                         HEALTH,
                         ACTUATOR,
@@ -124,12 +124,12 @@ class OptionalLibrariesTest {
     }
 
     @Test
-    void nothingIsThereIfSwitchedOff() {
+    void noBeansExistWhenDisabled() {
         assertThat(WholeApplication.beans("--sync.enabled=false")).containsExactly("WholeApplication");
     }
 
     @Test
-    void ownCodecNeedsNoJackson() {
+    void customCodecNeedsNoJackson() {
         new ApplicationContextRunner()
                 .withConfiguration(AutoConfigurations.of(SyncAutoConfiguration.class))
                 .withClassLoader(new FilteredClassLoader("tools.jackson"))
@@ -141,19 +141,19 @@ class OptionalLibrariesTest {
                         .doesNotHaveBean(JacksonCodec.class));
     }
 
-    /** The beans of an application on this class path without the jars of these names. */
+    /** Starts an application without the given jars and returns its beans. */
     private static List<String> beansWithout(String... jars) throws Exception {
         List<URL> urls = new ArrayList<>();
-        int left = 0;
+        int excluded = 0;
         for (String entry : System.getProperty("java.class.path").split(File.pathSeparator, -1)) {
             File file = new File(entry);
             if (Arrays.stream(jars).anyMatch(file.getName()::startsWith)) {
-                left++;
+                excluded++;
             } else if (WEB.stream().noneMatch(file.getName()::startsWith)) {
                 urls.add(file.toURI().toURL());
             }
         }
-        assertThat(left).as("jars left out").isGreaterThanOrEqualTo(jars.length);
+        assertThat(excluded).as("excluded jars").isGreaterThanOrEqualTo(jars.length);
         Thread thread = Thread.currentThread();
         ClassLoader before = thread.getContextClassLoader();
         try (URLClassLoader loader =

@@ -18,7 +18,7 @@ import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Primary;
 
-/** Several topics with one type of state. */
+/** Tests injection when several topics have the same state type. */
 class QualifiedInjectionTest {
 
     private final ApplicationContextRunner rooms = new ApplicationContextRunner()
@@ -72,7 +72,7 @@ class QualifiedInjectionTest {
     }
 
     @Test
-    void missingQualifierEndsTheStart() {
+    void missingQualifierFailsStartup() {
         rooms.withBean(Unqualified.class)
                 .run(context -> assertThat(context)
                         .getFailure()
@@ -83,7 +83,7 @@ class QualifiedInjectionTest {
     }
 
     @Test
-    void qualifiedTopicOfAnotherTypeEndsTheStart() {
+    void qualifiedTopicOfAnotherTypeFailsStartup() {
         rooms.withBean(OfOtherType.class)
                 .run(context -> assertThat(context)
                         .getFailure()
@@ -94,7 +94,7 @@ class QualifiedInjectionTest {
     }
 
     @Test
-    void ownHandleWithTheQualifierGoesFirst() {
+    void qualifiedCustomHandleTakesPrecedence() {
         rooms.withUserConfiguration(OwnHandle.class)
                 .withBean(ByOwnName.class)
                 .run(context ->

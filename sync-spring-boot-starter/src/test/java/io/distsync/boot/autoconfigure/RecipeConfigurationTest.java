@@ -34,7 +34,7 @@ class RecipeConfigurationTest {
             .withConfiguration(AutoConfigurations.of(SyncAutoConfiguration.class, SyncListenerAutoConfiguration.class));
 
     @Test
-    void locksAreThereAndHaveTheConfiguredLease() {
+    void locksUseConfiguredLease() {
         runner.withPropertyValues("sync.lock.lease=10m").run(context -> {
             try (LockGrant grant = context.getBean(SyncLocks.class)
                     .tryLock("x", Duration.ofSeconds(5))
@@ -62,7 +62,7 @@ class RecipeConfigurationTest {
     }
 
     @Test
-    void eachRecipeIsThereAndWorks() {
+    void everyRecipeIsConfigured() {
         runner.withPropertyValues("spring.application.name=orders").run(context -> {
             SyncSemaphore exports = context.getBean(SyncSemaphores.class).semaphore("exports", 2);
             try (Permit permit = exports.tryAcquire(Duration.ofSeconds(5)).orElseThrow()) {
@@ -72,7 +72,7 @@ class RecipeConfigurationTest {
             assertThat(context.getBean(SyncCounters.class).counter("orders").increment())
                     .isEqualTo(1);
             CompletableFuture<LeaderTerm> elected = new CompletableFuture<>();
-            context.getBean(SyncElections.class).join("importer", new Listening(elected));
+            context.getBean(SyncElections.class).join("importer", new TermRecorder(elected));
             assertThat(elected).succeedsWithin(Duration.ofSeconds(10));
             SyncRegistry registry = context.getBean(SyncRegistry.class);
             registry.register(ServiceInstance.of("orders", "localhost", 8080));
@@ -91,19 +91,19 @@ class RecipeConfigurationTest {
                     assertThat(permit.remaining()).isBetween(Duration.ofMinutes(9), Duration.ofMinutes(10));
                     permit.close();
                     CompletableFuture<LeaderTerm> elected = new CompletableFuture<>();
-                    context.getBean(SyncElections.class).join("importer", new Listening(elected));
+                    context.getBean(SyncElections.class).join("importer", new TermRecorder(elected));
                     assertThat(elected).succeedsWithin(Duration.ofSeconds(10));
                     assertThat(elected.join().remaining()).isBetween(Duration.ofMinutes(9), Duration.ofMinutes(10));
                 });
     }
 
     @Test
-    void othersSeeOnWhatHostALeaderIs() {
+    void ownerNameIncludesHost() {
         runner.withPropertyValues("spring.application.name=orders", "HOSTNAME=orders-7f9c")
                 .run(context -> {
                     SyncElections elections = context.getBean(SyncElections.class);
                     ElectionView view = elections.observe("importer");
-                    elections.join("importer", new Listening(new CompletableFuture<>()));
+                    elections.join("importer", new TermRecorder(new CompletableFuture<>()));
                     await().atMost(Duration.ofSeconds(20))
                             .untilAsserted(() -> assertThat(view.leader().map(Leader::owner))
                                     .contains("orders@orders-7f9c:"
@@ -112,19 +112,19 @@ class RecipeConfigurationTest {
     }
 
     @Test
-    void ownLocksReplaceThem() {
+    void backsOffForCustomLocks() {
         runner.withUserConfiguration(OwnLocks.class)
                 .run(context ->
                         assertThat(context).hasSingleBean(SyncLocks.class).hasBean("ownLocks"));
     }
 
     @Test
-    void noneWithoutTheService() {
+    void backsOffWhenDisabled() {
         runner.withPropertyValues("sync.enabled=false")
                 .run(context -> assertThat(context).doesNotHaveBean(SyncLocks.class));
     }
 
-    private record Listening(CompletableFuture<LeaderTerm> elected) implements LeadershipListener {
+    private record TermRecorder(CompletableFuture<LeaderTerm> elected) implements LeadershipListener {
 
         @Override
         public void elected(LeaderTerm term) {

@@ -19,7 +19,7 @@ import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.testcontainers.containers.GenericContainer;
 
-/** Servers found by {@code @ServiceConnection}. */
+/** Tests Redis mode with {@code @ServiceConnection}. */
 @ServerTest
 @FullBuildTest
 class RedisContainerTest {
@@ -32,44 +32,45 @@ class RedisContainerTest {
             .withPropertyValues("sync.mode=redis");
 
     @AfterEach
-    void everythingIsClosed() {
+    void awaitLibraryShutdown() {
         LibraryThreads.awaitNone();
     }
 
     @Test
-    void serviceConnectionLeadsToWhatStandsInForAContainer() {
+    void usesServiceConnectionOfStandIn() {
         try (RedisServer server = RedisServer.start(Durability.NONE);
                 GenericContainer<?> standIn = Containers.standIn(server)) {
-            assertThatItIsUsed(standIn);
+            assertConnectsTo(standIn);
             assertThat(server.call("DBSIZE")).isNotEqualTo(0L);
         }
     }
 
-    /** Skipped where Docker does not answer, or has no image. */
+    /** Skipped if Docker or the image is unavailable. */
     @Test
-    void serviceConnectionLeadsToTheContainer() {
+    void usesServiceConnectionOfContainer() {
         Containers.assumeDocker();
         try (GenericContainer<?> container = Containers.redis()) {
             Containers.start(container);
-            assertThatItIsUsed(container);
+            assertConnectsTo(container);
         }
     }
 
-    private void assertThatItIsUsed(GenericContainer<?> container) {
-        runner.withBean(Started.class, () -> new Started(container)).run(context -> {
-            assertThat(context).hasSingleBean(RedisSyncBackend.class);
-            assertThat(context.getBean(DerivedRedisClient.class).uri().getPort())
-                    .isEqualTo(container.getMappedPort(Containers.REDIS));
-            context.getBean(SyncService.class).optimisticUpdate(AppState.class, AppState::increment);
-        });
+    private void assertConnectsTo(GenericContainer<?> container) {
+        runner.withBean(ContainerConfiguration.class, () -> new ContainerConfiguration(container))
+                .run(context -> {
+                    assertThat(context).hasSingleBean(RedisSyncBackend.class);
+                    assertThat(context.getBean(DerivedRedisClient.class).uri().getPort())
+                            .isEqualTo(container.getMappedPort(Containers.REDIS));
+                    context.getBean(SyncService.class).optimisticUpdate(AppState.class, AppState::increment);
+                });
     }
 
     @Configuration(proxyBeanMethods = false)
-    static class Started {
+    static class ContainerConfiguration {
 
         private final GenericContainer<?> started;
 
-        Started(GenericContainer<?> started) {
+        ContainerConfiguration(GenericContainer<?> started) {
             this.started = started;
         }
 

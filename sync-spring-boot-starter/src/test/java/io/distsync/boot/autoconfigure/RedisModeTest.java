@@ -41,13 +41,16 @@ import org.springframework.data.redis.connection.lettuce.LettuceClientConfigurat
 import org.springframework.data.redis.connection.lettuce.LettuceConnectionFactory;
 import org.springframework.data.redis.connection.lettuce.RedisCredentialsProviderFactory;
 
-/** What the client of the mode {@code redis} takes over from the application's own; no server is needed for that. */
+/**
+ * Tests how Redis mode derives its client from the application's connection factory. Needs no server. The class is long
+ * because it has one case for each group of Spring Data Redis settings.
+ */
 class RedisModeTest {
 
     private final ApplicationContextRunner runner = new ApplicationContextRunner()
             .withConfiguration(AutoConfigurations.of(
                     SslAutoConfiguration.class, DataRedisAutoConfiguration.class, SyncAutoConfiguration.class))
-            // Nobody answers there, and no test waits for it.
+            // No server listens on this port, and no test waits for a connection.
             .withPropertyValues("sync.mode=redis", "spring.data.redis.host=127.0.0.1", "spring.data.redis.port=1");
 
     /** Creates the client without a Redis backend, which would connect to the example hosts. */
@@ -55,12 +58,12 @@ class RedisModeTest {
             runner.withPropertyValues("sync.mode=local").withUserConfiguration(RedisClientConfiguration.class);
 
     @AfterEach
-    void everythingIsClosed() {
+    void awaitLibraryShutdown() {
         LibraryThreads.awaitNone();
     }
 
     @Test
-    void backendIsThatOfRedis() {
+    void createsRedisBackend() {
         runner.run(context -> {
             assertThat(context).hasSingleBean(SyncService.class).hasSingleBean(SyncBackend.class);
             assertThat(context.getBean(SyncBackend.class)).isInstanceOf(RedisSyncBackend.class);
@@ -91,7 +94,7 @@ class RedisModeTest {
     }
 
     @Test
-    void ownBackendOrServiceLeavesNoClient() {
+    void customBackendOrServiceLeavesNoClient() {
         runner.withBean("own", SyncBackend.class, LocalSyncBackend::create)
                 .run(context -> assertThat(context)
                         .hasSingleBean(SyncBackend.class)
@@ -105,7 +108,7 @@ class RedisModeTest {
     }
 
     @Test
-    void localModeAndSwitchedOffLeaveNoClient() {
+    void createsNoClientInLocalModeOrWhenDisabled() {
         runner.withPropertyValues("sync.mode=local")
                 .run(context -> assertThat(context)
                         .hasSingleBean(LocalSyncBackend.class)
@@ -120,7 +123,7 @@ class RedisModeTest {
     }
 
     @Test
-    void clientNeitherReconnectsNorRepeatsAndThatOfTheApplicationIsLeftAlone() {
+    void onlyDerivedClientDisablesReconnectAndReplay() {
         runner.run(context -> {
             ClientOptions options = context.getBean(DerivedRedisClient.class).options();
             assertThat(options.isAutoReconnect()).isFalse();
@@ -160,7 +163,7 @@ class RedisModeTest {
     }
 
     @Test
-    void passwordAloneIsThatOfTheDefaultUser() {
+    void passwordWithoutUsernameUsesDefaultUser() {
         runner.withPropertyValues("spring.data.redis.password=secret")
                 .run(context -> assertCredentials(
                         context.getBean(DerivedRedisClient.class).uri(), null, "secret"));
@@ -252,7 +255,7 @@ class RedisModeTest {
     }
 
     @Test
-    void connectionDetailsGoBeforeTheProperties() {
+    void connectionDetailsOverrideProperties() {
         clientOnly
                 .withBean(DataRedisConnectionDetails.class, () -> new DataRedisConnectionDetails() {
                     @Override
@@ -269,7 +272,7 @@ class RedisModeTest {
     }
 
     @Test
-    void customizersApplyExceptToWhatABackendDependsOn() {
+    void customizersCannotOverrideRequiredOptions() {
         runner.withBean(
                         LettuceClientOptionsBuilderCustomizer.class,
                         () -> options -> options.protocolVersion(ProtocolVersion.RESP2)
@@ -309,7 +312,7 @@ class RedisModeTest {
     }
 
     @Test
-    void primaryOfSeveralFactoriesIsTaken() {
+    void primaryOfSeveralFactoriesIsUsed() {
         runner.withUserConfiguration(TwoFactories.class)
                 .run(context -> assertThat(
                                 context.getBean(DerivedRedisClient.class).uri().getPort())
@@ -317,7 +320,7 @@ class RedisModeTest {
     }
 
     @Test
-    void clientOfASocketHasItsPathAndItsCredentials() {
+    void copiesSocketPathAndCredentials() {
         RedisSocketConfiguration configuration = new RedisSocketConfiguration("/run/redis.sock");
         configuration.setUsername("app");
         configuration.setPassword(RedisPassword.of("secret"));
@@ -329,7 +332,7 @@ class RedisModeTest {
     }
 
     @Test
-    void providersOfCredentialsGoBeforeFixedOnes() {
+    void credentialsProviderOverridesStaticCredentials() {
         RedisSentinelConfiguration configuration = new RedisSentinelConfiguration().master("shop");
         configuration.sentinel("10.0.0.1", 26379);
         configuration.setPassword("fixed");
@@ -362,7 +365,7 @@ class RedisModeTest {
     }
 
     @Test
-    void timeoutOfCommandsIsForTheApplicationAlone() {
+    void commandTimeoutIsNotCopied() {
         runner.withPropertyValues("spring.data.redis.timeout=700ms").run(context -> {
             DerivedRedisClient client = context.getBean(DerivedRedisClient.class);
             assertThat(client.options().getTimeoutOptions().isTimeoutCommands()).isFalse();

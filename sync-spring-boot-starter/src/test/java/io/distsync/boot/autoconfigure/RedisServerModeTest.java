@@ -53,15 +53,15 @@ import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.context.ApplicationContext;
 import org.springframework.data.redis.connection.lettuce.LettuceConnectionFactory;
 
-/** Applications in the mode {@code redis} on real servers. */
+/** Tests Redis mode with real servers. The cases stay in one long class to share a server and the context setup. */
 @ServerTest
 class RedisServerModeTest {
 
-    private static final Duration BOUND = Duration.ofSeconds(60);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
     private static RedisServer shared;
 
-    private final ApplicationContextRunner anywhere = new ApplicationContextRunner()
+    private final ApplicationContextRunner baseRunner = new ApplicationContextRunner()
             .withConfiguration(AutoConfigurations.of(
                     SslAutoConfiguration.class,
                     DataRedisAutoConfiguration.class,
@@ -89,18 +89,18 @@ class RedisServerModeTest {
     }
 
     @AfterEach
-    void everythingIsClosed() {
+    void awaitLibraryShutdown() {
         LibraryThreads.awaitNone();
     }
 
     @Test
-    void contextsShareTheStateAndFollowEachOther() {
+    void contextsShareStateAndReceiveChanges() {
         on(shared)
                 .run(one -> on(shared).run(other -> {
                     try (DistributedSync<AppState> view =
                             other.getBean(SyncService.class).sync(AppState.class)) {
                         increment(one);
-                        await().atMost(BOUND).until(() -> view.get().counter() == 1);
+                        await().atMost(TIMEOUT).until(() -> view.get().counter() == 1);
                         increment(other);
                         assertThat(fetch(one)).isEqualTo(2);
                         assertThat(view.get().counter()).isEqualTo(2);
@@ -122,7 +122,7 @@ class RedisServerModeTest {
     }
 
     @Test
-    void databaseIsTheOneOfTheConnectionFactory() {
+    void usesConnectionFactoryDatabase() {
         on(shared).withPropertyValues("spring.data.redis.database=7").run(context -> {
             increment(context);
             assertThat(shared.call("DBSIZE")).isEqualTo(0L);
@@ -136,11 +136,11 @@ class RedisServerModeTest {
             increment(context);
             assertThat(connections("leaving")).isEqualTo(2);
         });
-        await().atMost(BOUND).until(() -> connections("leaving") == 0);
+        await().atMost(TIMEOUT).until(() -> connections("leaving") == 0);
     }
 
     @Test
-    void connectionsOfTheApplicationGoOnWorking() {
+    void applicationConnectionsSurviveBackendClose() {
         on(shared).run(context -> {
             increment(context);
             context.getBean(RedisSyncBackend.class).close();
@@ -152,7 +152,7 @@ class RedisServerModeTest {
     }
 
     @Test
-    void localModeAndSwitchedOffOpenNoConnection() {
+    void opensNoConnectionInLocalModeOrWhenDisabled() {
         on(shared)
                 .withPropertyValues("sync.mode=local", "spring.data.redis.client-name=absent")
                 .run(context -> {
@@ -168,7 +168,7 @@ class RedisServerModeTest {
     }
 
     @Test
-    void passwordIsThatOfTheConnectionFactory() {
+    void usesConnectionFactoryPassword() {
         try (RedisServer server = RedisServer.start(Durability.NONE)) {
             server.call("CONFIG", "SET", "requirepass", "secret");
             on(server).withPropertyValues("spring.data.redis.password=secret").run(RedisServerModeTest::increment);
@@ -205,7 +205,7 @@ class RedisServerModeTest {
                     try (DistributedSync<AppState> view =
                             context.getBean(SyncService.class).sync(AppState.class)) {
                         increment(context);
-                        await().atMost(BOUND).until(() -> view.status().isCurrent());
+                        await().atMost(TIMEOUT).until(() -> view.status().isCurrent());
                         assertThat(view.get().counter()).isEqualTo(1);
                     }
                 });
@@ -213,7 +213,7 @@ class RedisServerModeTest {
     }
 
     @Test
-    void sslBundleLeadsThroughTlsOnBothSides() {
+    void sslBundleEnablesMutualTls() {
         int port = Ports.free();
         try (Certificate certificate = Certificate.create();
                 RedisServer server = RedisServer.start(
@@ -243,9 +243,9 @@ class RedisServerModeTest {
     }
 
     @Test
-    void sentinelsLeadToTheNewMasterAfterAFailOver() {
+    void connectsToNewMasterAfterSentinelFailover() {
         try (RedisSentinels sentinels = RedisSentinels.start(Durability.NONE)) {
-            ApplicationContextRunner runner = anywhere.withPropertyValues(
+            ApplicationContextRunner runner = baseRunner.withPropertyValues(
                     "spring.data.redis.sentinel.master=" + RedisSentinels.MASTER,
                     "spring.data.redis.sentinel.nodes="
                             + sentinels.sentinels().stream()
@@ -255,15 +255,15 @@ class RedisServerModeTest {
                 try (DistributedSync<AppState> view =
                         other.getBean(SyncService.class).sync(AppState.class)) {
                     increment(one);
-                    await().atMost(BOUND).until(() -> view.get().counter() == 1);
+                    await().atMost(TIMEOUT).until(() -> view.get().counter() == 1);
 
                     sentinels.first().kill();
                     sentinels.awaitMaster(sentinels.second());
 
-                    await().atMost(BOUND).until(() -> health(one).getStatus().equals(Status.UP));
+                    await().atMost(TIMEOUT).until(() -> health(one).getStatus().equals(Status.UP));
                     increment(one);
                     long now = fetch(one);
-                    await().atMost(BOUND)
+                    await().atMost(TIMEOUT)
                             .until(() -> view.status().isCurrent() && view.get().counter() == now);
                 }
             }));
@@ -275,7 +275,7 @@ class RedisServerModeTest {
         try (RedisCluster cluster = RedisCluster.start(3, Durability.NONE)) {
             assumeTrue(cluster.hasShardedChannels(), "the cluster is older than 7.0");
             cluster.masters().forEach(node -> node.call("CONFIG", "SET", "requirepass", "secret"));
-            ApplicationContextRunner runner = anywhere.withPropertyValues(
+            ApplicationContextRunner runner = baseRunner.withPropertyValues(
                     "spring.data.redis.cluster.nodes=127.0.0.1:"
                             + cluster.masters().get(0).port(),
                     "spring.data.redis.password=secret");
@@ -285,10 +285,10 @@ class RedisServerModeTest {
                     try (DistributedSync<AppState> view =
                             other.getBean(SyncService.class).sync(topic)) {
                         one.getBean(SyncService.class).optimisticUpdate(topic, AppState::increment);
-                        await().atMost(BOUND).until(() -> view.get().counter() == 1);
+                        await().atMost(TIMEOUT).until(() -> view.get().counter() == 1);
                     }
                 }
-                await().atMost(BOUND).until(() -> health(other).getStatus().equals(Status.UP));
+                await().atMost(TIMEOUT).until(() -> health(other).getStatus().equals(Status.UP));
             }));
         }
     }
@@ -303,13 +303,13 @@ class RedisServerModeTest {
                     try (DistributedSync<AppState> view =
                             one.getBean(SyncService.class).sync(AppState.class)) {
                         increment(other);
-                        await().atMost(BOUND).until(() -> view.get().counter() == 1);
+                        await().atMost(TIMEOUT).until(() -> view.get().counter() == 1);
                     }
                 }));
     }
 
     @Test
-    void timeoutsOfTheApplicationMayBeShorterThanCommandsOfTheBackendTake() {
+    void shortApplicationTimeoutsDoNotAffectBackend() {
         try (FaultProxy proxy = FaultProxy.to(shared.port())) {
             proxy.delay(Duration.ofMillis(60));
             on(shared)
@@ -326,7 +326,7 @@ class RedisServerModeTest {
     }
 
     @Test
-    void serverThatIsDownAtTheStartIsUsedOnceItIsThere() {
+    void connectsToServerThatStartsLater() {
         try (RedisServer server = RedisServer.start(Durability.NONE)) {
             server.kill();
             on(server)
@@ -340,15 +340,15 @@ class RedisServerModeTest {
                             assertThatThrownBy(() -> increment(context)).isInstanceOf(NotAppliedException.class);
                             assertThat(health(context).getStatus()).isEqualTo(Status.DOWN);
                             assertThat(health(context).getDetails()).containsKey("unreachableSince");
-                            await().atMost(BOUND).until(() -> unreachable(context) > 0);
+                            await().atMost(TIMEOUT).until(() -> unreachable(context) > 0);
 
                             server.start();
 
-                            await().atMost(BOUND)
+                            await().atMost(TIMEOUT)
                                     .until(() -> health(context).getStatus().equals(Status.UP));
                             assertThat(unreachable(context)).isZero();
                             increment(context);
-                            await().atMost(BOUND).until(() -> view.get().counter() == 1);
+                            await().atMost(TIMEOUT).until(() -> view.get().counter() == 1);
                         }
                     });
         }
@@ -361,17 +361,17 @@ class RedisServerModeTest {
                 increment(context);
                 assertThat(health(context).getStatus()).isEqualTo(Status.UP);
                 server.kill();
-                await().atMost(BOUND).until(() -> health(context).getStatus().equals(SyncHealthIndicator.DEGRADED));
-                await().atMost(BOUND).until(() -> health(context).getStatus().equals(Status.DOWN));
+                await().atMost(TIMEOUT).until(() -> health(context).getStatus().equals(SyncHealthIndicator.DEGRADED));
+                await().atMost(TIMEOUT).until(() -> health(context).getStatus().equals(Status.DOWN));
                 server.start();
-                await().atMost(BOUND).until(() -> health(context).getStatus().equals(Status.UP));
+                await().atMost(TIMEOUT).until(() -> health(context).getStatus().equals(Status.UP));
                 assertThat(fetch(context)).isEqualTo(1);
             });
         }
     }
 
     @Test
-    void healthTellsHowTheServerKeepsTheState() {
+    void healthReportsDurabilityAndEviction() {
         on(shared).run(context -> {
             increment(context);
             assertThat(health(context).getDetails())
@@ -383,7 +383,7 @@ class RedisServerModeTest {
     }
 
     @Test
-    void evictionThatMayDropStateIsWarnedAbout() {
+    void unsafeEvictionPolicyLogsWarning() {
         Logger logger = (Logger) LoggerFactory.getLogger("io.distsync.backend.redis");
         ListAppender<ILoggingEvent> log = new ListAppender<>();
         log.start();
@@ -399,7 +399,7 @@ class RedisServerModeTest {
     }
 
     private ApplicationContextRunner on(RedisServer server) {
-        return anywhere.withPropertyValues(
+        return baseRunner.withPropertyValues(
                 "spring.data.redis.host=127.0.0.1", "spring.data.redis.port=" + server.port());
     }
 

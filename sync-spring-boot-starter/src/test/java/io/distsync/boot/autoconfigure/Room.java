@@ -1,4 +1,4 @@
 package io.distsync.boot.autoconfigure;
 
-/** A state without topic and without initial value. */
+/** A state type without a topic annotation or an initial value. */
 record Room(String name) {}

@@ -57,7 +57,7 @@ import org.springframework.core.io.FileSystemResource;
 import org.springframework.core.io.support.PropertiesLoaderUtils;
 import org.springframework.javapoet.ClassName;
 
-/** What the builder of a native image is told of an application, against what the code needs. */
+/** Tests that the native-image hints cover all reflective access. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class RuntimeHintsTest {
 
@@ -65,7 +65,7 @@ class RuntimeHintsTest {
             .withImportOption(new ImportOption.DoNotIncludeTests())
             .importPackages("io.distsync.boot");
 
-    /** Calls that end in a native image which was not told what they are for. */
+    /** Matches calls that fail in a native image without a hint. */
     private static final Pattern REFLECTIVE = Pattern.compile(
             "java\\.lang\\.Class\\.(forName|newInstance|get\\w*(Resource|Field|Method|Constructor|Class|Classes)\\w*)"
                     + "|java\\.lang\\.ClassLoader\\..*"
@@ -109,47 +109,47 @@ class RuntimeHintsTest {
         hints = generation.getRuntimeHints();
     }
 
-    /** All but what runs when the application is built. */
+    /** Excludes the AOT processor, which runs only at build time. */
     @Test
-    void reflectionIsUsedWhereItIsKnownToBe() {
+    void reflectionIsLimitedToKnownCallSites() {
         assertThat(CODE.stream()
                         .filter(type -> !type.getName().startsWith(SyncAotProcessor.class.getName()))
                         .flatMap(type -> type.getAccessesFromSelf().stream())
                         .filter(access -> REFLECTIVE.matcher(target(access)).matches())
                         .map(access -> access.getOriginOwner().getSimpleName() + " " + target(access)))
                 .containsOnly(
-                        // Annotated methods, and their likes in the interfaces of proxies.
+                        // Annotated methods and their declarations in proxied interfaces.
                         "AnnotatedMethods org.springframework.core.MethodIntrospector.selectMethods",
                         "InterceptedMethod org.springframework.util.ClassUtils.hasMethod",
                         "ListenerScanner org.springframework.core.MethodIntrospector.selectMethods",
                         "ListenerTarget org.springframework.util.ClassUtils.getMethodIfAvailable",
                         "ListenerTarget java.lang.reflect.Method.invoke",
-                        // Names of locks.
+                        // Lock name expressions.
                         "LockName org.springframework.expression.Expression.getValue",
-                        // Says what is missing; what was there when the application was built does not get here.
+                        // Reports a missing library. Unreachable if the library was present at build time.
                         "UnavailableModeConfiguration org.springframework.util.ClassUtils.isPresent");
     }
 
     @Test
-    void statesThatAnnotationsOrSignaturesNameBecomeJsonAndBack() {
+    void declaredStateTypesHaveBindingHints() {
         assertThat(Stream.of(
                         Declared.class.getDeclaredClasses()[0],
-                        OfAField.class,
-                        OfASetter.class,
-                        OfAConstructor.class,
-                        OfAFactoryMethod.class,
-                        OfABean.class,
-                        OfAListener.class,
-                        OfANamedListener.class,
-                        OfAnInheritedListener.class,
+                        FieldState.class,
+                        SetterState.class,
+                        ConstructorState.class,
+                        FactoryMethodState.class,
+                        TopicBeanState.class,
+                        ListenerState.class,
+                        NamedListenerState.class,
+                        InheritedListenerState.class,
                         Part.class))
-                .allSatisfy(this::isBound);
+                .allSatisfy(this::assertBindingHints);
         assertThat(reflection().onType(Unnamed.class)).rejects(hints);
     }
 
     @Test
-    void annotatedMethodsAreCalled() {
-        assertThat(Stream.of(Jobs.class, Inherited.class, Behind.class, Work.class)
+    void annotatedMethodsHaveInvocationHints() {
+        assertThat(Stream.of(Jobs.class, Inherited.class, WorkImplementation.class, Work.class)
                         .flatMap(type -> Arrays.stream(type.getDeclaredMethods()))
                         .filter(method -> !method.isSynthetic()))
                 .isNotEmpty()
@@ -158,7 +158,7 @@ class RuntimeHintsTest {
     }
 
     @Test
-    void proxiesAreMadeAheadOfTime() {
+    void proxiesAreGeneratedAtBuildTime() {
         assertThat(reflection()
                         .onType(TypeReference.of(Jobs.class.getName() + "$$SpringCGLIB$$0"))
                         .withMemberCategory(MemberCategory.INVOKE_DECLARED_CONSTRUCTORS))
@@ -166,7 +166,7 @@ class RuntimeHintsTest {
     }
 
     @Test
-    void expressionsInNamesOfLocksReadTheCallAndItsArguments() throws Exception {
+    void lockExpressionRootAndArgumentsHaveHints() throws Exception {
         assertThat(reflection().onMethodInvocation(Order.class.getMethod("id"))).accepts(hints);
         Class<?> call = Class.forName("io.distsync.boot.autoconfigure.lock.LockedCall");
         assertThat(call.getMethods())
@@ -177,7 +177,7 @@ class RuntimeHintsTest {
     }
 
     @Test
-    void propertiesAreBound() {
+    void propertiesHaveBindingHints() {
         assertThat(CODE.stream()
                         .filter(type -> type.isAnnotatedWith(ConfigurationProperties.class))
                         .flatMap(type -> withNested(type.reflect()))
@@ -189,7 +189,7 @@ class RuntimeHintsTest {
     }
 
     @Test
-    void endpointIsCalledAndItsAnswersBecomeJson() {
+    void endpointOperationsAndResponsesHaveHints() {
         assertThat(Stream.of(SyncEndpoint.class, SyncEndpointWebExtension.class)
                         .flatMap(type -> Arrays.stream(type.getDeclaredMethods()))
                         .filter(method -> method.isAnnotationPresent(ReadOperation.class)))
@@ -199,12 +199,12 @@ class RuntimeHintsTest {
         assertThat(Stream.of(SyncEndpoint.class, RecipeDescriptors.class)
                         .flatMap(type -> Arrays.stream(type.getDeclaredClasses())))
                 .hasSizeGreaterThan(10)
-                .allSatisfy(this::isBound);
-        isBound(SyncStatus.ListenerStatus.class);
+                .allSatisfy(this::assertBindingHints);
+        assertBindingHints(SyncStatus.ListenerStatus.class);
     }
 
     @Test
-    void factoriesAreMade() throws Exception {
+    void springFactoriesHaveConstructorHints() throws Exception {
         Properties factories = PropertiesLoaderUtils.loadProperties(
                 new FileSystemResource(Path.of("src", "main", "resources", "META-INF", "spring.factories")));
         assertThat(factories.values().stream()
@@ -220,7 +220,7 @@ class RuntimeHintsTest {
         return access.getTargetOwner().getName() + "." + access.getName();
     }
 
-    private void isBound(Class<?> type) {
+    private void assertBindingHints(Class<?> type) {
         if (!type.isInterface()) {
             assertThat(reflection()
                             .onType(type)
@@ -241,21 +241,21 @@ class RuntimeHintsTest {
                 Stream.of(type), Arrays.stream(type.getDeclaredClasses()).flatMap(RuntimeHintsTest::withNested));
     }
 
-    record OfAField() {}
+    record FieldState() {}
 
-    record OfASetter() {}
+    record SetterState() {}
 
-    record OfAConstructor() {}
+    record ConstructorState() {}
 
-    record OfAFactoryMethod() {}
+    record FactoryMethodState() {}
 
-    record OfABean() {}
+    record TopicBeanState() {}
 
-    record OfAListener(Part part) {}
+    record ListenerState(Part part) {}
 
-    record OfANamedListener(List<Part> parts) {}
+    record NamedListenerState(List<Part> parts) {}
 
-    record OfAnInheritedListener() {}
+    record InheritedListenerState() {}
 
     record Part(int number) {}
 
@@ -265,35 +265,35 @@ class RuntimeHintsTest {
 
     @Configuration(proxyBeanMethods = false)
     @AutoConfigurationPackage(basePackageClasses = Declared.class)
-    @Import({Jobs.class, Inheriting.class, Behind.class})
+    @Import({Jobs.class, Inheriting.class, WorkImplementation.class})
     static class Application {
 
         @Autowired
-        ObjectProvider<DistributedSync<Map<String, OfAField>>> field;
+        ObjectProvider<DistributedSync<Map<String, FieldState>>> field;
 
         @Bean
-        Topic<OfABean> topic() {
-            return Topic.of("bean", OfABean.class);
+        Topic<TopicBeanState> topic() {
+            return Topic.of("bean", TopicBeanState.class);
         }
 
         @Bean
-        String made(DistributedSync<OfAFactoryMethod> handle) {
+        String made(DistributedSync<FactoryMethodState> handle) {
             return handle + " and " + Topic.of("unnamed", Unnamed.class);
         }
     }
 
     static class Jobs {
 
-        Jobs(DistributedSync<OfAConstructor> handle) {}
+        Jobs(DistributedSync<ConstructorState> handle) {}
 
         @Autowired
-        void set(SyncMap<OfASetter> map) {}
+        void set(SyncMap<SetterState> map) {}
 
         @SyncListener
-        void listen(Versioned<OfAListener> state) {}
+        void listen(Versioned<ListenerState> state) {}
 
         @SyncListener(topic = "named")
-        void listen(OfANamedListener state) {}
+        void listen(NamedListenerState state) {}
 
         @SyncLocked("order:#{#order.id}")
         void locked(Order order) {}
@@ -308,7 +308,7 @@ class RuntimeHintsTest {
         void listen(T state) {}
     }
 
-    static class Inheriting extends Inherited<OfAnInheritedListener> {}
+    static class Inheriting extends Inherited<InheritedListenerState> {}
 
     interface Work {
 
@@ -317,7 +317,7 @@ class RuntimeHintsTest {
         void more();
     }
 
-    static class Behind implements Work {
+    static class WorkImplementation implements Work {
 
         @Override
         @SyncLocked("work")

@@ -21,7 +21,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** A store in memory that fails, and counts what it is asked. */
+/** An in-memory backend that injects failures and counts requests. */
 public final class SilentBackend implements SyncBackend {
 
     private final LocalSyncBackend store = LocalSyncBackend.create();
@@ -30,17 +30,17 @@ public final class SilentBackend implements SyncBackend {
     private volatile @Nullable Supplier<? extends RuntimeException> refusal;
     private volatile @Nullable Supplier<? extends RuntimeException> lostReply;
 
-    /** Lets every request fail with it, before it has an effect; {@code null}: none. */
+    /** Fails every request before it takes effect. {@code null} clears the fault. */
     public void refuse(@Nullable Supplier<? extends RuntimeException> failure) {
         refusal = failure;
     }
 
-    /** Lets every request that is not refused fail with it, after it had its effect; {@code null}: none. */
+    /** Fails every accepted request after it takes effect. {@code null} clears the fault. */
     public void loseReplies(@Nullable Supplier<? extends RuntimeException> failure) {
         lostReply = failure;
     }
 
-    /** Reads, commits and pages of history so far. */
+    /** Returns the number of read, commit and history requests. */
     public int requests() {
         return requests.get();
     }
@@ -49,7 +49,7 @@ public final class SilentBackend implements SyncBackend {
         return renewals.get();
     }
 
-    private <R> CompletionStage<R> answer(Supplier<CompletionStage<R>> request) {
+    private <R> CompletionStage<R> withFaults(Supplier<CompletionStage<R>> request) {
         Supplier<? extends RuntimeException> refused = refusal;
         if (refused != null) {
             return CompletableFuture.failedFuture(refused.get());
@@ -62,25 +62,25 @@ public final class SilentBackend implements SyncBackend {
     @Override
     public CompletionStage<Page> read(String topic, Selection selection) {
         requests.incrementAndGet();
-        return answer(() -> store.read(topic, selection));
+        return withFaults(() -> store.read(topic, selection));
     }
 
     @Override
     public CompletionStage<CommitResult> commit(Commit commit) {
         requests.incrementAndGet();
-        return answer(() -> store.commit(commit));
+        return withFaults(() -> store.commit(commit));
     }
 
     @Override
     public CompletionStage<History> history(String topic, Version after, int limit) {
         requests.incrementAndGet();
-        return answer(() -> store.history(topic, after, limit));
+        return withFaults(() -> store.history(topic, after, limit));
     }
 
     @Override
     public CompletionStage<List<Lease>> keepAlive(Collection<Lease> leases) {
         renewals.incrementAndGet();
-        return answer(() -> store.keepAlive(leases));
+        return withFaults(() -> store.keepAlive(leases));
     }
 
     @Override

@@ -18,7 +18,7 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 
-/** The craft of auto-configurations, as rules. */
+/** Enforces the conventions for auto-configurations and optional dependencies. */
 @AnalyzeClasses(packages = "io.distsync.boot", importOptions = ImportOption.DoNotIncludeTests.class)
 class StarterArchitectureTest {
 
@@ -41,7 +41,7 @@ class StarterArchitectureTest {
             .areAnnotatedWith(Configuration.class)
             .should()
             .bePackagePrivate()
-            .because("only the auto-configuration that imports them knows them");
+            .because("only the importing auto-configuration refers to them");
 
     @ArchTest
     static final ArchRule beanMethodsArePackagePrivate = methods()
@@ -49,7 +49,7 @@ class StarterArchitectureTest {
             .areAnnotatedWith(Bean.class)
             .should()
             .bePackagePrivate()
-            .because("the container calls them, and nobody else");
+            .because("only the container calls them");
 
     @ArchTest
     static final ArchRule beanMethodsAreNotConditionalOnClasses = noMethods()
@@ -57,14 +57,14 @@ class StarterArchitectureTest {
             .areAnnotatedWith(Bean.class)
             .should()
             .beAnnotatedWith(ConditionalOnClass.class)
-            .because("the class would be loaded with the signature before the condition is looked at");
+            .because("the method signature would load the class before the condition is evaluated");
 
     @ArchTest
     static final ArchRule conditionsReadFlagsAsTheBinderDoes = noClasses()
             .should()
             .dependOnClassesThat()
             .haveSimpleNameStartingWith("ConditionalOnBooleanProper")
-            .because("it takes 'yes' and a trailing blank for false; @ConditionalOnFlag does not");
+            .because("it treats 'yes' and values with trailing whitespace as false; use @ConditionalOnFlag");
 
     @ArchTest
     static final ArchRule packagesAreFreeOfCycles = slices().matching("io.distsync.boot.(**)")
@@ -83,15 +83,15 @@ class StarterArchitectureTest {
             .because("the service must start without them");
 
     @ArchTest
-    static final ArchRule metersAreMadeInOnePlace = noClasses()
+    static final ArchRule onlySyncMeterCreatesMeters = noClasses()
             .that()
             .doNotHaveSimpleName("SyncMeter")
             .should()
             .callMethodWhere(describe(
-                    "a meter is made",
+                    "a meter is created",
                     call -> call.getTargetOwner().getPackageName().startsWith("io.micrometer.core.instrument")
                             && METER_FACTORIES.contains(call.getName())))
-            .because("the document tells the names that are there");
+            .because("docs/metrics.md is generated from SyncMeter and must list every meter");
 
     @ArchTest
     static final ArchRule redisStaysInItsClasses = noClasses()
@@ -178,5 +178,5 @@ class StarterArchitectureTest {
             .should()
             .dependOnClassesThat()
             .resideInAPackage("io.distsync.backend.support..")
-            .because("the starter stands on the public API and on the backends' builders");
+            .because("the starter must use only the public API and the backend builders");
 }

@@ -60,7 +60,7 @@ class SyncAutoConfigurationTest {
     }
 
     @Test
-    void ownServiceReplacesServiceAndBackend() {
+    void customServiceReplacesServiceAndBackend() {
         runner.withUserConfiguration(OwnService.class).run(context -> {
             assertThat(context).hasSingleBean(SyncService.class).doesNotHaveBean(SyncBackend.class);
             assertThat(context.getBean(SyncService.class)).isSameAs(context.getBean("ownService"));
@@ -68,7 +68,7 @@ class SyncAutoConfigurationTest {
     }
 
     @Test
-    void ownBackendReplacesTheLocalOne() {
+    void backsOffForCustomBackend() {
         runner.withUserConfiguration(OwnBackend.class).run(context -> {
             assertThat(context).hasSingleBean(SyncBackend.class).hasBean("ownBackend");
             context.getBean(SyncService.class).send(AppState.class, new AppState(3, "own"));
@@ -76,27 +76,27 @@ class SyncAutoConfigurationTest {
     }
 
     @Test
-    void ownBackendWorksInAnyMode() {
+    void customBackendWorksInAnyMode() {
         runner.withUserConfiguration(OwnBackend.class)
                 .withPropertyValues("sync.mode=redis")
                 .run(context -> assertThat(context).hasNotFailed().hasSingleBean(SyncService.class));
     }
 
     @Test
-    void ownServiceWorksInAnyMode() {
+    void customServiceWorksInAnyMode() {
         runner.withUserConfiguration(OwnService.class)
                 .withPropertyValues("sync.mode=kafka")
                 .run(context -> assertThat(context).hasNotFailed().hasSingleBean(SyncService.class));
     }
 
     @Test
-    void ownTimeSourceReplacesTheSystems() {
+    void backsOffForCustomTimeSource() {
         runner.withBean("ownTime", TimeSource.class, TimeSource::system)
                 .run(context -> assertThat(context).hasSingleBean(TimeSource.class));
     }
 
     @Test
-    void ownListenerRegistrySwitchesListenersOff() {
+    void customListenerRegistrySwitchesListenersOff() {
         runner.withBean("ownRegistry", SyncListenerRegistry.class, Mockito::mock)
                 .run(context -> assertThat(context)
                         .hasSingleBean(SyncListenerRegistry.class)
@@ -104,7 +104,7 @@ class SyncAutoConfigurationTest {
     }
 
     @Test
-    void settingsOfTheWebApiDoNotChangeWhatIsStored() {
+    void mapperSettingsDoNotChangeStoredFormat() {
         runner.withBean(
                         JsonMapper.class,
                         () -> JsonMapper.builder()
@@ -121,7 +121,7 @@ class SyncAutoConfigurationTest {
     }
 
     @Test
-    void settingsOfTheWebApiCanBeAppliedAsInTheFirstRelease() {
+    void mapperSettingsApplyWhenEnabled() {
         runner.withConfiguration(AutoConfigurations.of(JacksonAutoConfiguration.class))
                 .withPropertyValues(
                         "spring.jackson.property-naming-strategy=UPPER_CAMEL_CASE", "sync.json.mapper-settings=true")
@@ -130,7 +130,7 @@ class SyncAutoConfigurationTest {
     }
 
     @Test
-    void strictLocalModeRefusesTypesThatCannotBeStored() {
+    void strictLocalModeRejectsTypesThatCannotBeStored() {
         Topic<Runnable> topic = Topic.of("runnable", Runnable.class);
         runner.run(context -> assertThat(
                         context.getBean(SyncService.class).send(topic, () -> {}).present())
@@ -142,19 +142,19 @@ class SyncAutoConfigurationTest {
     }
 
     @Test
-    void codecHasAMapperOfItsOwnWithoutOneInTheContext() {
+    void codecUsesDefaultMapperWithoutMapperBean() {
         runner.run(context -> assertThat(encoded(context.getBean(Codec.class))).contains("\"counter\":1"));
     }
 
     @Test
-    void codecHasAMapperOfItsOwnIfTheContextHasSeveral() {
+    void codecUsesDefaultMapperWithAmbiguousMapperBeans() {
         runner.withBean("one", JsonMapper.class, () -> JsonMapper.builder().build())
                 .withBean("two", JsonMapper.class, () -> JsonMapper.builder().build())
                 .run(context -> assertThat(context).hasNotFailed().hasSingleBean(JacksonCodec.class));
     }
 
     @Test
-    void ownCodecReplacesJson() {
+    void customCodecReplacesJson() {
         runner.withBean("ownCodec", Codec.class, NoCodec::new)
                 .run(context -> assertThat(context).hasSingleBean(Codec.class).doesNotHaveBean(JacksonCodec.class));
     }
@@ -168,7 +168,7 @@ class SyncAutoConfigurationTest {
     }
 
     @Test
-    void retentionIsThatOfTopicsWhichDoNotChooseOne() {
+    void retentionPropertyIsTheDefaultForTopics() {
         runner.withPropertyValues("sync.retention=256").run(context -> {
             SyncService service = context.getBean(SyncService.class);
             Topic<AppState> unlimited =
@@ -189,7 +189,7 @@ class SyncAutoConfigurationTest {
     }
 
     @Test
-    void customizersComeAfterTheProperties() {
+    void customizersOverrideProperties() {
         runner.withPropertyValues("sync.timeout=1m")
                 .withBean(SyncServiceCustomizer.class, () -> builder -> builder.timeout(Duration.ofMillis(1)))
                 .run(context -> assertThat(context).hasNotFailed());

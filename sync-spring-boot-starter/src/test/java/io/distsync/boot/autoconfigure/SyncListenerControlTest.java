@@ -20,21 +20,21 @@ class SyncListenerControlTest extends AbstractSyncListenerTest {
         runner.withUserConfiguration(FailsOnOdd.class).run(context -> {
             send(context, 1);
             send(context, 2);
-            assertThat(heard(context).next()).isEqualTo("heard 2");
+            assertThat(received(context).next()).isEqualTo("received 2");
             assertThat(registry(context).isRunning("fails")).isTrue();
         });
     }
 
     @Test
-    void failureStopsAListenerThatAsksForIt() {
+    void failureStopsListenerWhenConfigured() {
         runner.withUserConfiguration(StopsOnFailure.class).run(context -> {
             send(context, 2);
-            assertThat(heard(context).next()).isEqualTo("heard 2");
+            assertThat(received(context).next()).isEqualTo("received 2");
             send(context, 3);
-            await().atMost(BOUND).until(() -> !registry(context).isRunning("stops"));
+            await().atMost(TIMEOUT).until(() -> !registry(context).isRunning("stops"));
             send(context, 4);
             registry(context).start("stops");
-            assertThat(heard(context).next()).isEqualTo("heard 4");
+            assertThat(received(context).next()).isEqualTo("received 4");
         });
     }
 
@@ -50,14 +50,14 @@ class SyncListenerControlTest extends AbstractSyncListenerTest {
                 .run(context -> {
                     send(context, 1);
                     send(context, 2);
-                    assertThat(heard(context).next()).isEqualTo("heard 2");
+                    assertThat(received(context).next()).isEqualTo("received 2");
                     send(context, 3);
-                    await().atMost(BOUND).until(() -> !registry(context).isRunning("handled"));
+                    await().atMost(TIMEOUT).until(() -> !registry(context).isRunning("handled"));
                 });
     }
 
     @Test
-    void failingErrorHandlerChangesNothing() {
+    void listenerContinuesIfErrorHandlerThrows() {
         runner.withUserConfiguration(WithErrorHandler.class)
                 .withBean("decide", SyncListenerErrorHandler.class, () -> (id, error) -> {
                     throw new IllegalStateException("handler");
@@ -65,23 +65,23 @@ class SyncListenerControlTest extends AbstractSyncListenerTest {
                 .run(context -> {
                     send(context, 1);
                     send(context, 2);
-                    assertThat(heard(context).next()).isEqualTo("heard 2");
+                    assertThat(received(context).next()).isEqualTo("received 2");
                 });
     }
 
     @Test
-    void listenerStartsByHandIfItAsksForIt() {
-        runner.withUserConfiguration(ByHand.class)
+    void listenerWithoutAutoStartupStartsManually() {
+        runner.withUserConfiguration(ManualListener.class)
                 .withPropertyValues("auto=false")
                 .run(context -> {
                     assertThat(registry(context).isRunning("by-hand")).isFalse();
                     send(context, 1);
                     registry(context).start("by-hand");
-                    assertThat(heard(context).next()).isEqualTo("by hand 1");
+                    assertThat(received(context).next()).isEqualTo("by hand 1");
                     registry(context).stop("by-hand");
                     assertThat(registry(context).isRunning("by-hand")).isFalse();
                     send(context, 2);
-                    assertThat(heard(context).size()).isZero();
+                    assertThat(received(context).size()).isZero();
                 });
     }
 
@@ -89,14 +89,14 @@ class SyncListenerControlTest extends AbstractSyncListenerTest {
     void listenerMayStopItself() {
         runner.withUserConfiguration(StopsItself.class).run(context -> {
             send(context, 1);
-            await().atMost(BOUND).until(() -> !registry(context).isRunning("self"));
-            assertThat(heard(context).next()).isEqualTo("heard 1");
+            await().atMost(TIMEOUT).until(() -> !registry(context).isRunning("self"));
+            assertThat(received(context).next()).isEqualTo("received 1");
         });
     }
 
     @Test
-    void unknownIdIsRefused() {
-        runner.withUserConfiguration(ByHand.class)
+    void unknownIdIsRejected() {
+        runner.withUserConfiguration(ManualListener.class)
                 .withPropertyValues("auto=true")
                 .run(context -> assertThatThrownBy(() -> registry(context).start("nobody"))
                         .isInstanceOf(IllegalArgumentException.class)
@@ -105,54 +105,54 @@ class SyncListenerControlTest extends AbstractSyncListenerTest {
     }
 
     @Component
-    record FailsOnOdd(Heard heard) {
+    record FailsOnOdd(Deliveries received) {
 
         @SyncListener(id = "fails")
         void listen(AppState state) {
-            failOnOdd(heard, state);
+            failOnOdd(received, state);
         }
     }
 
     @Component
-    record StopsOnFailure(Heard heard) {
+    record StopsOnFailure(Deliveries received) {
 
         @SyncListener(id = "stops", errorHandling = ErrorHandling.STOP_LISTENER)
         void listen(AppState state) {
-            failOnOdd(heard, state);
+            failOnOdd(received, state);
         }
     }
 
     @Component
-    record WithErrorHandler(Heard heard) {
+    record WithErrorHandler(Deliveries received) {
 
         @SyncListener(id = "handled", errorHandler = "decide")
         void listen(AppState state) {
-            failOnOdd(heard, state);
+            failOnOdd(received, state);
         }
     }
 
-    private static void failOnOdd(Heard heard, AppState state) {
+    private static void failOnOdd(Deliveries received, AppState state) {
         if (state.counter() % 2 == 1) {
             throw new IllegalStateException(String.valueOf(state.counter()));
         }
-        heard.add("heard " + state.counter());
+        received.add("received " + state.counter());
     }
 
     @Component
-    record ByHand(Heard heard) {
+    record ManualListener(Deliveries received) {
 
         @SyncListener(id = "by-hand", autoStartup = "${auto}")
         void listen(AppState state) {
-            heard.add("by hand " + state.counter());
+            received.add("by hand " + state.counter());
         }
     }
 
     @Component
-    record StopsItself(Heard heard, @Lazy SyncListenerRegistry registry) {
+    record StopsItself(Deliveries received, @Lazy SyncListenerRegistry registry) {
 
         @SyncListener(id = "self")
         void listen(AppState state) {
-            heard.add("heard " + state.counter());
+            received.add("received " + state.counter());
             registry.stop("self");
         }
     }

@@ -26,19 +26,19 @@ import org.springframework.stereotype.Component;
 class SyncListenerDetectionTest extends AbstractSyncListenerTest {
 
     @Test
-    void privateStaticAndInheritedMethodsAreTold() {
+    void privateAndInheritedMethodsAreCalled() {
         runner.withUserConfiguration(Inheriting.class).run(context -> {
             send(context, 1);
-            await().atMost(BOUND).until(() -> heard(context).size() == 2);
-            assertThat(heard(context).all()).containsExactlyInAnyOrder("private 1", "inherited 1");
+            await().atMost(TIMEOUT).until(() -> received(context).size() == 2);
+            assertThat(received(context).all()).containsExactlyInAnyOrder("private 1", "inherited 1");
         });
     }
 
     @Test
-    void inheritedMethodOfAGenericClassKnowsItsState() {
+    void inheritedGenericMethodResolvesStateType() {
         runner.withUserConfiguration(Concrete.class).run(context -> {
             send(context, 1);
-            assertThat(heard(context).next()).isEqualTo("generic 1");
+            assertThat(received(context).next()).isEqualTo("generic 1");
         });
     }
 
@@ -46,16 +46,16 @@ class SyncListenerDetectionTest extends AbstractSyncListenerTest {
     void annotationMayBeComposed() {
         runner.withUserConfiguration(Composed.class).run(context -> {
             send(context, 1);
-            assertThat(heard(context).next()).isEqualTo("composed 1");
+            assertThat(received(context).next()).isEqualTo("composed 1");
             assertThat(registry(context).ids()).containsExactly("my-id");
         });
     }
 
     @Test
-    void methodOfAConfigurationClassIsTold() {
-        runner.withUserConfiguration(Full.class).run(context -> {
+    void configurationClassMethodIsCalled() {
+        runner.withUserConfiguration(ListenerConfiguration.class).run(context -> {
             send(context, 1);
-            assertThat(heard(context).next()).isEqualTo("configuration 1");
+            assertThat(received(context).next()).isEqualTo("configuration 1");
         });
     }
 
@@ -64,8 +64,8 @@ class SyncListenerDetectionTest extends AbstractSyncListenerTest {
         runner.withUserConfiguration(Proxies.class, Proxied.class).run(context -> {
             assertThat(AopUtils.isCglibProxy(context.getBean(Proxied.class))).isTrue();
             send(context, 1);
-            await().atMost(BOUND).until(() -> heard(context).size() == 3);
-            assertThat(heard(context).all()).containsExactlyInAnyOrder("package 1", "private 1", "final 1");
+            await().atMost(TIMEOUT).until(() -> received(context).size() == 3);
+            assertThat(received(context).all()).containsExactlyInAnyOrder("package 1", "private 1", "final 1");
             assertThat(context.getBean(Intercepted.class).names).containsExactly("ofPackage");
         });
     }
@@ -74,8 +74,8 @@ class SyncListenerDetectionTest extends AbstractSyncListenerTest {
     void aspectsApplyToAnInterfaceProxy() {
         runner.withUserConfiguration(Proxies.class, ProxiedByInterface.class).run(context -> {
             send(context, 1);
-            await().atMost(BOUND).until(() -> heard(context).size() == 2);
-            assertThat(heard(context).all()).containsExactlyInAnyOrder("interface 1", "class 1");
+            await().atMost(TIMEOUT).until(() -> received(context).size() == 2);
+            assertThat(received(context).all()).containsExactlyInAnyOrder("interface 1", "class 1");
             assertThat(context.getBean(Intercepted.class).names).containsExactly("ofInterface");
         });
     }
@@ -86,7 +86,7 @@ class SyncListenerDetectionTest extends AbstractSyncListenerTest {
             assertThat(context.getBeanFactory().containsSingleton("syncListenerDetectionTest.LazyOne"))
                     .isFalse();
             send(context, 1);
-            assertThat(heard(context).next()).isEqualTo("lazy 1");
+            assertThat(received(context).next()).isEqualTo("lazy 1");
         });
     }
 
@@ -95,54 +95,54 @@ class SyncListenerDetectionTest extends AbstractSyncListenerTest {
         runner.withUserConfiguration(PrototypeOne.class).run(context -> {
             send(context, 1);
             send(context, 2);
-            assertThat(heard(context).next()).isNotEqualTo(heard(context).next());
+            assertThat(received(context).next()).isNotEqualTo(received(context).next());
             assertThat(registry(context).ids()).hasSize(1);
         });
     }
 
     @Configuration
-    static class Full {
+    static class ListenerConfiguration {
 
-        private final Heard heard;
+        private final Deliveries received;
 
-        Full(Heard heard) {
-            this.heard = heard;
+        ListenerConfiguration(Deliveries received) {
+            this.received = received;
         }
 
         @SyncListener
         void listen(AppState state) {
-            heard.add("configuration " + state.counter());
+            received.add("configuration " + state.counter());
         }
     }
 
     abstract static class Parent {
 
-        abstract Heard heard();
+        abstract Deliveries received();
 
         @SyncListener
         void inherited(AppState state) {
-            heard().add("inherited " + state.counter());
+            received().add("inherited " + state.counter());
         }
     }
 
     @Component
     static class Inheriting extends Parent {
 
-        private final Heard heard;
+        private final Deliveries received;
 
-        Inheriting(Heard heard) {
-            this.heard = heard;
+        Inheriting(Deliveries received) {
+            this.received = received;
         }
 
         @Override
-        Heard heard() {
-            return heard;
+        Deliveries received() {
+            return received;
         }
 
         @SyncListener
         @SuppressWarnings("UnusedMethod")
         private void hidden(AppState state) {
-            heard.add("private " + state.counter());
+            received.add("private " + state.counter());
         }
     }
 
@@ -150,24 +150,24 @@ class SyncListenerDetectionTest extends AbstractSyncListenerTest {
 
         @SyncListener
         void listen(T state) {
-            heard(state);
+            received(state);
         }
 
-        abstract void heard(T state);
+        abstract void received(T state);
     }
 
     @Component
     static class Concrete extends Generic<AppState> {
 
-        private final Heard heard;
+        private final Deliveries received;
 
-        Concrete(Heard heard) {
-            this.heard = heard;
+        Concrete(Deliveries received) {
+            this.received = received;
         }
 
         @Override
-        void heard(AppState state) {
-            heard.add("generic " + state.counter());
+        void received(AppState state) {
+            received.add("generic " + state.counter());
         }
     }
 
@@ -180,21 +180,21 @@ class SyncListenerDetectionTest extends AbstractSyncListenerTest {
     }
 
     @Component
-    record Composed(Heard heard) {
+    record Composed(Deliveries received) {
 
         @MyListener(name = "my-id")
         void listen(AppState state) {
-            heard.add("composed " + state.counter());
+            received.add("composed " + state.counter());
         }
     }
 
     @Component
     @Lazy
-    record LazyOne(Heard heard) {
+    record LazyOne(Deliveries received) {
 
         @SyncListener
         void listen(AppState state) {
-            heard.add("lazy " + state.counter());
+            received.add("lazy " + state.counter());
         }
     }
 
@@ -204,43 +204,43 @@ class SyncListenerDetectionTest extends AbstractSyncListenerTest {
 
         private static final AtomicInteger CREATED = new AtomicInteger();
 
-        private final Heard heard;
+        private final Deliveries received;
         private final int number = CREATED.incrementAndGet();
 
-        PrototypeOne(Heard heard) {
-            this.heard = heard;
+        PrototypeOne(Deliveries received) {
+            this.received = received;
         }
 
         @SyncListener
         void listen(AppState state) {
-            heard.add("instance " + number);
+            received.add("instance " + number);
         }
     }
 
     @Component
     static class Proxied {
 
-        private Heard heard;
+        private Deliveries received;
 
         @Autowired
-        void use(Heard it) {
-            heard = it;
+        void use(Deliveries it) {
+            received = it;
         }
 
         @SyncListener
         void ofPackage(AppState state) {
-            heard.add("package " + state.counter());
+            received.add("package " + state.counter());
         }
 
         @SyncListener
         @SuppressWarnings("UnusedMethod")
         private void ofPrivate(AppState state) {
-            heard.add("private " + state.counter());
+            received.add("private " + state.counter());
         }
 
         @SyncListener
         public final void ofFinal(AppState state) {
-            heard.add("final " + state.counter());
+            received.add("final " + state.counter());
         }
     }
 
@@ -252,21 +252,21 @@ class SyncListenerDetectionTest extends AbstractSyncListenerTest {
     @Component
     static class ProxiedByInterface implements Listening {
 
-        private final Heard heard;
+        private final Deliveries received;
 
-        ProxiedByInterface(Heard heard) {
-            this.heard = heard;
+        ProxiedByInterface(Deliveries received) {
+            this.received = received;
         }
 
         @Override
         @SyncListener
         public void ofInterface(AppState state) {
-            heard.add("interface " + state.counter());
+            received.add("interface " + state.counter());
         }
 
         @SyncListener
         void ofClass(AppState state) {
-            heard.add("class " + state.counter());
+            received.add("class " + state.counter());
         }
     }
 
@@ -275,7 +275,7 @@ class SyncListenerDetectionTest extends AbstractSyncListenerTest {
         private final List<String> names = new CopyOnWriteArrayList<>();
     }
 
-    /** Puts an aspect around the beans above, as an auto-proxy creator would. */
+    /** Proxies the beans above, as an auto-proxy creator would. */
     @Configuration(proxyBeanMethods = false)
     static class Proxies {
 

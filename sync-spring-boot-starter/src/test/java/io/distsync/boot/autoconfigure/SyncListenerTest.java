@@ -20,40 +20,40 @@ import org.springframework.stereotype.Component;
 class SyncListenerTest extends AbstractSyncListenerTest {
 
     @Test
-    void methodIsToldEveryChangeInOrder() {
-        runner.withUserConfiguration(OfState.class).run(context -> {
+    void methodReceivesEveryChangeInOrder() {
+        runner.withUserConfiguration(StateListener.class).run(context -> {
             for (int i = 1; i <= 100; i++) {
                 send(context, i);
             }
             for (int i = 1; i <= 100; i++) {
-                assertThat(heard(context).next()).isEqualTo(new AppState(i, ""));
+                assertThat(received(context).next()).isEqualTo(new AppState(i, ""));
             }
         });
     }
 
     @Test
-    void presentStateIsToldFirst() {
-        runner.withUserConfiguration(OfState.class, SendsBeforeStart.class)
-                .run(context -> assertThat(heard(context).next()).isEqualTo(new AppState(42, "before")));
+    void currentStateIsDeliveredFirst() {
+        runner.withUserConfiguration(StateListener.class, SendsBeforeStart.class)
+                .run(context -> assertThat(received(context).next()).isEqualTo(new AppState(42, "before")));
     }
 
     @Test
-    void deleteIsToldAsTheInitialValue() {
-        runner.withUserConfiguration(OfState.class).run(context -> {
+    void deleteIsDeliveredAsInitialValue() {
+        runner.withUserConfiguration(StateListener.class).run(context -> {
             send(context, 1);
-            assertThat(heard(context).next()).isEqualTo(new AppState(1, ""));
+            assertThat(received(context).next()).isEqualTo(new AppState(1, ""));
             service(context).delete(AppState.class);
-            assertThat(heard(context).next()).isEqualTo(new AppState(0, ""));
+            assertThat(received(context).next()).isEqualTo(new AppState(0, ""));
         });
     }
 
     @Test
-    void versionedTellsADeleteApart() {
-        runner.withUserConfiguration(OfVersioned.class).run(context -> {
+    void versionedParameterIdentifiesDelete() {
+        runner.withUserConfiguration(VersionedListener.class).run(context -> {
             Versioned<AppState> sent = send(context, 1);
-            assertThat(heard(context).next()).isEqualTo(sent);
+            assertThat(received(context).next()).isEqualTo(sent);
             service(context).delete(AppState.class);
-            assertThat(heard(context).next())
+            assertThat(received(context).next())
                     .isInstanceOfSatisfying(
                             Versioned.class, it -> assertThat(it.present()).isFalse());
         });
@@ -61,49 +61,50 @@ class SyncListenerTest extends AbstractSyncListenerTest {
 
     @Test
     void secondParameterIsTheVersion() {
-        runner.withUserConfiguration(OfStateAndVersion.class).run(context -> {
+        runner.withUserConfiguration(StateAndVersionListener.class).run(context -> {
             Versioned<AppState> sent = send(context, 1);
-            assertThat(heard(context).next()).isEqualTo(sent.value() + " at " + sent.version());
+            assertThat(received(context).next()).isEqualTo(sent.value() + " at " + sent.version());
         });
     }
 
     @Test
-    void deleteWithoutInitialValueIsNullOnlyWhereNullIsTaken() {
-        runner.withUserConfiguration(OfRoom.class, OfNullableRoom.class).run(context -> {
-            Topic<Room> topic = Topic.of("room:42", Room.class);
-            service(context).send(topic, new Room("a"));
-            service(context).delete(topic);
-            service(context).send(topic, new Room("b"));
-            await().atMost(BOUND).until(() -> heard(context).size() == 5);
-            assertThat(heard(context).all())
-                    .containsExactlyInAnyOrder("room a", "room b", "nullable a", "nullable null", "nullable b");
-        });
+    void deleteWithoutInitialValueReachesOnlyNullableParameters() {
+        runner.withUserConfiguration(RoomListener.class, NullableRoomListener.class)
+                .run(context -> {
+                    Topic<Room> topic = Topic.of("room:42", Room.class);
+                    service(context).send(topic, new Room("a"));
+                    service(context).delete(topic);
+                    service(context).send(topic, new Room("b"));
+                    await().atMost(TIMEOUT).until(() -> received(context).size() == 5);
+                    assertThat(received(context).all())
+                            .containsExactlyInAnyOrder("room a", "room b", "nullable a", "nullable null", "nullable b");
+                });
     }
 
     @Test
     void topicMayBeAPlaceholderOrAnExpression() {
-        runner.withUserConfiguration(OfConfiguredRoom.class)
+        runner.withUserConfiguration(ConfiguredRoomListener.class)
                 .withPropertyValues("room=kitchen")
                 .run(context -> {
                     service(context).send(Topic.of("room:kitchen", Room.class), new Room("k"));
-                    assertThat(heard(context).next()).isEqualTo("placeholder k");
+                    assertThat(received(context).next()).isEqualTo("placeholder k");
                     service(context).send(Topic.of("room:12", Room.class), new Room("e"));
-                    assertThat(heard(context).next()).isEqualTo("expression e");
+                    assertThat(received(context).next()).isEqualTo("expression e");
                 });
     }
 
     @Test
     void annotatedTypeKeepsItsInitialValueUnderAnotherName() {
-        runner.withUserConfiguration(OfOtherName.class).run(context -> {
+        runner.withUserConfiguration(RenamedTopicListener.class).run(context -> {
             Topic<AppState> topic = Topic.of(AppState.class).withName("app_state:2");
             service(context).optimisticUpdate(topic, AppState::increment);
-            assertThat(heard(context).next()).isEqualTo(new AppState(1, ""));
+            assertThat(received(context).next()).isEqualTo(new AppState(1, ""));
         });
     }
 
     @Test
     void topicBeanGivesInitialValueAndOptions() {
-        runner.withUserConfiguration(OfRoom.class)
+        runner.withUserConfiguration(RoomListener.class)
                 .withBean(
                         "declared",
                         Topic.class,
@@ -117,16 +118,17 @@ class SyncListenerTest extends AbstractSyncListenerTest {
     }
 
     @Test
-    void severalMethodsAndSeveralBeansAreTold() {
-        runner.withUserConfiguration(Several.class, OfVersioned.class).run(context -> {
-            send(context, 1);
-            await().atMost(BOUND).until(() -> heard(context).size() == 3);
-            assertThat(registry(context).ids()).hasSize(3);
-        });
+    void allMethodsOfAllBeansAreCalled() {
+        runner.withUserConfiguration(OverloadedListeners.class, VersionedListener.class)
+                .run(context -> {
+                    send(context, 1);
+                    await().atMost(TIMEOUT).until(() -> received(context).size() == 3);
+                    assertThat(registry(context).ids()).hasSize(3);
+                });
     }
 
     @Test
-    void deliveryReachesTheService() {
+    void deliveryAttributeIsApplied() {
         runner.withUserConfiguration(LatestOnly.class).run(context -> {
             SyncStatus.TopicStatus status = service(context).status().topics().get(0);
             assertThat(status.listeners())
@@ -140,7 +142,7 @@ class SyncListenerTest extends AbstractSyncListenerTest {
     void listenerMayUpdateItsOwnTopic() {
         runner.withUserConfiguration(CountsToTen.class).run(context -> {
             send(context, 1);
-            await().atMost(BOUND)
+            await().atMost(TIMEOUT)
                     .until(() -> service(context)
                                     .fetchLatest(AppState.class)
                                     .orElseThrow()
@@ -151,93 +153,93 @@ class SyncListenerTest extends AbstractSyncListenerTest {
     }
 
     @Component
-    record OfState(Heard heard) {
+    record StateListener(Deliveries received) {
 
         @SyncListener
         void listen(AppState state) {
-            heard.add(state);
+            received.add(state);
         }
     }
 
     @Component
-    record OfVersioned(Heard heard) {
+    record VersionedListener(Deliveries received) {
 
         @SyncListener
         void listen(Versioned<AppState> state) {
-            heard.add(state);
+            received.add(state);
         }
     }
 
     @Component
-    record OfStateAndVersion(Heard heard) {
+    record StateAndVersionListener(Deliveries received) {
 
         @SyncListener
         void listen(AppState state, Version version) {
-            heard.add(state + " at " + version);
+            received.add(state + " at " + version);
         }
     }
 
     @Component
-    record OfRoom(Heard heard) {
+    record RoomListener(Deliveries received) {
 
         @SyncListener(topic = "room:42")
         void listen(Room room) {
-            heard.add("room " + room.name());
+            received.add("room " + room.name());
         }
     }
 
     @Component
-    record OfNullableRoom(Heard heard) {
+    record NullableRoomListener(Deliveries received) {
 
         @SyncListener(topic = "room:42")
         void listen(@Nullable Room room) {
-            heard.add("nullable " + (room == null ? null : room.name()));
+            received.add("nullable " + (room == null ? null : room.name()));
         }
     }
 
     @Component
-    record OfConfiguredRoom(Heard heard) {
+    record ConfiguredRoomListener(Deliveries received) {
 
         @SyncListener(topic = "room:${room}")
         void placeholder(Room room) {
-            heard.add("placeholder " + room.name());
+            received.add("placeholder " + room.name());
         }
 
         @SyncListener(topic = "room:#{3 * 4}")
         void expression(Room room) {
-            heard.add("expression " + room.name());
+            received.add("expression " + room.name());
         }
     }
 
     @Component
-    record OfOtherName(Heard heard) {
+    record RenamedTopicListener(Deliveries received) {
 
         @SyncListener(topic = "app_state:2")
         void listen(AppState state) {
-            heard.add(state);
+            received.add(state);
         }
     }
 
     @Component
-    record Several(Heard heard) {
+    record OverloadedListeners(Deliveries received) {
 
         @SyncListener
         void one(AppState state) {
-            heard.add("one " + state.counter());
+            received.add("one " + state.counter());
         }
 
         @SyncListener
         void one(Versioned<AppState> state) {
-            heard.add("two " + state.value().counter());
+            received.add("two " + state.value().counter());
         }
     }
 
     @Component
-    record LatestOnly(Heard heard) {
+    record LatestOnly(Deliveries received) {
 
         @SyncListener(delivery = Delivery.LATEST, id = "latest-only")
         void listen(AppState state) {
-            heard.add(state);
+            received.add(state);
         }
     }
 

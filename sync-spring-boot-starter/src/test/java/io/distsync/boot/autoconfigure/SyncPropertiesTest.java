@@ -17,7 +17,7 @@ class SyncPropertiesTest {
             new ApplicationContextRunner().withConfiguration(AutoConfigurations.of(SyncAutoConfiguration.class));
 
     @Test
-    void defaultsAreThoseOfTheGuide() {
+    void defaultsMatchTheGuide() {
         runner.run(context -> assertThat(context.getBean(SyncProperties.class))
                 .isEqualTo(new SyncProperties(
                         true,
@@ -81,7 +81,7 @@ class SyncPropertiesTest {
         "sync.circuit-breaker.open-after=25h, but is '25h'",
         "sync.prefix=a b, sync.prefix must contain only the characters A-Z a-z 0-9 . _ - : /",
     })
-    void valueOutOfRangeEndsTheStart(String property, String message) {
+    void valueOutOfRangeFailsStartup(String property, String message) {
         runner.withPropertyValues(property)
                 .run(context -> assertThat(context)
                         .getFailure()
@@ -116,12 +116,12 @@ class SyncPropertiesTest {
         "sync.circuit-breaker.open-after=0s",
         "sync.circuit-breaker.open-after=1d",
     })
-    void bordersAreAllowed(String property) {
+    void boundaryValuesAreAccepted(String property) {
         runner.withPropertyValues(property).run(context -> assertThat(context).hasNotFailed());
     }
 
     @Test
-    void longPrefixIsRefused() {
+    void longPrefixIsRejected() {
         runner.withPropertyValues("sync.prefix=" + "p".repeat(101))
                 .run(context -> assertThat(context)
                         .getFailure()

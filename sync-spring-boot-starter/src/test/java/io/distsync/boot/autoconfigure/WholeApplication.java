@@ -12,12 +12,12 @@ import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Configuration;
 
-/** An application with everything its class path offers. */
+/** An application with every auto-configuration on its class path. */
 @Configuration(proxyBeanMethods = false)
 @EnableAutoConfiguration
 public class WholeApplication {
 
-    /** Starts it, uses it and returns the simple names of the bean classes it has from this project. */
+    /** Starts the application, performs an update, and returns the simple class names of its distsync beans. */
     public static List<String> beans(String... arguments) {
         try (ConfigurableApplicationContext context = new SpringApplicationBuilder(WholeApplication.class)
                 .web(WebApplicationType.NONE)

@@ -30,10 +30,10 @@ import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.test.annotation.DirtiesContext;
 
-/** One context for all tests of a class; each test finds it as if it were new. */
+/** Tests that the store is cleared between test methods that share a context. */
 class AutoConfigureSyncTest {
 
-    private static final Duration BOUND = Duration.ofSeconds(20);
+    private static final Duration TIMEOUT = Duration.ofSeconds(20);
 
     abstract static class Cases {
 
@@ -56,12 +56,12 @@ class AutoConfigureSyncTest {
         private Jobs jobs;
 
         @BeforeEach
-        void clearWhatTheApplicationKeepsItself() {
-            jobs.heard().clear();
+        void clearReceivedValues() {
+            jobs.received().clear();
         }
 
         @RepeatedTest(2)
-        void statesAreEmptied() {
+        void statesAreCleared() {
             assertThat(service.fetchLatest(Orders.class)).isEmpty();
             assertThat(view.get()).isEqualTo(new Orders());
 
@@ -78,18 +78,18 @@ class AutoConfigureSyncTest {
         }
 
         @RepeatedTest(2)
-        void jobOfTheTestBeforeDoesNotCount() {
+        void minimumHoldsAreCleared() {
             assertThat(jobs.daily()).isPresent();
             assertThat(jobs.daily()).isEmpty();
         }
 
         @RepeatedTest(2)
-        void listenersReceiveWhatTheirTestWrites() {
+        void listenersReceiveOnlyChangesOfCurrentTest() {
             for (int i = 1; i <= 100; i++) {
                 service.send(Orders.class, new Orders(i));
             }
-            await().atMost(BOUND).until(() -> !jobs.heard().isEmpty());
-            assertThat(jobs.heard().get(0)).isEqualTo(1);
+            await().atMost(TIMEOUT).until(() -> !jobs.received().isEmpty());
+            assertThat(jobs.received().get(0)).isEqualTo(1);
         }
 
         @RepeatedTest(2)
@@ -98,13 +98,13 @@ class AutoConfigureSyncTest {
         }
 
         @Test
-        void typesThatCannotBeStoredAreRefused() {
+        void typesThatCannotBeStoredAreRejected() {
             Topic<Runnable> topic = Topic.of("runnable", Runnable.class);
             assertThatThrownBy(() -> service.send(topic, () -> {})).isInstanceOf(IllegalArgumentException.class);
         }
     }
 
-    /** No server is there. */
+    /** Needs no Redis server. */
     @Nested
     @SpringBootTest(classes = App.class, properties = "sync.mode=redis")
     @AutoConfigureSync
@@ -137,15 +137,15 @@ class AutoConfigureSyncTest {
 
     static class Jobs {
 
-        private final List<Long> heard = new CopyOnWriteArrayList<>();
+        private final List<Long> received = new CopyOnWriteArrayList<>();
 
         @SyncListener
         void listen(Orders orders) {
-            heard.add(orders.count());
+            received.add(orders.count());
         }
 
-        List<Long> heard() {
-            return heard;
+        List<Long> received() {
+            return received;
         }
 
         @SyncLocked(name = "daily", atLeastFor = "1h", onBusy = OnBusy.SKIP)

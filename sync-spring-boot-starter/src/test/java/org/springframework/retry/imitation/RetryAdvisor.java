@@ -8,12 +8,12 @@ import org.springframework.aop.support.DefaultPointcutAdvisor;
 import org.springframework.aop.support.annotation.AnnotationMatchingPointcut;
 import org.springframework.resilience.annotation.Retryable;
 
-/** Retries once, as an advisor that an auto-proxy creator applies together with that of transactions. */
+/** An advisor that retries once. The auto-proxy creator applies it together with the transaction advisor. */
 public final class RetryAdvisor extends DefaultPointcutAdvisor {
 
     private static final long serialVersionUID = 1L;
 
-    /** Retries methods with the annotation of Spring Framework, which does nothing by itself. */
+    /** Matches Spring Framework's {@code @Retryable}, which has no other effect in these tests. */
     public RetryAdvisor() {
         super(AnnotationMatchingPointcut.forMethodAnnotation(Retryable.class), (MethodInterceptor) RetryAdvisor::call);
     }

@@ -1,5 +1,6 @@
 /**
- * Stands in for the Spring Retry library, which is no dependency of the build. Its advisors are known by the name of their package.
+ * A stand-in for the Spring Retry library, which is not a build dependency. The starter recognizes its advisors by
+ * package name.
  */
 @NullMarked
 package org.springframework.retry.imitation;

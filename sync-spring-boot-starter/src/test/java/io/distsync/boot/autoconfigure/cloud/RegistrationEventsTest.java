@@ -24,14 +24,14 @@ import org.springframework.cloud.client.serviceregistry.Registration;
 import org.springframework.cloud.client.serviceregistry.RegistrationLifecycle;
 import org.springframework.context.ApplicationListener;
 
-/** Code for Spring Cloud that takes part in the registration of its application. */
+/** Tests Spring Cloud's registration events and lifecycle callbacks. */
 class RegistrationEventsTest {
 
-    private static final Duration LONG = Duration.ofSeconds(20);
+    private static final Duration TIMEOUT = Duration.ofSeconds(20);
 
     private final LocalSyncBackend store = LocalSyncBackend.create();
-    private final SyncService elsewhere = SyncService.using(store);
-    private final SyncRegistry registry = SyncRegistry.using(elsewhere);
+    private final SyncService otherNode = SyncService.using(store);
+    private final SyncRegistry registry = SyncRegistry.using(otherNode);
     private final ApplicationContextRunner contexts = new ApplicationContextRunner()
             .withConfiguration(AutoConfigurations.of(
                     SyncAutoConfiguration.class,
@@ -43,7 +43,7 @@ class RegistrationEventsTest {
     @AfterEach
     void close() {
         registry.close();
-        elsewhere.close();
+        otherNode.close();
         store.close();
     }
 
@@ -90,7 +90,7 @@ class RegistrationEventsTest {
         Steps steps = new Steps();
         contexts.withBean(Steps.class, () -> steps).withBean(OtherLibrary.class).run(context -> {
             assertThat(steps.calls).containsExactly("before start", "after start");
-            await().atMost(LONG)
+            await().atMost(TIMEOUT)
                     .untilAsserted(() -> assertThat(orders())
                             .singleElement()
                             .returns(Map.of("before start", "done", "after start", "done"), ServiceInstance::metadata));
@@ -101,38 +101,38 @@ class RegistrationEventsTest {
     @FunctionalInterface
     private interface Preparation extends ApplicationListener<InstancePreRegisteredEvent> {}
 
-    /** Notes each step in the metadata, too. */
+    /** Records each step in a list and in the metadata. */
     private static final class Steps implements RegistrationLifecycle<Registration> {
 
         private final List<String> calls = new CopyOnWriteArrayList<>();
 
-        private void note(String step, Registration registration) {
+        private void recordStep(String step, Registration registration) {
             calls.add(step);
             metadata(registration).put(step, "done");
         }
 
         @Override
         public void postProcessBeforeStartRegister(Registration registration) {
-            note("before start", registration);
+            recordStep("before start", registration);
         }
 
         @Override
         public void postProcessAfterStartRegister(Registration registration) {
-            note("after start", registration);
+            recordStep("after start", registration);
         }
 
         @Override
         public void postProcessBeforeStopRegister(Registration registration) {
-            note("before stop", registration);
+            recordStep("before stop", registration);
         }
 
         @Override
         public void postProcessAfterStopRegister(Registration registration) {
-            note("after stop", registration);
+            recordStep("after stop", registration);
         }
     }
 
-    /** For registrations of a type that this registry does not have. */
+    /** Handles only the registration type of another library. */
     private static final class OtherLibrary implements RegistrationLifecycle<OtherRegistration> {
 
         @Override

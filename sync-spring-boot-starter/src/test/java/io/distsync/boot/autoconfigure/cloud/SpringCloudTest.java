@@ -58,14 +58,14 @@ import org.springframework.context.ApplicationListener;
 import org.springframework.context.annotation.AnnotationConfigApplicationContext;
 import org.springframework.context.annotation.Bean;
 
-/** The registry through the interfaces of Spring Cloud; instances are registered by another node. */
+/** Tests the registry through Spring Cloud's interfaces. A second node registers the instances. */
 class SpringCloudTest {
 
-    private static final Duration LONG = Duration.ofSeconds(20);
+    private static final Duration TIMEOUT = Duration.ofSeconds(20);
 
     private final LocalSyncBackend store = LocalSyncBackend.create();
-    private final SyncService elsewhere = SyncService.using(store);
-    private final SyncRegistry registry = SyncRegistry.using(elsewhere);
+    private final SyncService otherNode = SyncService.using(store);
+    private final SyncRegistry registry = SyncRegistry.using(otherNode);
     private final ApplicationContextRunner contexts = new ApplicationContextRunner()
             .withConfiguration(AutoConfigurations.of(
                     SyncAutoConfiguration.class,
@@ -84,7 +84,7 @@ class SpringCloudTest {
     @AfterEach
     void close() {
         registry.close();
-        elsewhere.close();
+        otherNode.close();
         store.close();
     }
 
@@ -96,7 +96,7 @@ class SpringCloudTest {
                 .withMetadata(Map.of("version", "2.1")));
     }
 
-    /** How often each was chosen. */
+    /** Returns how often the load balancer selected each instance. */
     private static Map<String, Integer> choose(ApplicationContext context, String service, int times) {
         LoadBalancerClient client = context.getBean(LoadBalancerClient.class);
         Map<String, Integer> chosen = new TreeMap<>();
@@ -107,7 +107,7 @@ class SpringCloudTest {
     }
 
     @Test
-    void discoveryClientHasTheAvailableInstancesAtOnce() {
+    void firstLookupReturnsAvailableInstances() {
         register("a", 2, "eu-1");
         register("b", 1, "").drain();
         contexts.run(context -> {
@@ -124,7 +124,7 @@ class SpringCloudTest {
     }
 
     @Test
-    void servicesAreThoseThatHaveInstances() {
+    void listsOnlyServicesWithInstances() {
         register("a", 1, "");
         contexts.withPropertyValues("sync.registry.register=true", "spring.application.name=shop")
                 .run(context -> {
@@ -134,12 +134,13 @@ class SpringCloudTest {
                     assertThat(client.getInstances("misspelt")).isEmpty();
 
                     assertThat(client.getServices()).containsExactly("orders", "shop");
-                    assertThat(reactive.getServices().collectList().block(LONG)).containsExactly("orders", "shop");
+                    assertThat(reactive.getServices().collectList().block(TIMEOUT))
+                            .containsExactly("orders", "shop");
                 });
     }
 
     @Test
-    void addressOfIPv6StandsInBrackets() {
+    void ipv6HostHasBrackets() {
         registry.register(ServiceInstance.of("orders", "::1", 8080));
         contexts.run(
                 context -> assertThat(context.getBean(DiscoveryClient.class).getInstances("orders"))
@@ -150,31 +151,31 @@ class SpringCloudTest {
     }
 
     @Test
-    void reactiveDiscoveryClientHasThem() {
+    void reactiveClientReturnsInstances() {
         register("a", 1, "");
         contexts.run(context -> assertThat(context.getBean(ReactiveDiscoveryClient.class)
                         .getInstances("orders")
                         .collectList()
-                        .block(LONG))
+                        .block(TIMEOUT))
                 .singleElement()
                 .returns("a", org.springframework.cloud.client.ServiceInstance::getInstanceId));
     }
 
     @Test
-    void loadBalancerTakesTurnsUntilOneLeaves() {
+    void roundRobinDropsDeregisteredInstance() {
         register("a", 1, "");
         Registration leaving = register("b", 1, "");
         contexts.run(context -> {
             assertThat(choose(context, "orders", 10)).isEqualTo(Map.of("a", 5, "b", 5));
 
             leaving.close();
-            await().atMost(LONG).until(() -> choose(context, "orders", 2).equals(Map.of("a", 2)));
+            await().atMost(TIMEOUT).until(() -> choose(context, "orders", 2).equals(Map.of("a", 2)));
             assertThat(choose(context, "orders", 10)).isEqualTo(Map.of("a", 10));
         });
     }
 
     @Test
-    void loadBalancerLeavesOutWhoDrainsOrIsDown() {
+    void loadBalancerSkipsUnavailableInstances() {
         register("a", 1, "");
         register("b", 1, "").drain();
         register("c", 1, "").update(instance -> instance.withStatus(InstanceStatus.DOWN));
@@ -183,7 +184,7 @@ class SpringCloudTest {
     }
 
     @Test
-    void loadBalancerHeedsWeights() {
+    void loadBalancerAppliesWeights() {
         register("a", 3, "");
         register("b", 1, "");
         contexts.withPropertyValues("spring.cloud.loadbalancer.configurations=weighted")
@@ -213,7 +214,7 @@ class SpringCloudTest {
     /** Spring Cloud registers default configurations in the order of a hash map. */
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
-    void supplierOfTheApplicationWins(boolean applicationFirst) {
+    void customSupplierTakesPrecedence(boolean applicationFirst) {
         register("a", 1, "");
         contexts.run(context -> {
             try (var client = new AnnotationConfigApplicationContext()) {
@@ -226,7 +227,7 @@ class SpringCloudTest {
 
                 assertThat(client.getBean(ServiceInstanceListSupplier.class)
                                 .get()
-                                .blockFirst(LONG))
+                                .blockFirst(TIMEOUT))
                         .singleElement()
                         .returns("application", org.springframework.cloud.client.ServiceInstance::getInstanceId);
             }
@@ -246,7 +247,7 @@ class SpringCloudTest {
     }
 
     @Test
-    void namesThatTheRegistryDoesNotTakeAreLeftToOtherClients() {
+    void unregisteredNameWithSpaceFallsBackToOtherClients() {
         contexts.withPropertyValues(
                         "spring.cloud.discovery.client.simple.instances[my users][0].instanceId=u",
                         "spring.cloud.discovery.client.simple.instances[my users][0].uri=http://10.0.0.9:80")
@@ -257,17 +258,17 @@ class SpringCloudTest {
                     assertThat(context.getBean(ReactiveDiscoveryClient.class)
                                     .getInstances("my users")
                                     .collectList()
-                                    .block(LONG))
+                                    .block(TIMEOUT))
                             .isEmpty();
                 });
     }
 
     @Test
-    void onlyTheFirstCallersWaitForAStoreThatIsAway() {
-        SyncBackend away = mock(SyncBackend.class, delegatesTo(store));
+    void onlyFirstCallersWaitForUnreachableStore() {
+        SyncBackend unreachable = mock(SyncBackend.class, delegatesTo(store));
         Subscription nothing = () -> {};
-        doReturn(nothing).when(away).follow(any(), any(), any(), any());
-        try (SyncService service = SyncService.using(away);
+        doReturn(nothing).when(unreachable).follow(any(), any(), any(), any());
+        try (SyncService service = SyncService.using(unreachable);
                 SyncRegistry unread = SyncRegistry.using(service)) {
             CloudInstances instances = new CloudInstances(unread, Duration.ofMillis(200));
             SyncDiscoveryClient client = new SyncDiscoveryClient(instances);
@@ -288,7 +289,7 @@ class SpringCloudTest {
     }
 
     @Test
-    void ownRegistrationIsTheOneOfSpringCloud() {
+    void registrationIsExposedToSpringCloud() {
         contexts.withPropertyValues(
                         "sync.registry.register=true",
                         "sync.registry.host=10.0.0.8",
@@ -298,24 +299,24 @@ class SpringCloudTest {
                 .run(context -> {
                     assertThat(context).hasNotFailed().hasSingleBean(AutoServiceRegistration.class);
                     SyncServiceRegistry cloud = (SyncServiceRegistry) context.getBean(ServiceRegistry.class);
-                    CloudRegistration mine = context.getBean(CloudRegistration.class);
-                    assertThat(mine.getHost()).isEqualTo("10.0.0.8");
-                    assertThat(cloud.<String>getStatus(mine)).isEqualTo("UP");
+                    CloudRegistration registration = context.getBean(CloudRegistration.class);
+                    assertThat(registration.getHost()).isEqualTo("10.0.0.8");
+                    assertThat(cloud.<String>getStatus(registration)).isEqualTo("UP");
 
-                    cloud.setStatus(mine, "out_of_service");
+                    cloud.setStatus(registration, "out_of_service");
 
                     assertThat(registry.fetch("orders").all())
                             .singleElement()
                             .returns(InstanceStatus.DRAINING, ServiceInstance::status);
-                    assertThatThrownBy(() -> cloud.setStatus(mine, "AWAY"))
+                    assertThatThrownBy(() -> cloud.setStatus(registration, "AWAY"))
                             .isInstanceOf(IllegalArgumentException.class);
                 });
     }
 
     @Test
-    void registrationIsToldToWhoWaitsForIt() {
+    void everyRegistrationPublishesEvent() {
         List<Object> hosts = new CopyOnWriteArrayList<>();
-        contexts.withBean(Told.class, () -> new Told(hosts))
+        contexts.withBean(EventRecorder.class, () -> new EventRecorder(hosts))
                 .withPropertyValues(
                         "sync.registry.register=true", "sync.registry.host=10.0.0.8", "spring.application.name=orders")
                 .run(context -> {
@@ -327,7 +328,7 @@ class SpringCloudTest {
     }
 
     @Test
-    void hostIsThatOfSpringCloud() {
+    void hostComesFromInetUtils() {
         contexts.withBean(InetUtils.class, OtherAddress::new)
                 .withPropertyValues("sync.registry.register=true", "spring.application.name=orders")
                 .run(context -> assertThat(registry.fetch("orders").all())
@@ -336,7 +337,7 @@ class SpringCloudTest {
     }
 
     @Test
-    void nothingIfSwitchedOffOrWithoutTheLibrary() {
+    void backsOffWhenDisabledOrWithoutLibrary() {
         contexts.withPropertyValues("sync.registry.discovery.enabled=false")
                 .run(context -> assertThat(context).doesNotHaveBean(SyncDiscoveryClient.class));
         contexts.withPropertyValues("spring.cloud.discovery.enabled=false")
@@ -352,8 +353,8 @@ class SpringCloudTest {
                 .run(context -> assertThat(context).hasNotFailed().doesNotHaveBean("syncDiscoveryClient"));
     }
 
-    /** As the health indicators of discovery clients are. */
-    private record Told(List<Object> hosts) implements ApplicationListener<InstanceRegisteredEvent<?>> {
+    /** Listens for the same event as Spring Cloud's discovery health indicators. */
+    private record EventRecorder(List<Object> hosts) implements ApplicationListener<InstanceRegisteredEvent<?>> {
 
         @Override
         public void onApplicationEvent(InstanceRegisteredEvent<?> event) {

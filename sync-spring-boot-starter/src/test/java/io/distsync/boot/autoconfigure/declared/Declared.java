@@ -2,7 +2,7 @@ package io.distsync.boot.autoconfigure.declared;
 
 import io.distsync.SyncTopic;
 
-/** States of an application, in the shapes they may have. */
+/** Annotated state types of each supported kind. */
 public final class Declared {
 
     private Declared() {}
@@ -17,5 +17,5 @@ record AsRecord() {}
 @SyncTopic("as-interface")
 interface AsInterface {}
 
-/** Inherits no topic. */
+/** Does not inherit the topic of its interface. */
 record Implementing() implements AsInterface {}

@@ -7,7 +7,7 @@ import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Configuration;
 
-/** An application that declares topics, in Kafka mode; no server is there. */
+/** An application that declares topics in Kafka mode. Needs no server. */
 @Configuration(proxyBeanMethods = false)
 @EnableAutoConfiguration
 public class DeclaringApplication {
@@ -28,7 +28,7 @@ public class DeclaringApplication {
                         "--spring.kafka.bootstrap-servers=127.0.0.1:6");
     }
 
-    /** Starts it, and says what it declares. */
+    /** Starts the application and returns its declared topics. */
     public static String declared() {
         try (ConfigurableApplicationContext context = start()) {
             return context.getBean("syncDeclaredTopics").toString();

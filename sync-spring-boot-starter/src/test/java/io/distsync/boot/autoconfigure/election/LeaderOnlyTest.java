@@ -12,9 +12,9 @@ import io.distsync.boot.NotLeaderException;
 import io.distsync.boot.OnBusy;
 import io.distsync.boot.SyncLeadership;
 import io.distsync.boot.SyncLocked;
+import io.distsync.boot.autoconfigure.ControllableBackend;
 import io.distsync.boot.autoconfigure.InvalidSyncMethodException;
 import io.distsync.boot.autoconfigure.SyncAutoConfiguration;
-import io.distsync.boot.autoconfigure.UnsteadyBackend;
 import io.distsync.boot.autoconfigure.lock.SyncLockAutoConfiguration;
 import io.distsync.election.RevocationReason;
 import io.distsync.lease.FencingToken;
@@ -43,12 +43,15 @@ import org.springframework.scheduling.annotation.EnableScheduling;
 import org.springframework.scheduling.annotation.Scheduled;
 import reactor.core.publisher.Mono;
 
-/** Applications on one store with the same methods. */
+/**
+ * Tests {@link LeaderOnly} with several applications on one store. The class is long because it contains the annotated
+ * beans for its cases.
+ */
 class LeaderOnlyTest {
 
-    private static final Duration LONG = Duration.ofSeconds(20);
+    private static final Duration TIMEOUT = Duration.ofSeconds(20);
 
-    private final UnsteadyBackend store = new UnsteadyBackend();
+    private final ControllableBackend store = new ControllableBackend();
     private final ApplicationContextRunner contexts = new ApplicationContextRunner()
             .withConfiguration(AutoConfigurations.of(
                     SyncAutoConfiguration.class, SyncElectionAutoConfiguration.class, SyncLockAutoConfiguration.class))
@@ -62,23 +65,23 @@ class LeaderOnlyTest {
 
     private static void awaitLeader(ApplicationContext context) {
         SyncLeadership leadership = context.getBean(SyncLeadership.class);
-        await().atMost(LONG).until(() -> leadership.term("importer").isPresent());
+        await().atMost(TIMEOUT).until(() -> leadership.term("importer").isPresent());
     }
 
     @Test
-    void scheduledJobRunsOnTheLeaderAndGoesOnElsewhereWhenItStops() {
+    void scheduledJobMovesToNextLeader() {
         nodes.withUserConfiguration(Scheduling.class).run(one -> {
             Importer first = one.getBean(Importer.class);
-            await().atMost(LONG).until(() -> first.runs().size() >= 3);
+            await().atMost(TIMEOUT).until(() -> first.runs().size() >= 3);
             nodes.withUserConfiguration(Scheduling.class).run(two -> {
                 Importer second = two.getBean(Importer.class);
                 int before = first.runs().size();
-                await().atMost(LONG).until(() -> first.runs().size() >= before + 10);
+                await().atMost(TIMEOUT).until(() -> first.runs().size() >= before + 10);
                 assertThat(second.runs()).isEmpty();
 
                 one.getSourceApplicationContext().close();
 
-                await().atMost(LONG).until(() -> second.runs().size() >= 3);
+                await().atMost(TIMEOUT).until(() -> second.runs().size() >= 3);
                 assertThat(second.runs().get(0))
                         .isGreaterThan(first.runs().get(first.runs().size() - 1));
             });
@@ -95,13 +98,13 @@ class LeaderOnlyTest {
             nodes.run(two -> {
                 Importer second = two.getBean(Importer.class);
                 second.importNext();
-                assertThat(second.runs()).as("of another node").isEmpty();
+                assertThat(second.runs()).as("runs on the second node").isEmpty();
             });
         });
     }
 
     @Test
-    void firstCallIsSkippedIfTheStoreDoesNotAnswerInTime() {
+    void firstCallIsSkippedAfterTimeout() {
         store.delay(Duration.ofDays(1));
         nodes.withPropertyValues("sync.timeout=200ms", "sync.shutdown-grace=0s").run(context -> {
             Importer importer = context.getBean(Importer.class);
@@ -112,7 +115,7 @@ class LeaderOnlyTest {
     }
 
     @Test
-    void callsElsewhereAreSkippedOrFail() {
+    void callsOnNonLeaderAreSkippedOrFail() {
         nodes.run(one -> {
             awaitLeader(one);
             nodes.run(two -> {
@@ -125,7 +128,7 @@ class LeaderOnlyTest {
                         .hasMessageContaining("is not the leader of 'importer'")
                         .hasMessageContaining("Importer.refused() was not called");
                 assertThat(other.refusedLater())
-                        .failsWithin(LONG)
+                        .failsWithin(TIMEOUT)
                         .withThrowableThat()
                         .withCauseInstanceOf(NotLeaderException.class);
                 assertThat(other.runs()).isEmpty();
@@ -140,7 +143,7 @@ class LeaderOnlyTest {
     }
 
     @Test
-    void methodKnowsTheTokenOfItsTerm() {
+    void methodCanReadFencingToken() {
         nodes.run(context -> {
             awaitLeader(context);
             SyncLeadership leadership = context.getBean(SyncLeadership.class);
@@ -156,10 +159,10 @@ class LeaderOnlyTest {
     }
 
     @Test
-    void applicationIsToldOfItsTerms() {
+    void publishesGrantedAndRevokedEvents() {
         List<Object> events = new CopyOnWriteArrayList<>();
-        nodes.withBean(Told.class, () -> new Told(events)).run(context -> {
-            await().atMost(LONG).until(() -> events.size() == 1);
+        nodes.withBean(EventRecorder.class, () -> new EventRecorder(events)).run(context -> {
+            await().atMost(TIMEOUT).until(() -> events.size() == 1);
             assertThat(events).singleElement().isInstanceOf(LeadershipGranted.class);
         });
         assertThat(events).hasSize(2);
@@ -171,7 +174,7 @@ class LeaderOnlyTest {
     }
 
     @Test
-    void contextThatIsStartedAgainStandsAgain() {
+    void restartedContextRejoinsElection() {
         nodes.run(context -> {
             awaitLeader(context);
             context.getSourceApplicationContext().stop();
@@ -182,10 +185,10 @@ class LeaderOnlyTest {
     }
 
     @Test
-    void beanThatIsMadeLaterStandsWithItsFirstCall() {
+    void lazyBeanJoinsOnFirstCall() {
         contexts.withUserConfiguration(LazyNode.class).run(context -> {
             Importer importer = context.getBean(Importer.class);
-            await().atMost(LONG).untilAsserted(() -> {
+            await().atMost(TIMEOUT).untilAsserted(() -> {
                 importer.importNext();
                 assertThat(importer.runs()).isNotEmpty();
             });
@@ -193,7 +196,7 @@ class LeaderOnlyTest {
     }
 
     @Test
-    void beanBehindAnInterfaceStandsFromTheStart() {
+    void jdkProxyJoinsAtStartup() {
         contexts.withBean("job", NightlyJob.class)
                 .withPropertyValues("spring.aop.proxy-target-class=false")
                 .run(context -> {
@@ -204,14 +207,14 @@ class LeaderOnlyTest {
     }
 
     @Test
-    void termsEndTogether() {
+    void termsEndConcurrently() {
         CyclicBarrier together = new CyclicBarrier(2);
         List<String> ended = new CopyOnWriteArrayList<>();
         contexts.withBean(TwoJobs.class)
-                .withBean(Meeting.class, () -> new Meeting(together, ended))
+                .withBean(RevocationBarrier.class, () -> new RevocationBarrier(together, ended))
                 .run(context -> {
                     SyncLeadership leadership = context.getBean(SyncLeadership.class);
-                    await().atMost(LONG)
+                    await().atMost(TIMEOUT)
                             .until(() -> leadership.term("one").isPresent()
                                     && leadership.term("two").isPresent());
                 });
@@ -220,21 +223,28 @@ class LeaderOnlyTest {
 
     @Test
     void nameMayHavePlaceholdersAndLeadershipComesBeforeTheLock() {
-        contexts.withBean(Both.class).withPropertyValues("job=importer").run(one -> {
-            awaitLeader(one);
-            contexts.withBean(Both.class).withPropertyValues("job=importer").run(two -> {
-                two.getBean(Both.class).run();
-                assertThat(two.getBean(SyncLocks.class).status()).isEmpty();
-                one.getBean(Both.class).run();
-                assertThat(one.getBean(Both.class).calls()).isEqualTo(1);
-                assertThat(two.getBean(Both.class).calls()).isZero();
-            });
-        });
+        contexts.withBean(LockedLeaderJob.class)
+                .withPropertyValues("job=importer")
+                .run(one -> {
+                    awaitLeader(one);
+                    contexts.withBean(LockedLeaderJob.class)
+                            .withPropertyValues("job=importer")
+                            .run(two -> {
+                                two.getBean(LockedLeaderJob.class).run();
+                                assertThat(two.getBean(SyncLocks.class).status())
+                                        .isEmpty();
+                                one.getBean(LockedLeaderJob.class).run();
+                                assertThat(one.getBean(LockedLeaderJob.class).calls())
+                                        .isEqualTo(1);
+                                assertThat(two.getBean(LockedLeaderJob.class).calls())
+                                        .isZero();
+                            });
+                });
     }
 
     @ParameterizedTest
     @ValueSource(classes = {BadName.class, Primitive.class, Reactive.class, Final.class})
-    void whatCannotWorkEndsTheStart(Class<?> bean) {
+    void invalidMethodFailsStartup(Class<?> bean) {
         contexts.withBean(bean)
                 .run(context -> assertThat(context)
                         .getFailure()
@@ -245,7 +255,7 @@ class LeaderOnlyTest {
     }
 
     @Test
-    void anyTextIsAName() {
+    void electionNameAcceptsAnyText() {
         contexts.withBean(AnyName.class).run(context -> {
             assertThat(context).hasNotFailed();
             assertThat(context.getBean(AnyName.class).run()).isEqualTo("done");
@@ -275,7 +285,7 @@ class LeaderOnlyTest {
         }
     }
 
-    record Told(List<Object> events) {
+    record EventRecorder(List<Object> events) {
 
         @EventListener
         void granted(LeadershipGranted event) {
@@ -288,8 +298,8 @@ class LeaderOnlyTest {
         }
     }
 
-    /** What an application does at the end of its terms. */
-    record Meeting(CyclicBarrier together, List<String> ended) {
+    /** Passes the barrier only if both terms end concurrently. */
+    record RevocationBarrier(CyclicBarrier together, List<String> ended) {
 
         @EventListener
         void revoked(LeadershipRevoked event) throws Exception {
@@ -360,7 +370,7 @@ class LeaderOnlyTest {
             this.leadership = leadership;
         }
 
-        List<FencingToken> runs() { // not a field: this is called on the proxy
+        List<FencingToken> runs() { // A method, because the fields of a proxy are not initialized.
             return runs;
         }
 
@@ -390,7 +400,7 @@ class LeaderOnlyTest {
         }
     }
 
-    static class Both {
+    static class LockedLeaderJob {
 
         private int calls;
 

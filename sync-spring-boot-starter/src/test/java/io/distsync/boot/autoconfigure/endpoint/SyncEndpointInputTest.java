@@ -30,13 +30,13 @@ import org.springframework.boot.Banner;
 import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.context.ConfigurableApplicationContext;
 
-/** The endpoint, asked by people who mean it no good. */
+/** Tests that the endpoint handles unusual and malformed requests without exposing values. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class SyncEndpointInputTest {
 
     private static final String SECRET = "s3cr3t";
     private static final String DOMAIN = "sync-endpoint-input";
-    private static final int LONG = 1_000_000;
+    private static final int OVERSIZED_LENGTH = 1_000_000;
 
     private final MBeanServer beans = ManagementFactory.getPlatformMBeanServer();
     private ConfigurableApplicationContext context;
@@ -84,13 +84,13 @@ class SyncEndpointInputTest {
                 "/app_state?showValue=true",
                 "/app_state;show=always",
             })
-    void oddRequestsAreAnsweredWithoutValues(String rest) throws Exception {
+    void unusualRequestsSucceedWithoutValues(String rest) throws Exception {
         assertThat(get("/actuator/sync" + rest)).startsWith("HTTP/1.1 200");
     }
 
     @ParameterizedTest
     @MethodSource("badRequests")
-    void badRequestsAreRefused(String rest) throws Exception {
+    void invalidRequestsAreRejected(String rest) throws Exception {
         assertThat(get("/actuator/sync" + rest)).startsWith("HTTP/1.1 4");
     }
 
@@ -105,11 +105,11 @@ class SyncEndpointInputTest {
                 "?prefix=%ff%fe",
                 "?prefix=%",
                 "?prefix=%zz",
-                "?prefix=" + "a".repeat(LONG),
+                "?prefix=" + "a".repeat(OVERSIZED_LENGTH),
                 "/nobody",
                 "/app_state?name=nobody",
                 "/" + "a".repeat(4_000),
-                "/" + "a".repeat(LONG),
+                "/" + "a".repeat(OVERSIZED_LENGTH),
                 "/a".repeat(2_000),
                 "/%00",
                 "/%ff%fe",
@@ -133,7 +133,7 @@ class SyncEndpointInputTest {
     }
 
     @Test
-    void nameIsTheRestOfThePathAsItIsWritten() throws Exception {
+    void topicNameKeepsEmptyPathSegments() throws Exception {
         SyncService service = context.getBean(SyncService.class);
         for (String name : List.of("x/y", "x//y", "/lead", "x/", "url:https://example.org/a")) {
             service.send(Topic.of(name, String.class), SECRET);
@@ -145,7 +145,7 @@ class SyncEndpointInputTest {
     }
 
     @Test
-    void whateverBytesAPathHasItIsNoFault() throws Exception {
+    void randomPathsCauseOnlyClientErrors() throws Exception {
         Random random = new Random(42);
         for (int n = 0; n < 100; n++) {
             String name = random.ints(1 + random.nextInt(40), 0, 256)
@@ -156,20 +156,20 @@ class SyncEndpointInputTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"POST", "PUT", "PATCH", "DELETE", "TRACE", "NONSENSE", "<>"})
-    void othersThanReadsAreRefused(String method) throws Exception {
+    @ValueSource(strings = {"POST", "PUT", "PATCH", "DELETE", "TRACE", "INVALID", "<>"})
+    void nonReadMethodsAreRejected(String method) throws Exception {
         assertThat(exchange(method, "/actuator/sync", "*/*")).startsWith("HTTP/1.1 4");
         assertThat(exchange(method, "/actuator/sync/app_state", "*/*")).startsWith("HTTP/1.1 4");
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"application/xml", "text/html", "nonsense", "*/nonsense", ";"})
-    void otherFormatsAreRefused(String accepted) throws Exception {
+    @ValueSource(strings = {"application/xml", "text/html", "invalid", "*/invalid", ";"})
+    void otherFormatsAreRejected(String accepted) throws Exception {
         assertThat(exchange("GET", "/actuator/sync/app_state", accepted)).startsWith("HTTP/1.1 4");
     }
 
     @Test
-    void operationsAnswerWithoutValues() throws Exception {
+    void jmxOperationsHideValues() throws Exception {
         assertThat(invoke("service", null, null)).contains("app_state").doesNotContain(SECRET);
         assertThat(invoke("service", "room", 1)).contains("room/42:a").doesNotContain("app_state", SECRET);
         assertThat(invoke("service", "", -1)).doesNotContain("app_state", SECRET);
@@ -177,13 +177,13 @@ class SyncEndpointInputTest {
         assertThat(invoke("topic", (Object) new String[] {"room", "42:a"})).doesNotContain(SECRET);
         assertThat(invoke("topic", (Object) new String[] {"nobody"})).isEqualTo("null");
         assertThat(invoke("topic", (Object) new String[] {})).isEqualTo("null");
-        assertThat(invoke("topic", (Object) new String[] {null, "\0", "a".repeat(LONG)}))
+        assertThat(invoke("topic", (Object) new String[] {null, "\0", "a".repeat(OVERSIZED_LENGTH)}))
                 .isEqualTo("null");
         assertThat(invoke("topic", "app_state")).contains("******").doesNotContain(SECRET);
     }
 
     @Test
-    void badArgumentsOfOperationsAreRefused() {
+    void invalidArgumentsOfOperationsAreRejected() {
         assertThat(Stream.<Object[]>of(
                         new Object[] {"service", "", "many"},
                         new Object[] {"service", "", Long.MAX_VALUE},
@@ -213,7 +213,10 @@ class SyncEndpointInputTest {
         return exchange("GET", target, "*/*");
     }
 
-    /** As it is written, because clients repair or refuse what is bad; with what no answer may have. */
+    /**
+     * Sends a raw request, because HTTP clients normalize or reject malformed input. Asserts that the response contains
+     * no value or stack trace.
+     */
     private String exchange(String method, String target, String accepted) throws IOException {
         int port = context.getEnvironment().getRequiredProperty("local.server.port", Integer.class);
         String request = method + " " + target + " HTTP/1.1\r\nHost: localhost\r\nAccept: " + accepted
@@ -221,9 +224,9 @@ class SyncEndpointInputTest {
         try (Socket socket = new Socket("localhost", port)) {
             socket.setSoTimeout(20_000);
             socket.getOutputStream().write(request.getBytes(StandardCharsets.ISO_8859_1));
-            String answer = new String(socket.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-            assertThat(answer).doesNotContain(SECRET, "Exception", "\tat ");
-            return answer;
+            String response = new String(socket.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+            assertThat(response).doesNotContain(SECRET, "Exception", "\tat ");
+            return response;
         }
     }
 }

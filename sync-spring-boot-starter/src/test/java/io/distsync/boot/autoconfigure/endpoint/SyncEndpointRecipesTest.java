@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.within;
 import static org.awaitility.Awaitility.await;
 
 import io.distsync.backend.SyncBackend;
+import io.distsync.boot.autoconfigure.ControllableBackend;
 import io.distsync.boot.autoconfigure.SyncAutoConfiguration;
 import io.distsync.boot.autoconfigure.SyncListenerAutoConfiguration;
-import io.distsync.boot.autoconfigure.UnsteadyBackend;
 import io.distsync.boot.autoconfigure.endpoint.SyncEndpoint.ServiceDescriptor;
 import io.distsync.election.CandidateOptions;
 import io.distsync.election.LeaderTerm;
@@ -46,7 +46,7 @@ import tools.jackson.databind.json.JsonMapper;
 /** Tests how the endpoint reports locks, semaphores, elections and services. */
 class SyncEndpointRecipesTest {
 
-    private final UnsteadyBackend backend = new UnsteadyBackend();
+    private final ControllableBackend backend = new ControllableBackend();
 
     private final ApplicationContextRunner runner = new ApplicationContextRunner()
             .withConfiguration(AutoConfigurations.of(
@@ -128,7 +128,7 @@ class SyncEndpointRecipesTest {
     }
 
     @Test
-    void leaderIsShownWithWhatIsKnownOfIt() {
+    void leaderDetailsAreShown() {
         runner.run(context -> {
             SyncEndpoint endpoint = context.getBean(SyncEndpoint.class);
             SyncElections elections = context.getBean(SyncElections.class);
@@ -165,7 +165,7 @@ class SyncEndpointRecipesTest {
     }
 
     @Test
-    void ejectedInstanceIsShownWithTheTimeOfItsReturn() {
+    void latestEjectionDeadlineIsShown() {
         runner.withUserConfiguration(Balancers.class).run(context -> {
             SyncRegistry registry = context.getBean(SyncRegistry.class);
             for (String id : List.of("a", "b", "c")) {
@@ -174,7 +174,7 @@ class SyncEndpointRecipesTest {
             await().atMost(Duration.ofSeconds(20))
                     .until(() -> registry.instances("orders").available().size() == 3);
             for (String balancer : List.of("longer", "shorter")) {
-                fail(context.getBean(balancer, Balancer.class), "a");
+                failUntilEjected(context.getBean(balancer, Balancer.class), "a");
             }
 
             Map<String, Optional<Instant>> ejected =
@@ -195,8 +195,8 @@ class SyncEndpointRecipesTest {
         });
     }
 
-    /** Lets all calls of that instance fail until it is ejected. */
-    private static void fail(Balancer balancer, String id) {
+    /** Fails every call to the instance until the balancer ejects it. */
+    private static void failUntilEjected(Balancer balancer, String id) {
         while (balancer.ejections().isEmpty()) {
             try (Attempt attempt = balancer.begin().orElseThrow()) {
                 if (attempt.instance().id().equals(id)) {
@@ -208,7 +208,7 @@ class SyncEndpointRecipesTest {
         }
     }
 
-    /** The one that is named first tells of a shorter time. */
+    /** The first balancer has the shorter ejection time, so the endpoint must compare both. */
     @Configuration(proxyBeanMethods = false)
     static class Balancers {
 

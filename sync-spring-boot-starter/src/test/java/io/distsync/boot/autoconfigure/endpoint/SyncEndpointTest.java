@@ -14,10 +14,10 @@ import io.distsync.backend.FeedState;
 import io.distsync.backend.SyncBackend;
 import io.distsync.boot.SyncListener;
 import io.distsync.boot.autoconfigure.AppState;
+import io.distsync.boot.autoconfigure.ControllableBackend;
 import io.distsync.boot.autoconfigure.ManualTime;
 import io.distsync.boot.autoconfigure.SyncAutoConfiguration;
 import io.distsync.boot.autoconfigure.SyncListenerAutoConfiguration;
-import io.distsync.boot.autoconfigure.UnsteadyBackend;
 import io.distsync.boot.autoconfigure.endpoint.SyncEndpoint.BroadcastDescriptor;
 import io.distsync.boot.autoconfigure.endpoint.SyncEndpoint.FeedDescriptor;
 import io.distsync.boot.autoconfigure.endpoint.SyncEndpoint.ServiceDescriptor;
@@ -49,7 +49,7 @@ class SyncEndpointTest {
 
     private static final String HIDDEN = "******";
 
-    private final UnsteadyBackend backend = new UnsteadyBackend();
+    private final ControllableBackend backend = new ControllableBackend();
 
     private final ApplicationContextRunner runner = new ApplicationContextRunner()
             .withConfiguration(AutoConfigurations.of(
@@ -64,12 +64,12 @@ class SyncEndpointTest {
     void listsTopicsWithVersionStatusAndListeners() {
         runner.withBean("listening", Listening.class).run(context -> {
             Versioned<AppState> sent = context.getBean(SyncService.class).send(AppState.class, SECRET);
-            context.getBean(SyncService.class).send(Topic.of("unheard", String.class), "hello");
+            context.getBean(SyncService.class).send(Topic.of("unsubscribed", String.class), "hello");
             backend.feed("app_state", FeedState.STALE);
 
             ServiceDescriptor descriptor = context.getBean(SyncEndpoint.class).service(null, null);
 
-            assertThat(descriptor.mode()).isEqualTo("unsteady");
+            assertThat(descriptor.mode()).isEqualTo("controllable");
             assertThat(descriptor.details()).containsEntry("made", "for tests");
             assertThat(descriptor.topicCount()).isEqualTo(2);
             assertThat(descriptor.followedTopics()).isEqualTo(1);
@@ -90,7 +90,7 @@ class SyncEndpointTest {
         });
     }
 
-    /** A commit of this node is known at once; the view gets there by its feed. */
+    /** The position reflects the feed, whereas the topic version reflects a local commit immediately. */
     @Test
     void feedIsShownWithItsPositionAndTheAgeOfTheView() {
         ManualTime time = new ManualTime();
@@ -113,9 +113,10 @@ class SyncEndpointTest {
                         assertThat(stale.position()).isEqualTo(VersionDescriptor.of(sent.version()));
                         assertThat(stale.viewAgeMillis()).isEqualTo(7_000);
                     });
-                    context.getBean(SyncService.class).send(Topic.of("unheard", String.class), "hello");
-                    assertThat(topic(context, "unheard").feed().position()).isNull();
-                    assertThat(topic(context, "unheard").feed().viewAgeMillis()).isNull();
+                    context.getBean(SyncService.class).send(Topic.of("unsubscribed", String.class), "hello");
+                    assertThat(topic(context, "unsubscribed").feed().position()).isNull();
+                    assertThat(topic(context, "unsubscribed").feed().viewAgeMillis())
+                            .isNull();
                 });
     }
 
@@ -186,7 +187,7 @@ class SyncEndpointTest {
     }
 
     @Test
-    void valuesAreShownIfTheyAlwaysMayBe() {
+    void showValuesAlwaysShowsValues() {
         runner.withPropertyValues("management.endpoint.sync.show-values=always").run(context -> {
             follow(context);
             assertThat(topic(context, "app_state").value()).isEqualTo(SECRET);
@@ -216,7 +217,7 @@ class SyncEndpointTest {
     }
 
     @Test
-    void answersAreJson() {
+    void responsesSerializeToJson() {
         runner.withBean("listening", Listening.class)
                 .withPropertyValues("management.endpoint.sync.show-values=always")
                 .run(context -> {
@@ -233,8 +234,8 @@ class SyncEndpointTest {
     }
 
     @Test
-    void ownEndpointReplacesIt() {
-        runner.withUserConfiguration(Own.class)
+    void backsOffForCustomEndpoint() {
+        runner.withUserConfiguration(CustomEndpointConfiguration.class)
                 .run(context -> assertThat(context)
                         .hasSingleBean(SyncEndpoint.class)
                         .hasSingleBean(SyncEndpointWebExtension.class)
@@ -243,7 +244,7 @@ class SyncEndpointTest {
     }
 
     @Test
-    void isLeftOutUnlessExposedAndAvailable() {
+    void backsOffUnlessExposedAndAvailable() {
         runner.withPropertyValues("management.endpoints.web.exposure.include=health")
                 .run(context -> assertThat(context).doesNotHaveBean(SyncEndpoint.class));
         runner.withPropertyValues("management.endpoint.sync.access=NONE")
@@ -267,7 +268,7 @@ class SyncEndpointTest {
                 context.getBean(SyncEndpointWebExtension.class).topic(security, "app_state"));
     }
 
-    /** Somebody in the role of the same name, or nobody. */
+    /** Returns a user whose role equals the name, or an anonymous user for {@code null}. */
     private static SecurityContext user(@Nullable String name) {
         SecurityContext security = mock();
         Principal principal = name == null ? null : () -> name;
@@ -287,7 +288,7 @@ class SyncEndpointTest {
     }
 
     @Configuration(proxyBeanMethods = false)
-    static class Own {
+    static class CustomEndpointConfiguration {
 
         @Bean
         SyncEndpoint ownEndpoint(SyncService service) {

@@ -6,7 +6,7 @@ import io.distsync.DistributedSync;
 import io.distsync.SyncService;
 import io.distsync.backend.FeedState;
 import io.distsync.boot.autoconfigure.AppState;
-import io.distsync.boot.autoconfigure.UnsteadyBackend;
+import io.distsync.boot.autoconfigure.ControllableBackend;
 import io.distsync.boot.autoconfigure.WholeApplication;
 import io.distsync.testsupport.tier.ServerTest;
 import java.net.URI;
@@ -28,13 +28,13 @@ import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.core.io.ByteArrayResource;
 
-/** The probes of an orchestrator, while the store is away and while a view is stale. */
+/** Tests liveness and readiness probes during an outage and with a stale view. */
 @ServerTest
 class ProbesTest {
 
     private static final Map<String, Object> PROBES = Map.of(
             "server.port", "0",
-            "management.health.redis.enabled", "false", // there is a client, but no server
+            "management.health.redis.enabled", "false", // No Redis server is running.
             "management.endpoint.health.probes.enabled", "true");
 
     private final HttpClient client = HttpClient.newHttpClient();
@@ -42,7 +42,7 @@ class ProbesTest {
     @Test
     void neitherProbeDependsOnTheStoreByDefault() throws Exception {
         try (ConfigurableApplicationContext context = start()) {
-            context.getBean(UnsteadyBackend.class).cut(Instant.EPOCH);
+            context.getBean(ControllableBackend.class).markUnreachable(Instant.EPOCH);
 
             assertThat(status(context, "/actuator/health")).isEqualTo(503);
             assertThat(status(context, "/actuator/health/liveness")).isEqualTo(200);
@@ -51,38 +51,38 @@ class ProbesTest {
     }
 
     @Test
-    void readinessDependsOnTheStoreIfItIncludesIt() throws Exception {
+    void readinessDependsOnStoreIfGroupIncludesSync() throws Exception {
         try (ConfigurableApplicationContext context =
                 start("management.endpoint.health.group.readiness.include=readinessState,sync")) {
-            UnsteadyBackend backend = context.getBean(UnsteadyBackend.class);
+            ControllableBackend backend = context.getBean(ControllableBackend.class);
             backend.feed("app_state", FeedState.STALE);
             assertThat(status(context, "/actuator/health/readiness")).isEqualTo(200);
-            backend.cut(Instant.EPOCH);
+            backend.markUnreachable(Instant.EPOCH);
             assertThat(status(context, "/actuator/health/readiness")).isEqualTo(503);
             assertThat(status(context, "/actuator/health/liveness")).isEqualTo(200);
         }
     }
 
-    /** As the guide has it. */
+    /** Uses the configuration from the guide. */
     @Test
     void readinessDependsOnViewsIfTheirStatusIsMapped() throws Exception {
-        try (ConfigurableApplicationContext context = start(mapped())) {
-            UnsteadyBackend backend = context.getBean(UnsteadyBackend.class);
+        try (ConfigurableApplicationContext context = start(propertiesFromGuide())) {
+            ControllableBackend backend = context.getBean(ControllableBackend.class);
             assertThat(status(context, "/actuator/health/readiness")).isEqualTo(200);
-            backend.storeGarbage("app_state");
+            backend.storeUndecodable("app_state");
             assertThat(status(context, "/actuator/health/readiness")).isEqualTo(503);
             context.getBean(SyncService.class).delete(AppState.class);
             assertThat(status(context, "/actuator/health/readiness")).isEqualTo(200);
             backend.feed("app_state", FeedState.STALE);
             assertThat(status(context, "/actuator/health/readiness")).isEqualTo(503);
             assertThat(status(context, "/actuator/health/liveness")).isEqualTo(200);
-            backend.cut(Instant.EPOCH);
+            backend.markUnreachable(Instant.EPOCH);
             assertThat(status(context, "/actuator/health/readiness")).isEqualTo(503);
             assertThat(status(context, "/actuator/health/liveness")).isEqualTo(200);
         }
     }
 
-    private static String[] mapped() throws Exception {
+    private static String[] propertiesFromGuide() throws Exception {
         String section = Files.readString(Path.of("..", "docs", "guide.md")).split("### Kubernetes probes\n", -1)[1];
         String yaml = section.split("```yaml\n", -1)[1].split("```", -1)[0];
         YamlPropertiesFactoryBean properties = new YamlPropertiesFactoryBean();
@@ -93,12 +93,13 @@ class ProbesTest {
     }
 
     private static ConfigurableApplicationContext start(String... properties) {
-        ConfigurableApplicationContext context = new SpringApplicationBuilder(WholeApplication.class, Unsteady.class)
+        ConfigurableApplicationContext context = new SpringApplicationBuilder(
+                        WholeApplication.class, BackendConfiguration.class)
                 .bannerMode(Banner.Mode.OFF)
                 .properties(PROBES)
                 .properties(properties)
                 .run();
-        // Followed until the context is closed.
+        // The subscription stays open until the context closes.
         DistributedSync<AppState> unused = context.getBean(SyncService.class).sync(AppState.class);
         return context;
     }
@@ -110,11 +111,11 @@ class ProbesTest {
     }
 
     @Configuration(proxyBeanMethods = false)
-    static class Unsteady {
+    static class BackendConfiguration {
 
         @Bean
-        UnsteadyBackend unsteadyBackend() {
-            return new UnsteadyBackend();
+        ControllableBackend controllableBackend() {
+            return new ControllableBackend();
         }
     }
 }

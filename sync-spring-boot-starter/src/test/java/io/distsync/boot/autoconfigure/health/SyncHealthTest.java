@@ -8,9 +8,9 @@ import io.distsync.backend.BackendInfo.Broadcast;
 import io.distsync.backend.FeedState;
 import io.distsync.backend.SyncBackend;
 import io.distsync.boot.autoconfigure.AppState;
+import io.distsync.boot.autoconfigure.ControllableBackend;
 import io.distsync.boot.autoconfigure.ManualTime;
 import io.distsync.boot.autoconfigure.SyncAutoConfiguration;
-import io.distsync.boot.autoconfigure.UnsteadyBackend;
 import io.distsync.time.TimeSource;
 import java.time.Duration;
 import java.util.Map;
@@ -40,7 +40,7 @@ import org.springframework.context.annotation.PropertySource;
 class SyncHealthTest {
 
     private final ManualTime time = new ManualTime();
-    private final UnsteadyBackend backend = new UnsteadyBackend();
+    private final ControllableBackend backend = new ControllableBackend();
     private final ApplicationContextRunner runner = new ApplicationContextRunner()
             .withConfiguration(AutoConfigurations.of(SyncAutoConfiguration.class, SyncHealthAutoConfiguration.class))
             .withBean(TimeSource.class, () -> time)
@@ -53,7 +53,7 @@ class SyncHealthTest {
             Health health = context.getBean(SyncHealthIndicator.class).health();
             assertThat(health.getStatus()).isEqualTo(Status.UP);
             assertThat(health.getDetails())
-                    .containsEntry("mode", "unsteady")
+                    .containsEntry("mode", "controllable")
                     .containsEntry("followedTopics", 1L)
                     .containsEntry("staleTopics", 0)
                     .containsEntry("pendingUpdates", 0L)
@@ -83,7 +83,7 @@ class SyncHealthTest {
 
     @Test
     void degradedWhileTheStateOfAFollowedTopicCannotBeDecoded() {
-        backend.storeGarbage("app_state");
+        backend.storeUndecodable("app_state");
         runner.run(context -> {
             SyncService service = context.getBean(SyncService.class);
             service.sync(AppState.class);
@@ -104,7 +104,7 @@ class SyncHealthTest {
         runner.withPropertyValues("sync.health.down-after=3s").run(context -> {
             context.getBean(SyncService.class).sync(AppState.class);
             SyncHealthIndicator indicator = context.getBean(SyncHealthIndicator.class);
-            backend.cut(time.instant());
+            backend.markUnreachable(time.instant());
             backend.feed("app_state", FeedState.STALE);
             time.advance(Duration.ofMillis(2_999));
             assertThat(indicator.health().getStatus()).isEqualTo(SyncHealthIndicator.DEGRADED);
@@ -115,10 +115,10 @@ class SyncHealthTest {
     }
 
     @Test
-    void degradedWhileTheStoreIsUnreachableThoughNothingIsFollowed() {
+    void outageIsReportedWithoutSubscriptions() {
         runner.run(context -> {
             SyncHealthIndicator indicator = context.getBean(SyncHealthIndicator.class);
-            backend.cut(time.instant());
+            backend.markUnreachable(time.instant());
             assertThat(indicator.health().getStatus()).isEqualTo(SyncHealthIndicator.DEGRADED);
             time.advance(Duration.ofSeconds(10));
             assertThat(indicator.health().getStatus()).isEqualTo(Status.DOWN);
@@ -154,18 +154,18 @@ class SyncHealthTest {
     }
 
     @Test
-    void downIsForTheStoreWhateverBecomesOfTheBroadcast() {
+    void storeOutageIsDownDespiteHealthyBroadcast() {
         backend.broadcast(new Broadcast("kafka", null, 0, null));
         runner.run(context -> {
             SyncHealthIndicator indicator = context.getBean(SyncHealthIndicator.class);
-            backend.cut(time.instant());
+            backend.markUnreachable(time.instant());
             time.advance(Duration.ofSeconds(10));
             assertThat(indicator.health().getStatus()).isEqualTo(Status.DOWN);
         });
     }
 
     @Test
-    void whatTheStoreSaysOfItselfIsADetail() {
+    void includesStoreDetails() {
         runner.run(context -> assertThat(
                         context.getBean(SyncHealthIndicator.class).health().getDetails())
                 .containsEntry("store", Map.of("made", "for tests", "circuitBreaker", "CLOSED")));
@@ -197,7 +197,7 @@ class SyncHealthTest {
     }
 
     @Test
-    void ownIndicatorReplacesIt() {
+    void backsOffForCustomIndicator() {
         runner.withBean(
                         "syncHealthIndicator",
                         HealthIndicator.class,
@@ -208,7 +208,7 @@ class SyncHealthTest {
     }
 
     @Test
-    void canBeSwitchedOff() {
+    void canBeDisabled() {
         runner.withPropertyValues("management.health.sync.enabled=false")
                 .run(context -> assertThat(context).doesNotHaveBean(SyncHealthIndicator.class));
         runner.withPropertyValues("sync.enabled=false")
@@ -216,12 +216,12 @@ class SyncHealthTest {
     }
 
     @Test
-    void degradedCountsInTheSumAndIsAnsweredWith200() {
+    void degradedIsAggregatedAndMapsTo200() {
         try (ConfigurableApplicationContext context = application()) {
-            StatusAggregator sum = context.getBean(StatusAggregator.class);
-            assertThat(sum.getAggregateStatus(Set.of(Status.UP, SyncHealthIndicator.DEGRADED)))
+            StatusAggregator aggregator = context.getBean(StatusAggregator.class);
+            assertThat(aggregator.getAggregateStatus(Set.of(Status.UP, SyncHealthIndicator.DEGRADED)))
                     .isEqualTo(SyncHealthIndicator.DEGRADED);
-            assertThat(sum.getAggregateStatus(Set.of(Status.DOWN, SyncHealthIndicator.DEGRADED)))
+            assertThat(aggregator.getAggregateStatus(Set.of(Status.DOWN, SyncHealthIndicator.DEGRADED)))
                     .isEqualTo(Status.DOWN);
             assertThat(context.getBean(HttpCodeStatusMapper.class).getStatusCode(SyncHealthIndicator.DEGRADED))
                     .isEqualTo(200);
@@ -246,7 +246,7 @@ class SyncHealthTest {
     }
 
     @Test
-    void orderInTheDefaultPropertiesOfTheApplicationCountsToo() {
+    void statusOrderFromDefaultPropertiesIsKept() {
         try (ConfigurableApplicationContext context = new SpringApplicationBuilder(App.class)
                 .web(WebApplicationType.NONE)
                 .bannerMode(Banner.Mode.OFF)
@@ -259,7 +259,7 @@ class SyncHealthTest {
     }
 
     @Test
-    void orderInAPropertySourceOfTheApplicationCountsToo() {
+    void statusOrderFromPropertySourceIsKept() {
         try (ConfigurableApplicationContext context = new SpringApplicationBuilder(Ordering.class)
                 .web(WebApplicationType.NONE)
                 .bannerMode(Banner.Mode.OFF)

@@ -38,7 +38,7 @@ import org.springframework.transaction.support.AbstractPlatformTransactionManage
 import org.springframework.transaction.support.DefaultTransactionStatus;
 import org.springframework.transaction.support.TransactionTemplate;
 
-/** Which locks are held when a transaction ends, and what retries have to do with it. */
+/** Tests how locked methods interact with transactions and retries. */
 @ExtendWith(OutputCaptureExtension.class)
 class LocksAndTransactionsTest {
 
@@ -46,12 +46,12 @@ class LocksAndTransactionsTest {
             .withConfiguration(AutoConfigurations.of(SyncAutoConfiguration.class, SyncLockAutoConfiguration.class))
             .withUserConfiguration(Application.class);
 
-    private void run(Consumer<Scene> test) {
-        contexts.run(context -> test.accept(new Scene(
+    private void run(Consumer<Fixture> test) {
+        contexts.run(context -> test.accept(new Fixture(
                 context.getBean(Ledger.class), context.getBean(Transactions.class), context.getBean(SyncLocks.class))));
     }
 
-    private record Scene(Ledger ledger, Transactions transactions, SyncLocks locks) {
+    private record Fixture(Ledger ledger, Transactions transactions, SyncLocks locks) {
 
         void inTransaction(Runnable work) {
             new TransactionTemplate(transactions).executeWithoutResult(status -> work.run());
@@ -64,75 +64,75 @@ class LocksAndTransactionsTest {
 
     @Test
     void lockIsKeptUntilTheCallersTransactionHasEnded() {
-        run(scene -> {
-            scene.inTransaction(scene.ledger()::book);
-            assertThat(scene.transactions().heldAtEnd).containsExactly("x");
-            assertThat(scene.held()).isEmpty();
+        run(fixture -> {
+            fixture.inTransaction(fixture.ledger()::book);
+            assertThat(fixture.transactions().heldAtEnd).containsExactly("x");
+            assertThat(fixture.held()).isEmpty();
         });
     }
 
     @Test
     void lockIsReleasedAfterARollback() {
-        run(scene -> {
-            new TransactionTemplate(scene.transactions()).executeWithoutResult(status -> {
-                scene.ledger().book();
+        run(fixture -> {
+            new TransactionTemplate(fixture.transactions()).executeWithoutResult(status -> {
+                fixture.ledger().book();
                 status.setRollbackOnly();
             });
-            assertThat(scene.transactions().heldAtEnd).containsExactly("x");
-            assertThat(scene.held()).isEmpty();
+            assertThat(fixture.transactions().heldAtEnd).containsExactly("x");
+            assertThat(fixture.held()).isEmpty();
         });
     }
 
     @Test
     void furtherCallsInTheTransactionEnterWithTheSameToken() {
-        run(scene -> {
-            scene.inTransaction(() -> {
-                scene.ledger().book();
-                scene.ledger().book();
+        run(fixture -> {
+            fixture.inTransaction(() -> {
+                fixture.ledger().book();
+                fixture.ledger().book();
             });
-            assertThat(scene.ledger().tokens())
+            assertThat(fixture.ledger().tokens())
                     .hasSize(2)
-                    .containsOnly(scene.ledger().tokens().get(0));
-            assertThat(scene.held()).isEmpty();
+                    .containsOnly(fixture.ledger().tokens().get(0));
+            assertThat(fixture.held()).isEmpty();
 
-            scene.inTransaction(scene.ledger()::book);
-            assertThat(scene.ledger().tokens()).hasSize(3);
-            assertThat(scene.ledger().tokens().get(2))
-                    .isNotEqualTo(scene.ledger().tokens().get(0));
+            fixture.inTransaction(fixture.ledger()::book);
+            assertThat(fixture.ledger().tokens()).hasSize(3);
+            assertThat(fixture.ledger().tokens().get(2))
+                    .isNotEqualTo(fixture.ledger().tokens().get(0));
         });
     }
 
     @Test
-    void minimalTimeCountsForFurtherCallsInTheTransaction() {
-        run(scene -> scene.inTransaction(() -> {
-            assertThat(scene.ledger().report()).isEqualTo("done");
-            assertThat(scene.ledger().report()).isNull();
+    void minimumHoldAppliesWithinTransaction() {
+        run(fixture -> fixture.inTransaction(() -> {
+            assertThat(fixture.ledger().report()).isEqualTo("done");
+            assertThat(fixture.ledger().report()).isNull();
         }));
     }
 
     @Test
-    void lockOfAMethodWithItsOwnTransactionIsReleasedWithThat() {
-        run(scene -> {
-            scene.inTransaction(() -> {
-                scene.ledger().bookApart();
-                assertThat(scene.held()).isEmpty();
+    void requiresNewReleasesLockAfterInnerTransaction() {
+        run(fixture -> {
+            fixture.inTransaction(() -> {
+                fixture.ledger().bookInNewTransaction();
+                assertThat(fixture.held()).isEmpty();
             });
-            assertThat(scene.transactions().heldAtEnd).containsExactly("x", "");
+            assertThat(fixture.transactions().heldAtEnd).containsExactly("x", "");
         });
     }
 
     @Test
     void lockKeptByASuspendedTransactionIsEnteredAgain() {
-        run(scene -> {
-            scene.inTransaction(() -> {
-                scene.ledger().book();
-                scene.ledger().bookApart();
-                assertThat(scene.held()).isEqualTo("x");
+        run(fixture -> {
+            fixture.inTransaction(() -> {
+                fixture.ledger().book();
+                fixture.ledger().bookInNewTransaction();
+                assertThat(fixture.held()).isEqualTo("x");
             });
-            assertThat(scene.ledger().tokens())
+            assertThat(fixture.ledger().tokens())
                     .hasSize(2)
-                    .containsOnly(scene.ledger().tokens().get(0));
-            assertThat(scene.held()).isEmpty();
+                    .containsOnly(fixture.ledger().tokens().get(0));
+            assertThat(fixture.held()).isEmpty();
         });
     }
 
@@ -152,25 +152,25 @@ class LocksAndTransactionsTest {
 
     @Test
     void lockIsKeptForAStageAndForTheTransaction() {
-        run(scene -> {
+        run(fixture -> {
             CompletableFuture<String> work = new CompletableFuture<>();
-            scene.inTransaction(() -> {
-                CompletableFuture<String> called = scene.ledger().start(work);
+            fixture.inTransaction(() -> {
+                CompletableFuture<String> called = fixture.ledger().start(work);
                 assertThat(called).isNotDone();
             });
-            assertThat(scene.held()).isEqualTo("x");
+            assertThat(fixture.held()).isEqualTo("x");
             work.complete("done");
-            await().until(() -> scene.held().isEmpty());
+            await().until(() -> fixture.held().isEmpty());
         });
     }
 
     @Test
-    void eachAttemptOfSpringRetryTakesTheLockAnewAroundItsTransaction() {
-        run(scene -> {
-            scene.ledger().bookAtLast();
-            assertThat(scene.ledger().tokens()).hasSize(2).doesNotHaveDuplicates();
-            assertThat(scene.transactions().heldAtBegin).containsExactly("x", "x");
-            assertThat(scene.transactions().heldAtEnd).containsExactly("x", "x");
+    void eachSpringRetryAttemptAcquiresLockAroundTransaction() {
+        run(fixture -> {
+            fixture.ledger().bookOnSecondAttempt();
+            assertThat(fixture.ledger().tokens()).hasSize(2).doesNotHaveDuplicates();
+            assertThat(fixture.transactions().heldAtBegin).containsExactly("x", "x");
+            assertThat(fixture.transactions().heldAtEnd).containsExactly("x", "x");
         });
     }
 
@@ -236,14 +236,14 @@ class LocksAndTransactionsTest {
 
         @Transactional(propagation = Propagation.REQUIRES_NEW)
         @SyncLocked(name = "x", waitFor = "0s")
-        void bookApart() {
+        void bookInNewTransaction() {
             tokens.add(grants.current().token());
         }
 
         @Transactional
         @Retryable
         @SyncLocked(name = "x", waitFor = "0s")
-        void bookAtLast() {
+        void bookOnSecondAttempt() {
             tokens.add(grants.current().token());
             if (tokens.size() == 1) {
                 throw new IllegalStateException("expected");
@@ -262,7 +262,7 @@ class LocksAndTransactionsTest {
         }
     }
 
-    /** Notes the locks that are held when a transaction begins and ends. */
+    /** Records the locks that are held when a transaction begins and ends. */
     static class Transactions extends AbstractPlatformTransactionManager {
 
         private static final long serialVersionUID = 1L;

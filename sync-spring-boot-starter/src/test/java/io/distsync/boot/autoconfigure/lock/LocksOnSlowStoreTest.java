@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.distsync.backend.SyncBackend;
 import io.distsync.boot.OnBusy;
 import io.distsync.boot.SyncLocked;
+import io.distsync.boot.autoconfigure.ControllableBackend;
 import io.distsync.boot.autoconfigure.SyncAutoConfiguration;
-import io.distsync.boot.autoconfigure.UnsteadyBackend;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -22,12 +22,12 @@ import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.context.ApplicationContext;
 import org.springframework.integration.support.locks.LockRegistry;
 
-/** Three applications take the same lock without waiting for each other, on a store that answers late. */
+/** Tests that exactly one of three applications acquires a lock without waiting, even if the store responds slowly. */
 class LocksOnSlowStoreTest {
 
     private static final Duration MINUTE = Duration.ofMinutes(1);
 
-    private final UnsteadyBackend store = new UnsteadyBackend();
+    private final ControllableBackend store = new ControllableBackend();
     private final ApplicationContextRunner contexts = new ApplicationContextRunner()
             .withConfiguration(AutoConfigurations.of(SyncAutoConfiguration.class, SyncLockAutoConfiguration.class))
             .withBean(SyncBackend.class, () -> store, definition -> definition.setDestroyMethodName(""))
@@ -68,7 +68,7 @@ class LocksOnSlowStoreTest {
     }
 
     @Test
-    void lockOfSpringIntegrationIsTakenByExactlyOneNode() {
+    void lockOfSpringIntegrationIsAcquiredByExactlyOneNode() {
         assertThat(successes(node ->
                         node.getBean(LockRegistry.class).obtain("nightly").tryLock()))
                 .isEqualTo(1);

@@ -24,10 +24,10 @@ import org.springframework.context.annotation.Configuration;
 import org.springframework.scheduling.annotation.EnableScheduling;
 import org.springframework.scheduling.annotation.Scheduled;
 
-/** Two applications on one store that have the same scheduled jobs. */
+/** Tests two applications that schedule the same jobs on one store. */
 class ScheduledOnOneNodeTest {
 
-    private static final Duration LONG = Duration.ofSeconds(20);
+    private static final Duration TIMEOUT = Duration.ofSeconds(20);
 
     private final Runs runs = new Runs();
     private final LocalSyncBackend store = LocalSyncBackend.create();
@@ -43,26 +43,26 @@ class ScheduledOnOneNodeTest {
     }
 
     @Test
-    void jobsOfTwoNodesNeverRunAtOnceAndBothNodesHaveTheirTurn() {
+    void jobsOfTwoNodesNeverOverlap() {
         contexts.run(one -> contexts.run(two -> {
             assertThat(one.getBean(SyncService.class)).isNotSameAs(two.getBean(SyncService.class));
-            await().atMost(LONG).until(() -> runs.tokens.size() >= 20);
-            assertThat(runs.most).hasValue(1);
+            await().atMost(TIMEOUT).until(() -> runs.tokens.size() >= 20);
+            assertThat(runs.maxConcurrent).hasValue(1);
             assertThat(runs.tokens).doesNotHaveDuplicates().isSorted();
         }));
     }
 
     @Test
-    void jobWithAMinimalTimeRunsOnceForBothNodes() {
+    void jobWithAMinimumHoldRunsOnceForBothNodes() {
         contexts.run(one -> contexts.run(two -> {
-            // each of the nodes has called its job many times by then
-            await().atMost(LONG).until(() -> runs.tokens.size() >= 20);
+            // By then, each node has triggered its job many times.
+            await().atMost(TIMEOUT).until(() -> runs.tokens.size() >= 20);
             assertThat(runs.rare).hasValue(1);
         }));
-        // and a node that starts when the others have ended does not run it either
+        // A node that starts after the others have stopped also skips the job.
         int before = runs.tokens.size();
         contexts.run(three -> {
-            await().atMost(LONG).until(() -> runs.tokens.size() >= before + 10);
+            await().atMost(TIMEOUT).until(() -> runs.tokens.size() >= before + 10);
             assertThat(runs.rare).hasValue(1);
         });
     }
@@ -71,7 +71,7 @@ class ScheduledOnOneNodeTest {
 
         final List<FencingToken> tokens = new CopyOnWriteArrayList<>();
         final AtomicInteger running = new AtomicInteger();
-        final AtomicInteger most = new AtomicInteger();
+        final AtomicInteger maxConcurrent = new AtomicInteger();
         final AtomicInteger rare = new AtomicInteger();
     }
 
@@ -98,7 +98,7 @@ class ScheduledOnOneNodeTest {
         @Scheduled(fixedRate = 2)
         @SyncLocked(name = "often", onBusy = OnBusy.SKIP)
         void often() {
-            runs.most.accumulateAndGet(runs.running.incrementAndGet(), Math::max);
+            runs.maxConcurrent.accumulateAndGet(runs.running.incrementAndGet(), Math::max);
             runs.tokens.add(grants.current().token());
             runs.running.decrementAndGet();
         }

@@ -29,10 +29,10 @@ import org.springframework.boot.test.context.FilteredClassLoader;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.context.ApplicationContext;
 
-/** Two nodes on one service, each with its provider, through the interfaces of ShedLock. */
+/** Tests the ShedLock adapter with two providers that share a service. */
 class ShedLockTest {
 
-    private static final Duration LONG = Duration.ofSeconds(20);
+    private static final Duration TIMEOUT = Duration.ofSeconds(20);
     private static final Duration MINUTES = Duration.ofMinutes(5);
 
     private final ApplicationContextRunner contexts = new ApplicationContextRunner()
@@ -83,7 +83,7 @@ class ShedLockTest {
     }
 
     @Test
-    void anyTextIsTheNameOfAJob() {
+    void jobNameAcceptsAnyText() {
         nodes((one, two) -> {
             for (String name : new String[] {"nightly report", "ada@example.org", "x".repeat(400)}) {
                 LockConfiguration job = new LockConfiguration(ClockProvider.now(), name, MINUTES, MINUTES);
@@ -94,7 +94,7 @@ class ShedLockTest {
     }
 
     @Test
-    void unlockingTwiceIsRefused() {
+    void unlockingTwiceIsRejected() {
         nodes((one, two) -> {
             SimpleLock lock = lock(one).orElseThrow();
             lock.unlock();
@@ -103,29 +103,31 @@ class ShedLockTest {
     }
 
     @Test
-    void lockIsFreeAfterLockAtMostForThoughItsHolderLives() {
+    void lockAtMostForReleasesLockOfLiveHolder() {
         nodes((one, two) -> {
             SimpleLock lock =
                     one.lock(job(Duration.ofMillis(50), Duration.ZERO)).orElseThrow();
-            Optional<SimpleLock> next = await().atMost(LONG).until(() -> lock(two), Optional::isPresent);
+            Optional<SimpleLock> next = await().atMost(TIMEOUT).until(() -> lock(two), Optional::isPresent);
             lock.unlock();
-            assertThat(lock(one)).as("a late unlock frees nobody else's lock").isEmpty();
+            assertThat(lock(one))
+                    .as("a late unlock does not release the next holder's lock")
+                    .isEmpty();
             next.orElseThrow().unlock();
         });
     }
 
     @Test
-    void lockIsBusyForLockAtLeastForThoughItWasUnlocked() {
+    void lockAtLeastForOutlastsUnlock() {
         nodes((one, two) -> {
             one.lock(job(MINUTES, Duration.ofMillis(400))).orElseThrow().unlock();
             assertThat(lock(one)).isEmpty();
             assertThat(lock(two)).isEmpty();
-            await().atMost(LONG).until(() -> lock(two), Optional::isPresent);
+            await().atMost(TIMEOUT).until(() -> lock(two), Optional::isPresent);
         });
     }
 
     @Test
-    void lockIsBusyForLockAtLeastForThoughTheNodeHasEnded() {
+    void lockAtLeastForOutlastsNodeShutdown() {
         try (SyncService store = SyncService.local()) {
             ApplicationContextRunner node = contexts.withBean(
                     SyncService.class, () -> store, definition -> definition.setDestroyMethodName(""));
@@ -142,9 +144,9 @@ class ShedLockTest {
                     one.lock(job(Duration.ofMillis(500), Duration.ZERO)).orElseThrow();
             SimpleLock extended = lock.extend(MINUTES, Duration.ZERO).orElseThrow();
             assertThatThrownBy(lock::unlock).isInstanceOf(IllegalStateException.class);
-            // longer than the time before, and than the lease that was asked for with it
+            // Wait longer than the original lockAtMostFor and its lease.
             await().during(Duration.ofSeconds(1))
-                    .atMost(LONG)
+                    .atMost(TIMEOUT)
                     .until(() -> lock(two).isEmpty());
             extended.unlock();
             lock(two).orElseThrow().unlock();
@@ -152,17 +154,17 @@ class ShedLockTest {
     }
 
     @Test
-    void lockThatIsOverIsNotExtended() {
+    void expiredLockCannotBeExtended() {
         nodes((one, two) -> {
             SimpleLock lock =
                     one.lock(job(Duration.ofMillis(50), Duration.ZERO)).orElseThrow();
-            await().atMost(LONG).until(() -> lock(two), Optional::isPresent);
+            await().atMost(TIMEOUT).until(() -> lock(two), Optional::isPresent);
             assertThat(lock.extend(MINUTES, Duration.ZERO)).isEmpty();
         });
     }
 
     @Test
-    void extensionReplacesTheMinimalTime() {
+    void extensionReplacesTheMinimumHold() {
         nodes((one, two) -> {
             one.lock(job(MINUTES, MINUTES))
                     .orElseThrow()
@@ -185,7 +187,7 @@ class ShedLockTest {
             TaskResult<String> result = execute(first, () -> {
                 LockAssert.assertLocked();
                 run.incrementAndGet();
-                // in another thread: that of a task may enter again
+                // Use another thread, because ShedLock's executor is reentrant.
                 TaskResult<String> other = CompletableFuture.supplyAsync(() -> execute(second, () -> "second"))
                         .join();
                 if (!other.wasExecuted()) {
@@ -242,10 +244,10 @@ class ShedLockTest {
     }
 
     @Test
-    void locksOfOthersWithTheSameNameDoNotMatter() {
+    void jobNamesDoNotCollideWithOtherLocks() {
         contexts.run(context -> {
             try (LockGrant other =
-                    context.getBean(SyncLocks.class).tryLock("job", LONG).orElseThrow()) {
+                    context.getBean(SyncLocks.class).tryLock("job", TIMEOUT).orElseThrow()) {
                 assertThat(lock(provider(context))).isPresent();
                 assertThat(other.isValid()).isTrue();
             }
@@ -253,14 +255,14 @@ class ShedLockTest {
     }
 
     @Test
-    void ownProviderReplacesIt() {
+    void backsOffForCustomProvider() {
         contexts.withBean("own", LockProvider.class, () -> configuration -> Optional.empty())
                 .run(context ->
                         assertThat(context).hasSingleBean(LockProvider.class).doesNotHaveBean(SyncLockProvider.class));
     }
 
     @Test
-    void noneIfSwitchedOffOrWithoutTheLibrary() {
+    void backsOffWhenDisabledOrWithoutLibrary() {
         contexts.withPropertyValues("sync.lock.shedlock.enabled=false")
                 .run(context -> assertThat(context).doesNotHaveBean(LockProvider.class));
         contexts.withClassLoader(new FilteredClassLoader("net.javacrumbs.shedlock"))

@@ -1,6 +1,5 @@
 package io.distsync.boot.autoconfigure.lock;
 
-
 import io.distsync.boot.OnBusy;
 import io.distsync.boot.SyncLocked;
 import io.distsync.boot.SyncLockedGrants;
@@ -21,7 +20,7 @@ class Shop {
         this.grants = grants;
     }
 
-    int calls() { // not a field: this is called on the proxy
+    int calls() { // A method, because the fields of a proxy are not initialized.
         return calls.get();
     }
 
@@ -68,8 +67,8 @@ class Shop {
     void atLeastOrThrow() {}
 
     @SyncLocked("x")
-    CompletionStage<String> oddStage(CompletionStage<String> odd) {
-        return odd;
+    CompletionStage<String> brokenStage(CompletionStage<String> broken) {
+        return broken;
     }
 
     @SyncLocked(name = "x", onBusy = OnBusy.SKIP)

@@ -39,12 +39,12 @@ import org.springframework.integration.support.locks.ExpirableLockRegistry;
 import org.springframework.integration.support.locks.LockRegistry;
 import org.springframework.integration.support.locks.RenewableLockRegistry;
 
-/** Two nodes on one service, through the interfaces of Spring Integration. */
+/** Tests the Spring Integration adapter with two registries that share a service. */
 @Timeout(60)
-@SuppressWarnings("LockNotBeforeTry") // who fails to unlock fails the test
+@SuppressWarnings("LockNotBeforeTry") // An exception before unlock() fails the test anyway.
 class SpringIntegrationLocksTest {
 
-    private static final Duration LONG = Duration.ofSeconds(20);
+    private static final Duration TIMEOUT = Duration.ofSeconds(20);
 
     private final SyncService service = SyncService.local();
     private final SyncLocks locks = SyncLocks.builder(service)
@@ -87,7 +87,7 @@ class SpringIntegrationLocksTest {
     }
 
     @Test
-    void threadMayTakeItAgainThroughAnyObjectOfTheKey() {
+    void lockIsReentrantPerKey() {
         registry.obtain("x").lock();
         assertThat(registry.obtain("x").tryLock()).isTrue();
         registry.obtain("x").unlock();
@@ -105,7 +105,7 @@ class SpringIntegrationLocksTest {
     }
 
     @Test
-    void tryLockWaitsForItsTime() throws Exception {
+    void tryLockWaitsUntilTimeout() throws Exception {
         Lock lock = registry.obtain("x");
         lock.lock();
         assertThat(otherNode.obtain("x").tryLock(20, TimeUnit.MILLISECONDS)).isFalse();
@@ -114,13 +114,13 @@ class SpringIntegrationLocksTest {
             otherNode.obtain("x").unlock();
             return taken;
         });
-        await().atMost(LONG).until(() -> otherLocks.status().stream().anyMatch(it -> it.waiting() == 1));
+        await().atMost(TIMEOUT).until(() -> otherLocks.status().stream().anyMatch(it -> it.waiting() == 1));
         lock.unlock();
         assertThat(waiting.get()).isTrue();
     }
 
     @Test
-    void negativeTimeIsNone() throws Exception {
+    void negativeTimeoutDoesNotWait() throws Exception {
         Lock lock = registry.obtain("x");
         assertThat(lock.tryLock(-1, TimeUnit.SECONDS)).isTrue();
         assertThat(otherNode.obtain("x").tryLock(-1, TimeUnit.SECONDS)).isFalse();
@@ -128,7 +128,7 @@ class SpringIntegrationLocksTest {
     }
 
     @Test
-    void unlockByAnotherThreadIsRefused() {
+    void unlockByAnotherThreadIsRejected() {
         Lock lock = registry.obtain("x");
         lock.lock();
         assertThatThrownBy(() -> otherThread.submit(lock::unlock).get())
@@ -140,13 +140,15 @@ class SpringIntegrationLocksTest {
     }
 
     @Test
-    void lossIsToldAtTheUnlock() throws Exception {
+    void unlockReportsLostLock() throws Exception {
         DistributedLock lock = registry.obtain("x");
         lock.lock(Duration.ofMillis(50));
-        await().atMost(LONG).until(() -> freeElsewhere("x"));
+        await().atMost(TIMEOUT).until(() -> freeElsewhere("x"));
         assertThatThrownBy(lock::tryLock).isInstanceOf(ConcurrentModificationException.class);
         assertThatThrownBy(lock::unlock).isInstanceOf(ConcurrentModificationException.class);
-        assertThat(lock.tryLock(20, TimeUnit.SECONDS)).as("a new beginning").isTrue();
+        assertThat(lock.tryLock(20, TimeUnit.SECONDS))
+                .as("the lock can be acquired again")
+                .isTrue();
         lock.unlock();
     }
 
@@ -168,7 +170,7 @@ class SpringIntegrationLocksTest {
         shortened.lock();
         registry.renewLock("shortened", Duration.ofSeconds(2));
 
-        await().atMost(LONG).until(() -> freeElsewhere("shortened"));
+        await().atMost(TIMEOUT).until(() -> freeElsewhere("shortened"));
 
         assertThatThrownBy(() -> registry.renewLock("shortened"))
                 .isInstanceOf(IllegalStateException.class)
@@ -193,7 +195,7 @@ class SpringIntegrationLocksTest {
     }
 
     @Test
-    void interruptedThreadGivesTheLockBack() {
+    void interruptedThreadCanUnlock() {
         Lock lock = registry.obtain("x");
         lock.lock();
         Thread.currentThread().interrupt();
@@ -216,7 +218,7 @@ class SpringIntegrationLocksTest {
         });
         Thread thread = new Thread(interrupted);
         thread.start();
-        await().atMost(LONG).until(() -> locks.status().get(0).waiting() == 1);
+        await().atMost(TIMEOUT).until(() -> locks.status().get(0).waiting() == 1);
         thread.interrupt();
         assertThat(interrupted.get()).isEqualTo("interrupted");
         lock.unlock();
@@ -227,27 +229,27 @@ class SpringIntegrationLocksTest {
     void lockWaitsThroughInterruptsAndKeepsTheFlag() throws Exception {
         Lock lock = registry.obtain("x");
         lock.lock();
-        FutureTask<Boolean> patient = new FutureTask<>(() -> {
+        FutureTask<Boolean> waiter = new FutureTask<>(() -> {
             registry.obtain("x").lock();
             boolean flag = Thread.interrupted();
             registry.obtain("x").unlock();
             return flag;
         });
-        Thread thread = new Thread(patient);
+        Thread thread = new Thread(waiter);
         thread.start();
-        await().atMost(LONG).until(() -> locks.status().get(0).waiting() == 1);
+        await().atMost(TIMEOUT).until(() -> locks.status().get(0).waiting() == 1);
         thread.interrupt();
         lock.unlock();
-        assertThat(patient.get()).isTrue();
+        assertThat(waiter.get()).isTrue();
     }
 
     @Test
-    void thereAreNoConditions() {
+    void conditionsAreUnsupported() {
         assertThatThrownBy(() -> registry.obtain("x").newCondition()).isInstanceOf(UnsupportedOperationException.class);
     }
 
     @Test
-    void anyKeyWillDo() throws Exception {
+    void acceptsAnyKey() throws Exception {
         assertThat(registry.obtain("a file.txt")).hasToString("lock 'integration:a file.txt'");
         registry.executeLocked(
                 "a file.txt", () -> assertThat(freeElsewhere("a file.txt")).isFalse());
@@ -292,7 +294,7 @@ class SpringIntegrationLocksTest {
                         },
                         threads);
             }
-            assertThat(CompletableFuture.allOf(workers)).succeedsWithin(LONG);
+            assertThat(CompletableFuture.allOf(workers)).succeedsWithin(TIMEOUT);
         } finally {
             threads.shutdownNow();
         }
@@ -300,18 +302,18 @@ class SpringIntegrationLocksTest {
     }
 
     @Test
-    void oneOfTwoCandidatesLeadsAndTheOtherFollows() throws Exception {
+    void secondCandidateTakesOverFromFirst() throws Exception {
         LockRegistryLeaderInitiator first = leader(registry);
         LockRegistryLeaderInitiator second = leader(otherNode);
         try {
             first.start();
-            await().atMost(LONG).until(() -> isLeader(first));
+            await().atMost(TIMEOUT).until(() -> isLeader(first));
             second.start();
-            await().during(Duration.ofMillis(200)).atMost(LONG).until(() -> isLeader(first) && !isLeader(second));
+            await().during(Duration.ofMillis(200)).atMost(TIMEOUT).until(() -> isLeader(first) && !isLeader(second));
 
             first.stop();
 
-            await().atMost(LONG).until(() -> isLeader(second) && !isLeader(first));
+            await().atMost(TIMEOUT).until(() -> isLeader(second) && !isLeader(first));
         } finally {
             first.destroy();
             second.destroy();
@@ -323,14 +325,14 @@ class SpringIntegrationLocksTest {
         LockRegistryLeaderInitiator first = leader(registry);
         try {
             first.start();
-            await().atMost(LONG).until(() -> isLeader(first));
+            await().atMost(TIMEOUT).until(() -> isLeader(first));
 
-            locks.close(); // nothing can be taken any more
+            locks.close(); // Prevent reacquisition.
             SyncMap<Contender> queue = service.map(
                     Topic.of("lock:integration:leader", Contender.class).withIdleExpiry(Duration.ofMinutes(1)));
             queue.read(Selection.first("", 10)).entries().forEach(entry -> queue.remove(entry.key()));
 
-            await().atMost(LONG).until(() -> !isLeader(first));
+            await().atMost(TIMEOUT).until(() -> !isLeader(first));
         } finally {
             first.destroy();
         }
@@ -363,7 +365,7 @@ class SpringIntegrationLocksTest {
     }
 
     @Test
-    void registryIsABeanUnlessThereIsAnother() {
+    void registryIsConfiguredUnlessCustomBeanExists() {
         contexts.run(context -> assertThat(context)
                 .hasSingleBean(LockRegistry.class)
                 .hasSingleBean(RenewableLockRegistry.class)
@@ -374,7 +376,7 @@ class SpringIntegrationLocksTest {
     }
 
     @Test
-    void noneIfSwitchedOffOrWithoutTheLibrary() {
+    void backsOffWhenDisabledOrWithoutLibrary() {
         contexts.withPropertyValues("sync.lock.integration.enabled=false")
                 .run(context -> assertThat(context).doesNotHaveBean(LockRegistry.class));
         contexts.withClassLoader(new FilteredClassLoader("org.springframework.integration"))

@@ -32,13 +32,13 @@ import org.springframework.transaction.support.DefaultTransactionStatus;
 /** Tests the order of the lock relative to transactions, retries and asynchronous execution. */
 class SyncLockedAdviceOrderTest {
 
-    private static final Duration LONG = Duration.ofSeconds(20);
+    private static final Duration TIMEOUT = Duration.ofSeconds(20);
 
     private final ApplicationContextRunner contexts = new ApplicationContextRunner()
             .withConfiguration(AutoConfigurations.of(SyncAutoConfiguration.class, SyncLockAutoConfiguration.class));
 
     @Test
-    void lockIsGivenBackAfterTheTransaction() {
+    void lockIsReleasedAfterTheTransaction() {
         contexts.withUserConfiguration(Transactions.class).run(context -> {
             context.getBean(Ledger.class).book();
             Transactions transactions = context.getBean(Transactions.class);
@@ -48,7 +48,7 @@ class SyncLockedAdviceOrderTest {
     }
 
     @Test
-    void eachAttemptTakesTheLockAnew() {
+    void eachRetryAcquiresTheLockAgain() {
         contexts.withUserConfiguration(Retries.class).run(context -> {
             Retries.Flaky flaky = context.getBean(Retries.Flaky.class);
             flaky.run();
@@ -57,19 +57,19 @@ class SyncLockedAdviceOrderTest {
     }
 
     @Test
-    void lockIsTakenWhereTheMethodRuns() {
+    void asyncMethodAcquiresLockOnExecutorThread() {
         contexts.withUserConfiguration(Asynchronous.class).run(context -> {
             Asynchronous.Worker worker = context.getBean(Asynchronous.Worker.class);
-            LockGrant taken = take(context.getBean(SyncLocks.class), "x");
+            LockGrant taken = acquire(context.getBean(SyncLocks.class), "x");
             CompletableFuture<String> work = worker.run();
             assertThat(work).isNotDone();
             taken.close();
-            assertThat(work).succeedsWithin(LONG).isEqualTo("x");
+            assertThat(work).succeedsWithin(TIMEOUT).isEqualTo("x");
         });
     }
 
-    private static LockGrant take(SyncLocks locks, String name) {
-        return locks.tryLock(name, LONG).orElseThrow();
+    private static LockGrant acquire(SyncLocks locks, String name) {
+        return locks.tryLock(name, TIMEOUT).orElseThrow();
     }
 
     private static String held(SyncLocks locks) {

@@ -36,7 +36,7 @@ import org.springframework.boot.test.context.runner.ContextConsumer;
 /** Tests how {@link SyncLocked} methods name, acquire and release their locks. */
 class SyncLockedTest {
 
-    private static final Duration LONG = Duration.ofSeconds(20);
+    private static final Duration TIMEOUT = Duration.ofSeconds(20);
 
     private final ApplicationContextRunner contexts = new ApplicationContextRunner()
             .withConfiguration(AutoConfigurations.of(SyncAutoConfiguration.class, SyncLockAutoConfiguration.class));
@@ -51,7 +51,7 @@ class SyncLockedTest {
     // --- names ------------------------------------------------------------------------------------------------------
 
     @Test
-    void nameIsMadeOfTheArguments() {
+    void nameExpressionsAreEvaluated() {
         run(context -> {
             Shop shop = context.getBean(Shop.class);
 
@@ -90,7 +90,7 @@ class SyncLockedTest {
     }
 
     @Test
-    void minimalTimeHoldsForAnyName() {
+    void minimumHoldAcceptsAnyName() {
         run(context -> {
             Shop shop = context.getBean(Shop.class);
             shop.atLeast("nightly report");
@@ -111,8 +111,8 @@ class SyncLockedTest {
     // --- busy -------------------------------------------------------------------------------------------------------
 
     @Test
-    void methodThatIsNotToWaitThrows() {
-        whileTaken(
+    void busyLockWithZeroWaitThrows() {
+        whileLocked(
                 "x",
                 shop -> assertThatThrownBy(() -> shop.impatient("x"))
                         .isInstanceOf(LockNotAcquiredException.class)
@@ -122,17 +122,17 @@ class SyncLockedTest {
 
     @Test
     void stageFailsInsteadOfTheCall() {
-        whileTaken(
+        whileLocked(
                 "x",
                 shop -> assertThat(shop.impatientStage("x"))
-                        .failsWithin(LONG)
+                        .failsWithin(TIMEOUT)
                         .withThrowableThat()
                         .withCauseInstanceOf(LockNotAcquiredException.class));
     }
 
     @Test
     void skippedCallsReturnNothing() {
-        whileTaken("x", shop -> {
+        whileLocked("x", shop -> {
             shop.skipVoid();
             assertThat(shop.skipObject()).isNull();
             assertThat(shop.skipOptional()).isEmpty();
@@ -144,42 +144,42 @@ class SyncLockedTest {
             shop.skipVoid();
             assertThat(shop.skipObject()).isEqualTo("done");
             assertThat(shop.skipOptional()).contains("done");
-            assertThat(shop.skipStage()).succeedsWithin(LONG).isEqualTo("done");
+            assertThat(shop.skipStage()).succeedsWithin(TIMEOUT).isEqualTo("done");
             assertThat(shop.calls()).isEqualTo(4);
         });
     }
 
     @Test
-    void callWaitsForTheLockIfItThrowsOtherwise() {
+    void callWaitsForLockByDefault() {
         run(context -> {
-            LockGrant taken = take(context.getBean(SyncLocks.class), "x");
+            LockGrant taken = acquire(context.getBean(SyncLocks.class), "x");
             CompletableFuture<Void> call =
                     CompletableFuture.runAsync(() -> context.getBean(Shop.class).patient("x"));
-            await().atMost(LONG)
+            await().atMost(TIMEOUT)
                     .until(() ->
                             context.getBean(SyncLocks.class).status().get(0).waiting() == 1);
             taken.close();
-            assertThat(call).succeedsWithin(LONG);
+            assertThat(call).succeedsWithin(TIMEOUT);
         });
     }
 
-    private void whileTaken(String name, java.util.function.Consumer<Shop> test) {
+    private void whileLocked(String name, java.util.function.Consumer<Shop> test) {
         run(context -> {
-            try (LockGrant taken = take(context.getBean(SyncLocks.class), name)) {
+            try (LockGrant taken = acquire(context.getBean(SyncLocks.class), name)) {
                 assertThat(taken.isValid()).isTrue();
                 test.accept(context.getBean(Shop.class));
             }
         });
     }
 
-    private static LockGrant take(SyncLocks locks, String name) {
-        return locks.tryLock(name, LONG).orElseThrow();
+    private static LockGrant acquire(SyncLocks locks, String name) {
+        return locks.tryLock(name, TIMEOUT).orElseThrow();
     }
 
     // --- holding ----------------------------------------------------------------------------------------------------
 
     @Test
-    void lockIsHeldDuringTheCallAndGivenBackThen() {
+    void lockIsHeldOnlyDuringTheCall() {
         run(context -> {
             SyncLocks locks = context.getBean(SyncLocks.class);
             Shop shop = context.getBean(Shop.class);
@@ -206,11 +206,11 @@ class SyncLockedTest {
             assertThat(called).isNotDone();
 
             work.complete("done");
-            assertThat(called).succeedsWithin(LONG).isEqualTo("done");
+            assertThat(called).succeedsWithin(TIMEOUT).isEqualTo("done");
             assertThat(held(locks)).isEmpty();
 
             assertThat(shop.stage(CompletableFuture.failedFuture(new IllegalStateException("expected"))))
-                    .failsWithin(LONG)
+                    .failsWithin(TIMEOUT)
                     .withThrowableThat()
                     .withCauseInstanceOf(IllegalStateException.class);
             assertThat(held(locks)).isEmpty();
@@ -218,7 +218,7 @@ class SyncLockedTest {
     }
 
     @Test
-    void cancellingDoesNotEndTheLockBeforeTheWork() {
+    void cancellationKeepsLockUntilWorkCompletes() {
         run(context -> {
             SyncLocks locks = context.getBean(SyncLocks.class);
             CompletableFuture<String> work = new CompletableFuture<>();
@@ -228,12 +228,12 @@ class SyncLockedTest {
             assertThat(work).isNotDone();
             assertThat(held(locks)).isEqualTo("x");
             work.complete("done");
-            await().atMost(LONG).until(() -> held(locks).isEmpty());
+            await().atMost(TIMEOUT).until(() -> held(locks).isEmpty());
         });
     }
 
     @Test
-    void grantIsKnownInTheMethodOnly() {
+    void grantIsAvailableOnlyInsideTheMethod() {
         run(context -> {
             SyncLockedGrants grants = context.getBean(SyncLockedGrants.class);
             ThrowingCallable outside = grants::current;
@@ -287,19 +287,19 @@ class SyncLockedTest {
     }
 
     @Test
-    void lockCountsAsBusyForItsMinimalTime() {
+    void lockCountsAsBusyForItsMinimumHold() {
         run(context -> {
             Shop shop = context.getBean(Shop.class);
 
             assertThat(shop.atLeast()).isEqualTo("done");
             assertThat(held(context.getBean(SyncLocks.class))).isEmpty();
             assertThat(shop.atLeast()).isNull();
-            await().atMost(LONG).until(() -> shop.atLeast() != null);
+            await().atMost(TIMEOUT).until(() -> shop.atLeast() != null);
         });
     }
 
     @Test
-    void minimalTimesOfLocksHaveNothingToDoWithEachOther() {
+    void minimumHoldsAreIndependent() {
         run(context -> {
             Shop shop = context.getBean(Shop.class);
             shop.atLeastOrThrow();
@@ -307,7 +307,7 @@ class SyncLockedTest {
 
             Function<String, SyncMap<String>> times =
                     lock -> context.getBean(SyncService.class).map(MinimumHold.topic(lock));
-            await().atMost(LONG)
+            await().atMost(TIMEOUT)
                     .until(() -> times.apply("job")
                             .read(Selection.first("", 10))
                             .entries()
@@ -317,7 +317,7 @@ class SyncLockedTest {
     }
 
     @Test
-    void whoDoesNotGetALockForItsMinimalTimeIsToldSo() {
+    void exceptionReportsActiveMinimumHold() {
         run(context -> {
             Shop shop = context.getBean(Shop.class);
             shop.atLeastOrThrow();
@@ -329,12 +329,13 @@ class SyncLockedTest {
     }
 
     @Test
-    void lockIsGivenBackIfAStageCannotBeListenedTo() {
+    void lockIsReleasedIfWhenCompleteThrows() {
         run(context -> {
-            CompletionStage<String> odd = mock();
-            given(odd.whenComplete(any())).willThrow(new UnsupportedOperationException("expected"));
+            CompletionStage<String> broken = mock();
+            given(broken.whenComplete(any())).willThrow(new UnsupportedOperationException("expected"));
 
-            assertThatThrownBy(() -> context.getBean(Shop.class).oddStage(odd)).hasMessage("expected");
+            assertThatThrownBy(() -> context.getBean(Shop.class).brokenStage(broken))
+                    .hasMessage("expected");
 
             assertThat(held(context.getBean(SyncLocks.class))).isEmpty();
         });
@@ -353,7 +354,7 @@ class SyncLockedTest {
     }
 
     @Test
-    void storeThatDoesNotAnswerFailsTheCall() {
+    void callFailsAfterLocksAreClosed() {
         run(context -> {
             context.getBean(SyncLocks.class).close();
             assertThatThrownBy(() -> context.getBean(Shop.class).literal()).isInstanceOf(NotAppliedException.class);

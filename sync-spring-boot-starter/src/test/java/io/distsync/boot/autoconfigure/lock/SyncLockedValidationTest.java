@@ -28,7 +28,7 @@ class SyncLockedValidationTest {
             .withConfiguration(AutoConfigurations.of(SyncAutoConfiguration.class, SyncLockAutoConfiguration.class));
 
     @Test
-    void interfaceProxiesWillDo() {
+    void jdkProxiesAreSupported() {
         contexts.withPropertyValues("spring.aop.proxy-target-class=false")
                 .withBean("job", Job.class, NightlyJob::new)
                 .run(context -> {
@@ -56,7 +56,7 @@ class SyncLockedValidationTest {
                 PrivateMethod.class,
                 FinalMethod.class
             })
-    void mistakeEndsTheStart(Class<? extends Supplier<String>> type) {
+    void invalidMethodFailsStartup(Class<? extends Supplier<String>> type) {
         contexts.withBean(type)
                 .run(context -> assertThat(context)
                         .getFailure()
@@ -68,7 +68,7 @@ class SyncLockedValidationTest {
     }
 
     @Test
-    void methodThatIsNotInTheInterfaceEndsTheStart() {
+    void methodThatIsNotInTheInterfaceFailsStartup() {
         contexts.withPropertyValues("spring.aop.proxy-target-class=false")
                 .withBean("job", HiddenJob.class)
                 .run(context -> assertThat(context)
@@ -79,7 +79,7 @@ class SyncLockedValidationTest {
     }
 
     @Test
-    void mistakeBehindAnInterfaceEndsTheStartThoughTheInterfaceHasNoAnnotation() {
+    void targetOfUnannotatedInterfaceIsValidated() {
         contexts.withPropertyValues("spring.aop.proxy-target-class=false")
                 .withBean("job", UnknownJob.class)
                 .run(context -> assertThat(context)

@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 class ThreadGrantsTest {
 
     @Test
-    void grantThatIsLostWhileItIsLookedAtIsNone() {
+    void reenterReturnsNullIfGrantIsLostConcurrently() {
         LockGrant grant = mock();
         given(grant.name()).willReturn("x");
         given(grant.isValid()).willReturn(true);

@@ -20,7 +20,7 @@ import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 
 class LockMetricsTest {
 
-    private static final Duration LONG = Duration.ofSeconds(20);
+    private static final Duration TIMEOUT = Duration.ofSeconds(20);
 
     private final SimpleMeterRegistry meters = new SimpleMeterRegistry();
     private final ApplicationContextRunner runner = new ApplicationContextRunner()
@@ -28,16 +28,16 @@ class LockMetricsTest {
             .withBean(MeterRegistry.class, () -> meters);
 
     @Test
-    void whatIsHeldAndWaitedForIsGauged() {
+    void gaugesCountHoldersAndWaiters() {
         runner.run(context -> {
             SyncLocks locks = context.getBean(SyncLocks.class);
-            try (LockGrant held = locks.tryLock("a", LONG).orElseThrow()) {
-                var waiting = locks.tryLockAsync(held.name(), LONG, LockOptions.defaults());
+            try (LockGrant held = locks.tryLock("a", TIMEOUT).orElseThrow()) {
+                var waiting = locks.tryLockAsync(held.name(), TIMEOUT, LockOptions.defaults());
                 assertThat(meters.get("sync.locks.held").gauge().value()).isEqualTo(1);
                 assertThat(meters.get("sync.locks.waiting").gauge().value()).isEqualTo(1);
                 waiting.cancel(true);
             }
-            await().atMost(LONG).untilAsserted(() -> {
+            await().atMost(TIMEOUT).untilAsserted(() -> {
                 assertThat(meters.get("sync.locks.held").gauge().value()).isZero();
                 assertThat(meters.get("sync.locks.waiting").gauge().value()).isZero();
             });
@@ -45,13 +45,13 @@ class LockMetricsTest {
     }
 
     @Test
-    void askingAndHoldingAreTimed() {
+    void acquisitionAndHoldAreTimed() {
         runner.run(context -> {
             SyncLocks locks = context.getBean(SyncLocks.class);
-            try (LockGrant held = locks.tryLock("a", LONG).orElseThrow()) {
+            try (LockGrant held = locks.tryLock("a", TIMEOUT).orElseThrow()) {
                 assertThat(locks.tryLock(held.name(), Duration.ofSeconds(1))).isEmpty();
             }
-            await().atMost(LONG).untilAsserted(() -> {
+            await().atMost(TIMEOUT).untilAsserted(() -> {
                 assertThat(acquired("granted")).isEqualTo(1);
                 assertThat(acquired("busy")).isEqualTo(1);
                 assertThat(acquired("failed")).isZero();
@@ -64,11 +64,11 @@ class LockMetricsTest {
     void lossesAreCountedByReason() {
         runner.run(context -> {
             try (LockGrant held = context.getBean(SyncLocks.class)
-                    .tryLock("a", LONG, LockOptions.defaults().withMaximumHold(Duration.ofMillis(20)))
+                    .tryLock("a", TIMEOUT, LockOptions.defaults().withMaximumHold(Duration.ofMillis(20)))
                     .orElseThrow()) {
-                await().atMost(LONG).until(() -> !held.isValid());
+                await().atMost(TIMEOUT).until(() -> !held.isValid());
             }
-            await().atMost(LONG)
+            await().atMost(TIMEOUT)
                     .untilAsserted(() -> assertThat(meters.get("sync.locks.lost")
                                     .tag("reason", "maximum_hold")
                                     .counter()
@@ -78,10 +78,10 @@ class LockMetricsTest {
     }
 
     @Test
-    void namesOfLocksAreNoTags() {
+    void lockNamesAreNotTags() {
         runner.run(context -> {
             context.getBean(SyncLocks.class)
-                    .tryLock("order:42", LONG)
+                    .tryLock("order:42", TIMEOUT)
                     .orElseThrow()
                     .close();
             assertThat(meters.getMeters().stream()
@@ -94,7 +94,7 @@ class LockMetricsTest {
     }
 
     @Test
-    void ownMetricsReplaceThem() {
+    void backsOffForCustomMetrics() {
         runner.withBean("own", HoldMetrics.class, () -> new HoldMetrics() {})
                 .run(context -> assertThat(context).hasBean("own").doesNotHaveBean("syncLockMetrics"));
     }

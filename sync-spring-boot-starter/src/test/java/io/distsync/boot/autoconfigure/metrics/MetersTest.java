@@ -9,8 +9,8 @@ import io.distsync.backend.BackendInfo.Broadcast;
 import io.distsync.backend.SyncBackend;
 import io.distsync.boot.LeaderOnly;
 import io.distsync.boot.autoconfigure.AppState;
+import io.distsync.boot.autoconfigure.ControllableBackend;
 import io.distsync.boot.autoconfigure.SyncAutoConfiguration;
-import io.distsync.boot.autoconfigure.UnsteadyBackend;
 import io.distsync.boot.autoconfigure.election.SyncElectionAutoConfiguration;
 import io.distsync.boot.autoconfigure.observation.SyncObservation;
 import io.distsync.registry.SyncRegistry;
@@ -33,13 +33,13 @@ import org.junit.jupiter.api.Test;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 
-/** The meters that are told of are those there are. */
+/** Tests that the documented meters match the registered meters. */
 class MetersTest {
 
-    private static final Duration LONG = Duration.ofSeconds(20);
+    private static final Duration TIMEOUT = Duration.ofSeconds(20);
 
     private final SimpleMeterRegistry meters = new SimpleMeterRegistry();
-    private final UnsteadyBackend backend = new UnsteadyBackend();
+    private final ControllableBackend backend = new ControllableBackend();
 
     @Test
     void everyMeterIsDocumented() {
@@ -76,7 +76,7 @@ class MetersTest {
     }
 
     @Test
-    void whatIsRegisteredIsWhatIsDocumented() {
+    void registeredMetersMatchDocumentation() {
         backend.broadcast(new Broadcast("kafka", null, 0, null));
         new ApplicationContextRunner()
                 .withConfiguration(AutoConfigurations.of(
@@ -90,13 +90,14 @@ class MetersTest {
                     context.getBeansOfType(MeterBinder.class).values().forEach(binder -> binder.bindTo(meters));
                     context.getBean(SyncService.class).send(AppState.class, new AppState(1, ""));
                     context.getBean(SyncRegistry.class).instances("orders");
-                    await().atMost(LONG).until(() -> meters.find("sync.leader").gauge() != null);
+                    await().atMost(TIMEOUT)
+                            .until(() -> meters.find("sync.leader").gauge() != null);
 
                     for (SyncMeter meter : SyncMeter.values()) {
                         assertThat(meters.find(meter.getName()).meters())
                                 .as(meter.getName())
                                 .isNotEmpty()
-                                .allSatisfy(it -> assertIs(meter, it.getId()));
+                                .allSatisfy(it -> assertMatches(meter, it.getId()));
                     }
                     assertThat(meters.getMeters())
                             .extracting(it -> it.getId().getName())
@@ -107,7 +108,7 @@ class MetersTest {
     }
 
     @Test
-    void tagHasNoOtherValueThanTheKnownOnes() {
+    void tagRejectsUnknownValue() {
         assertThat(SyncTag.UPDATE_OUTCOME.of("applied")).isEqualTo(Tag.of("outcome", "applied"));
         assertThat(SyncTag.TOPIC.of("anything")).isEqualTo(Tag.of("topic", "anything"));
         assertThatThrownBy(() -> SyncTag.UPDATE_OUTCOME.of("lost"))
@@ -115,7 +116,7 @@ class MetersTest {
                 .hasMessage("outcome must be one of [applied, not_applied, unknown], not lost");
     }
 
-    private static void assertIs(SyncMeter documented, Meter.Id registered) {
+    private static void assertMatches(SyncMeter documented, Meter.Id registered) {
         assertThat(registered.getType()).isEqualTo(documented.getType());
         assertThat(registered.getBaseUnit()).isEqualTo(documented.getBaseUnit());
         assertThat(registered.getDescription()).isEqualTo(documented.description());
@@ -140,7 +141,7 @@ class MetersTest {
                 + (possible.isEmpty() ? "" : possible.stream().collect(Collectors.joining("`, `", ": `", "`")));
     }
 
-    /** What a scrape shows of the meter, the common beginning of several names once. */
+    /** Returns the meter's Prometheus name, or {@code prefix_{a,b}} if it has several series. */
     private static String prometheus(SyncMeter meter) {
         PrometheusMeterRegistry registry = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
         switch (meter.getType()) {

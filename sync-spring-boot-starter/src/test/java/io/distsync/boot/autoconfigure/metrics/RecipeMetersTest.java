@@ -26,7 +26,7 @@ import org.springframework.boot.test.system.OutputCaptureExtension;
 @ExtendWith(OutputCaptureExtension.class)
 class RecipeMetersTest {
 
-    private static final Duration LONG = Duration.ofSeconds(20);
+    private static final Duration TIMEOUT = Duration.ofSeconds(20);
 
     private final SimpleMeterRegistry meters = new SimpleMeterRegistry();
     private final ApplicationContextRunner runner = new ApplicationContextRunner()
@@ -41,12 +41,12 @@ class RecipeMetersTest {
         runner.run(context -> {
             Permit permit = context.getBean(SyncSemaphores.class)
                     .semaphore("exports", 2)
-                    .tryAcquire(LONG)
+                    .tryAcquire(TIMEOUT)
                     .orElseThrow();
             assertThat(gauge("sync.semaphores.held")).isEqualTo(1);
             assertThat(gauge("sync.locks.held")).isZero();
             permit.close();
-            await().atMost(LONG).untilAsserted(() -> {
+            await().atMost(TIMEOUT).untilAsserted(() -> {
                 assertThat(gauge("sync.semaphores.held")).isZero();
                 assertThat(meters.get("sync.semaphores.acquire")
                                 .tag("outcome", "granted")
@@ -61,14 +61,14 @@ class RecipeMetersTest {
     @Test
     void leadershipIsGaugedAndItsTermsAreCounted(CapturedOutput output) {
         runner.withBean(Importer.class).run(context -> {
-            await().atMost(LONG)
+            await().atMost(TIMEOUT)
                     .ignoreException(MeterNotFoundException.class)
                     .untilAsserted(() -> assertThat(gauge("sync.leader", "election", "importer"))
                             .isEqualTo(1));
             context.getSourceApplicationContext().stop();
             assertThat(gauge("sync.leader", "election", "importer")).isZero();
             context.getSourceApplicationContext().start();
-            await().atMost(LONG)
+            await().atMost(TIMEOUT)
                     .untilAsserted(() -> assertThat(meters.get("sync.leader.changes")
                                     .tag("election", "importer")
                                     .counter()
@@ -88,14 +88,14 @@ class RecipeMetersTest {
             assertThat(gauge("sync.registrations", "status", "registered")).isEqualTo(1);
             assertThat(gauge("sync.registrations", "status", "retrying")).isZero();
             registration.close();
-            await().atMost(LONG)
+            await().atMost(TIMEOUT)
                     .untilAsserted(() -> assertThat(gauge("sync.registrations", "status", "registered"))
                             .isZero());
         });
     }
 
     @Test
-    void instancesOfServicesThatAreFollowedAreGaugedByStatus() {
+    void gaugesCountInstancesOfSubscribedServices() {
         runner.withPropertyValues("sync.metrics.max-topics=1").run(context -> {
             SyncRegistry registry = context.getBean(SyncRegistry.class);
             registry.register(ServiceInstance.of("orders", "10.0.0.7", 8080));
@@ -105,14 +105,14 @@ class RecipeMetersTest {
             Registration draining = registry.register(ServiceInstance.of("orders", "10.0.0.8", 8080));
             draining.drain();
 
-            await().atMost(LONG).untilAsserted(() -> {
+            await().atMost(TIMEOUT).untilAsserted(() -> {
                 assertThat(instances("orders", "up")).isEqualTo(1);
                 assertThat(instances("orders", "draining")).isEqualTo(1);
                 assertThat(instances("orders", "down")).isZero();
             });
             assertThat(meters.find("sync.registry.instances").gauges()).hasSize(3);
             draining.close();
-            await().atMost(LONG)
+            await().atMost(TIMEOUT)
                     .untilAsserted(
                             () -> assertThat(instances("orders", "draining")).isZero());
         });

@@ -14,9 +14,9 @@ import io.distsync.backend.BackendInfo.Broadcast;
 import io.distsync.backend.FeedState;
 import io.distsync.backend.SyncBackend;
 import io.distsync.boot.autoconfigure.AppState;
+import io.distsync.boot.autoconfigure.ControllableBackend;
 import io.distsync.boot.autoconfigure.ManualTime;
 import io.distsync.boot.autoconfigure.SyncAutoConfiguration;
-import io.distsync.boot.autoconfigure.UnsteadyBackend;
 import io.distsync.error.NotAppliedException;
 import io.distsync.lock.SyncLocks;
 import io.distsync.semaphore.SyncSemaphores;
@@ -40,10 +40,10 @@ import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 
 class SyncMetricsTest {
 
-    private static final Duration BOUND = Duration.ofSeconds(20);
+    private static final Duration TIMEOUT = Duration.ofSeconds(20);
 
     private final ManualTime time = new ManualTime();
-    private final UnsteadyBackend backend = new UnsteadyBackend();
+    private final ControllableBackend backend = new ControllableBackend();
     private final SimpleMeterRegistry meters = new SimpleMeterRegistry();
     private final ApplicationContextRunner plain = new ApplicationContextRunner()
             .withConfiguration(AutoConfigurations.of(SyncAutoConfiguration.class, SyncMetricsAutoConfiguration.class));
@@ -65,7 +65,7 @@ class SyncMetricsTest {
     }
 
     @Test
-    void whatIsKnownOfAnUpdateIsATag() {
+    void updatesAreTaggedByOutcome() {
         runner.run(context -> {
             SyncMetrics metrics = context.getBean(SyncMetrics.class);
             metrics.notApplied("t", 2);
@@ -95,7 +95,7 @@ class SyncMetricsTest {
             for (int i = 0; i < 3; i++) {
                 service.optimisticUpdate(AppState.class, AppState::increment);
             }
-            await().atMost(BOUND).untilAsserted(() -> {
+            await().atMost(TIMEOUT).untilAsserted(() -> {
                 assertThat(count("sync.listener.deliveries", "topic", "app_state", "outcome", "success"))
                         .isEqualTo(2);
                 assertThat(count("sync.listener.deliveries", "topic", "app_state", "outcome", "failure"))
@@ -105,7 +105,7 @@ class SyncMetricsTest {
     }
 
     @Test
-    void lagIsThatOfTheSlowestListener() {
+    void lagReflectsSlowestListener() {
         manual().run(context -> {
             SyncService service = context.getBean(SyncService.class);
             CountDownLatch entered = new CountDownLatch(1);
@@ -126,7 +126,7 @@ class SyncMetricsTest {
             time.advance(Duration.ofSeconds(1));
             assertThat(gauge("sync.listener.lag", "topic", "app_state")).isBetween(7.0, 8.0);
             leave.countDown();
-            await().atMost(BOUND).until(() -> {
+            await().atMost(TIMEOUT).until(() -> {
                 time.advance(Duration.ofSeconds(1));
                 return gauge("sync.listener.lag", "topic", "app_state") == 0;
             });
@@ -153,7 +153,7 @@ class SyncMetricsTest {
     }
 
     @Test
-    void ageOfATopicThatIsNotFollowedIsNoNumber() {
+    void viewAgeIsNaNWithoutSubscription() {
         runner.run(context -> {
             context.getBean(SyncService.class).send(AppState.class, new AppState(1, ""));
             assertThat(gauge("sync.view.age", "topic", "app_state")).isNaN();
@@ -182,17 +182,17 @@ class SyncMetricsTest {
     }
 
     @Test
-    void locksAndPermitsDoNotTakeTheMetersOfTopics() {
+    void locksAndSemaphoresDoNotExhaustTopicLimit() {
         runner.withPropertyValues("sync.metrics.max-topics=3").run(context -> {
             for (int i = 0; i < 20; i++) {
                 String name = "order:" + i;
                 context.getBean(SyncLocks.class)
-                        .tryLock(name, BOUND)
+                        .tryLock(name, TIMEOUT)
                         .orElseThrow()
                         .close();
                 context.getBean(SyncSemaphores.class)
                         .semaphore(name, 2)
-                        .tryAcquire(BOUND)
+                        .tryAcquire(TIMEOUT)
                         .orElseThrow()
                         .close();
             }
@@ -205,7 +205,7 @@ class SyncMetricsTest {
     }
 
     @Test
-    void noTopicHasATagOfItsOwnIfNoneMay() {
+    void zeroLimitTagsAllTopicsAsOther() {
         runner.withPropertyValues("sync.metrics.max-topics=0").run(context -> {
             context.getBean(SyncService.class).send(AppState.class, new AppState(1, ""));
             assertThat(topicTags()).containsExactly("other");
@@ -240,7 +240,7 @@ class SyncMetricsTest {
     }
 
     @Test
-    void timeWithoutTheStoreIsMeasured() {
+    void outageDurationIsMeasured() {
         plain.withBean(TimeSource.class, () -> time)
                 .withBean(SyncBackend.class, () -> backend)
                 .withConfiguration(AutoConfigurations.of(
@@ -252,7 +252,7 @@ class SyncMetricsTest {
                             .get("sync.backend.unreachable")
                             .timeGauge();
                     assertThat(unreachable.value(TimeUnit.SECONDS)).isZero();
-                    backend.cut(time.instant());
+                    backend.markUnreachable(time.instant());
                     time.advance(Duration.ofMillis(2_500));
                     assertThat(unreachable.value(TimeUnit.SECONDS)).isEqualTo(2.5);
                 });
@@ -285,7 +285,7 @@ class SyncMetricsTest {
     }
 
     @Test
-    void ownMetricsReplaceThem() {
+    void backsOffForCustomMetrics() {
         runner.withBean("ownMetrics", SyncMetrics.class, () -> new SyncMetrics() {})
                 .run(context -> assertThat(context)
                         .hasSingleBean(SyncMetrics.class)
@@ -293,14 +293,14 @@ class SyncMetricsTest {
     }
 
     @Test
-    void areLeftOutWithoutRegistryOrService() {
+    void backsOffWithoutRegistryOrService() {
         plain.run(context -> assertThat(context).hasNotFailed().doesNotHaveBean(SyncMetrics.class));
         runner.withPropertyValues("sync.enabled=false")
                 .run(context -> assertThat(context).hasNotFailed().doesNotHaveBean(SyncMetrics.class));
     }
 
     @Test
-    void refusedUpdateIsNotCountedAsApplied() {
+    void rejectedUpdateIsNotCountedAsApplied() {
         runner.run(context -> {
             SyncService service = context.getBean(SyncService.class);
             service.send(AppState.class, new AppState(1, ""));

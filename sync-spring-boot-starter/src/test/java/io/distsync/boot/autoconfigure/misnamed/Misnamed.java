@@ -2,6 +2,6 @@ package io.distsync.boot.autoconfigure.misnamed;
 
 import io.distsync.SyncTopic;
 
-/** A state with a topic that cannot be. */
+/** A state type with an invalid topic name. */
 @SyncTopic("a b")
 public record Misnamed() {}

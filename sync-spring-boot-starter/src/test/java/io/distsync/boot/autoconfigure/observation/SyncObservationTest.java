@@ -51,7 +51,7 @@ import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 
 class SyncObservationTest {
 
-    private static final Duration BOUND = Duration.ofSeconds(20);
+    private static final Duration TIMEOUT = Duration.ofSeconds(20);
     private static final AttributeKey<String> TOPIC = AttributeKey.stringKey("sync.topic");
 
     private final Spans spans = new Spans();
@@ -70,7 +70,7 @@ class SyncObservationTest {
             .withBean(SimpleSpanProcessor.class, () -> (SimpleSpanProcessor) SimpleSpanProcessor.create(spans));
 
     @Test
-    void aTraceGoesOnInTheListenersOfAnotherNode() {
+    void tracePropagatesToListenersOnAnotherNode() {
         LocalSyncBackend store = LocalSyncBackend.create();
         ApplicationContextRunner node = traced.withBean(SyncBackend.class, () -> store);
         node.run(one -> node.run(other -> {
@@ -93,7 +93,7 @@ class SyncObservationTest {
                 request.end();
             }
 
-            await().atMost(BOUND)
+            await().atMost(TIMEOUT)
                     .untilAsserted(
                             () -> assertThat(spans.named("sync listener")).hasSize(1));
             SpanData update = spans.only("sync update");
@@ -122,7 +122,7 @@ class SyncObservationTest {
     }
 
     @Test
-    void aLongTraceStateDoesNotEndTheTrace() {
+    void traceSurvivesOversizedTraceState() {
         String state = IntStream.range(0, 32)
                 .mapToObj(i -> "vendor" + i + "=" + "x".repeat(100))
                 .collect(Collectors.joining(","));
@@ -143,7 +143,7 @@ class SyncObservationTest {
                 } finally {
                     request.end();
                 }
-                await().atMost(BOUND)
+                await().atMost(TIMEOUT)
                         .untilAsserted(() -> assertThat(spans.named("sync listener"))
                                 .singleElement()
                                 .satisfies(listener -> assertThat(listener.getTraceId())
@@ -153,7 +153,7 @@ class SyncObservationTest {
     }
 
     @Test
-    void aFunctionThatThrowsIsAnErrorOfItsSpan() {
+    void functionExceptionMarksSpanAsError() {
         traced.run(context -> {
             SyncService service = context.getBean(SyncService.class);
             assertThatThrownBy(() -> service.optimisticUpdate(AppState.class, state -> {
@@ -170,7 +170,7 @@ class SyncObservationTest {
     }
 
     @Test
-    void aListenerThatThrowsIsAnErrorOfItsSpan() {
+    void listenerExceptionMarksSpanAsError() {
         traced.run(context -> {
             try (DistributedSync<AppState> handle =
                     context.getBean(SyncService.class).sync(AppState.class)) {
@@ -179,7 +179,7 @@ class SyncObservationTest {
                 });
                 context.getBean(SyncService.class).optimisticUpdate(AppState.class, AppState::increment);
 
-                await().atMost(BOUND)
+                await().atMost(TIMEOUT)
                         .untilAsserted(() -> assertThat(spans.named("sync listener"))
                                 .singleElement()
                                 .satisfies(span -> assertThat(span.getStatus().getDescription())
@@ -191,10 +191,10 @@ class SyncObservationTest {
     @Test
     void topicsOfRecipesAreNotObserved() {
         traced.run(context -> {
-            context.getBean(SyncLocks.class).withLock("nightly", BOUND, grant -> "done");
+            context.getBean(SyncLocks.class).withLock("nightly", TIMEOUT, grant -> "done");
             context.getBean(SyncCounters.class).leased("jobs").add("a", 1);
             SyncMap<Long> shares = context.getBean(SyncService.class).map(Topic.of("counter:leased:jobs", Long.class));
-            await().atMost(BOUND)
+            await().atMost(TIMEOUT)
                     .until(() -> !shares.read(Selection.first("", 1)).entries().isEmpty());
 
             assertThat(spans.all).isEmpty();
@@ -202,7 +202,7 @@ class SyncObservationTest {
     }
 
     @Test
-    void withoutATracerNothingIsObservedUnlessItIsAskedFor() {
+    void observationsAreOptInWithoutTracer() {
         plain.run(context -> assertThat(context).doesNotHaveBean(SyncTracing.class));
         plain.withPropertyValues("sync.observation.enabled=true").run(context -> {
             MeterRegistry meters = context.getBean(MeterRegistry.class);
@@ -226,25 +226,25 @@ class SyncObservationTest {
     }
 
     @Test
-    void handlersThatThrowSpoilNothing() {
+    void handlerExceptionDoesNotAffectDelivery() {
         plain.withPropertyValues("sync.observation.enabled=true")
                 .withBean(ObservationHandler.class, ThrowingHandler::new)
                 .run(context -> {
                     SyncService service = context.getBean(SyncService.class);
                     try (DistributedSync<AppState> handle = service.sync(AppState.class)) {
-                        AtomicReference<AppState> told = new AtomicReference<>();
-                        handle.onChange(Delivery.EVERY, change -> told.set(change.value()));
+                        AtomicReference<AppState> delivered = new AtomicReference<>();
+                        handle.onChange(Delivery.EVERY, change -> delivered.set(change.value()));
 
                         service.optimisticUpdate(AppState.class, AppState::increment);
 
-                        await().atMost(BOUND)
-                                .untilAsserted(() -> assertThat(told.get()).isNotNull());
+                        await().atMost(TIMEOUT)
+                                .untilAsserted(() -> assertThat(delivered.get()).isNotNull());
                     }
                 });
     }
 
     @Test
-    void anApplicationsOwnTracingIsUsedInstead() {
+    void backsOffForCustomTracing() {
         SyncTracing own = new SyncTracing() {};
         traced.withBean(SyncTracing.class, () -> own)
                 .run(context -> assertThat(context.getBean(SyncTracing.class)).isSameAs(own));
@@ -268,7 +268,7 @@ class SyncObservationTest {
         }
     }
 
-    /** Keeps what is exported. */
+    /** Collects the exported spans. */
     private static final class Spans implements SpanExporter {
 
         private final List<SpanData> all = new CopyOnWriteArrayList<>();

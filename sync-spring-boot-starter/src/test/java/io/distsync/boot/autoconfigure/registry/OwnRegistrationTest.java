@@ -34,15 +34,15 @@ import org.springframework.context.SmartLifecycle;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.support.GenericApplicationContext;
 
-/** What others on the same store see of an application that registers itself. */
+/** Tests the application's registration as another node sees it. */
 @ServerTest
 class OwnRegistrationTest {
 
-    private static final Duration LONG = Duration.ofSeconds(20);
+    private static final Duration TIMEOUT = Duration.ofSeconds(20);
 
     private final LocalSyncBackend store = LocalSyncBackend.create();
-    private final SyncService elsewhere = SyncService.using(store);
-    private final SyncRegistry registry = SyncRegistry.using(elsewhere);
+    private final SyncService otherNode = SyncService.using(store);
+    private final SyncRegistry registry = SyncRegistry.using(otherNode);
     private final ApplicationContextRunner contexts = new ApplicationContextRunner()
             .withConfiguration(
                     AutoConfigurations.of(SyncAutoConfiguration.class, SyncRegistrationAutoConfiguration.class))
@@ -52,7 +52,7 @@ class OwnRegistrationTest {
     @AfterEach
     void close() {
         registry.close();
-        elsewhere.close();
+        otherNode.close();
         store.close();
     }
 
@@ -61,7 +61,7 @@ class OwnRegistrationTest {
     }
 
     @Test
-    void applicationIsRegisteredAsItsPropertiesSay() {
+    void registrationUsesProperties() {
         contexts.withPropertyValues(
                         "sync.registry.service=shop/orders",
                         "sync.registry.host=10.0.0.7",
@@ -106,7 +106,7 @@ class OwnRegistrationTest {
         "server.ssl.bundle=web, https://found:8080, found:8080",
         "server.ssl.enabled=false, http://found:8080, found:8080",
     })
-    void addressIsThatOfTheWebServer(String property, String uri, String id) {
+    void addressDefaultsToWebServer(String property, String uri, String id) {
         contexts.withBean(HostAddress.class, () -> () -> "found")
                 .withPropertyValues("local.server.port=8080", property)
                 .run(context -> assertThat(orders())
@@ -116,7 +116,7 @@ class OwnRegistrationTest {
     }
 
     @Test
-    void addressOfTheWebServerIsNotThatOfAMappedPort() {
+    void mappedPortIgnoresWebServerAddress() {
         contexts.withBean(HostAddress.class, () -> () -> "found")
                 .withPropertyValues(
                         "local.server.port=8080",
@@ -132,7 +132,7 @@ class OwnRegistrationTest {
     }
 
     @Test
-    void hostIsFoundByAnotherBean() {
+    void hostComesFromHostAddressBean() {
         contexts.withBean(HostAddress.class, () -> () -> "10.0.0.8")
                 .run(context -> assertThat(orders())
                         .singleElement()
@@ -141,7 +141,7 @@ class OwnRegistrationTest {
     }
 
     @Test
-    void portIsThatOfTheWebServerAndCallersAreToldBeforeItStops() {
+    void registersWebServerPortAndDrainsBeforeShutdown() {
         List<InstanceStatus> seen = new CopyOnWriteArrayList<>();
         try (ConfigurableApplicationContext context = new SpringApplicationBuilder(Web.class)
                 .bannerMode(Banner.Mode.OFF)
@@ -150,8 +150,9 @@ class OwnRegistrationTest {
                     beans.registerBean(
                             SyncBackend.class, () -> store, definition -> definition.setDestroyMethodName(""));
                     beans.registerBean(
-                            Witness.class,
-                            () -> new Witness(() -> seen.add(orders().get(0).status())));
+                            ShutdownObserver.class,
+                            () -> new ShutdownObserver(
+                                    () -> seen.add(orders().get(0).status())));
                 })
                 .run(
                         "--server.port=0",
@@ -170,7 +171,7 @@ class OwnRegistrationTest {
     }
 
     @Test
-    void contextThatIsStartedAgainRegistersAgain() {
+    void restartedContextRegistersAgain() {
         contexts.run(context -> {
             context.getSourceApplicationContext().stop();
             assertThat(orders()).singleElement().returns(InstanceStatus.DRAINING, ServiceInstance::status);
@@ -181,7 +182,7 @@ class OwnRegistrationTest {
     }
 
     @Test
-    void applicationChangesWhatIsSaidOfIt() {
+    void applicationCanUpdateRegistration() {
         contexts.run(context -> {
             context.getBean(SyncOwnRegistration.class).current().update(instance -> instance.withWeight(7));
 
@@ -190,21 +191,21 @@ class OwnRegistrationTest {
     }
 
     @Test
-    void checkThatFailsMakesItDown() {
+    void failedHealthCheckMarksInstanceDown() {
         try (ConfigurableApplicationContext context = start(
                 "--server.address=127.0.0.1",
                 "--sync.registry.health-check.path=/missing",
                 "--sync.registry.health-check.interval=10ms")) {
             assertThat(context.isRunning()).isTrue();
             await().during(Duration.ofMillis(100))
-                    .atMost(LONG)
+                    .atMost(TIMEOUT)
                     .untilAsserted(() ->
                             assertThat(orders()).singleElement().returns(InstanceStatus.DOWN, ServiceInstance::status));
         }
     }
 
     @Test
-    void checkOfAnActuatorEndpointGoesToItsOwnServer() {
+    void actuatorHealthCheckUsesManagementServer() {
         try (ConfigurableApplicationContext context = start(
                 "--server.address=127.0.0.1",
                 "--management.server.port=0",
@@ -213,7 +214,7 @@ class OwnRegistrationTest {
                 "--sync.registry.health-check.interval=10ms")) {
             assertThat(context.getEnvironment().getProperty("local.management.port"))
                     .isNotEqualTo(context.getEnvironment().getProperty("local.server.port"));
-            await().atMost(LONG)
+            await().atMost(TIMEOUT)
                     .untilAsserted(() -> assertThat(orders())
                             .singleElement()
                             .returns("127.0.0.1", ServiceInstance::host)
@@ -238,7 +239,7 @@ class OwnRegistrationTest {
     }
 
     @Test
-    void noneUnlessAsked() {
+    void backsOffUnlessEnabled() {
         contexts.withPropertyValues("sync.registry.register=false")
                 .run(context -> assertThat(context).doesNotHaveBean(SyncOwnRegistration.class));
         contexts.withPropertyValues("spring.cloud.service-registry.auto-registration.enabled=false")
@@ -249,7 +250,7 @@ class OwnRegistrationTest {
     }
 
     @Test
-    void anyApplicationNameIsTheNameOfAService() {
+    void anyApplicationNameIsAValidServiceName() {
         contexts.withPropertyValues("spring.application.name=My Orders")
                 .run(context -> assertThat(registry.fetch("My Orders").all()).hasSize(1));
     }
@@ -266,7 +267,7 @@ class OwnRegistrationTest {
         "sync.registry.health-check.path=health, sync.registry.health-check.path must be a path",
         "sync.registry.health-check.interval=9ms, sync.registry.health-check.interval must be from 10ms to 1d",
     })
-    void whatCannotBeEndsTheStart(String property, String message) {
+    void invalidPropertyFailsStartup(String property, String message) {
         contexts.withPropertyValues(property)
                 .run(context -> assertThat(context)
                         .getFailure()
@@ -276,7 +277,7 @@ class OwnRegistrationTest {
     }
 
     @Test
-    void whatIsTooLongEndsTheStart() {
+    void oversizedPropertyFailsStartup() {
         contexts.withPropertyValues("sync.registry.id=" + "x".repeat(1_025))
                 .run(context -> assertThat(context)
                         .getFailure()
@@ -295,13 +296,13 @@ class OwnRegistrationTest {
     @EnableAutoConfiguration
     static class Web {}
 
-    /** Is stopped when the web server is about to be. */
-    private static final class Witness implements SmartLifecycle {
+    /** Runs a callback in the phase of the web server's graceful shutdown. */
+    private static final class ShutdownObserver implements SmartLifecycle {
 
         private final Runnable onStop;
         private boolean running;
 
-        Witness(Runnable onStop) {
+        ShutdownObserver(Runnable onStop) {
             this.onStop = onStop;
         }
 

@@ -30,40 +30,41 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/** A store in memory whose connection the test cuts, heals and delays. */
-public final class UnsteadyBackend implements SyncBackend {
+/** An in-memory backend whose reported status and reply delay the test controls. */
+public final class ControllableBackend implements SyncBackend {
 
     private final LocalSyncBackend store = LocalSyncBackend.create();
-    private final Map<String, ChangeListener> followers = new ConcurrentHashMap<>();
+    private final Map<String, ChangeListener> listeners = new ConcurrentHashMap<>();
     private volatile @Nullable Instant unreachableSince;
     private volatile BackendInfo.@Nullable Broadcast broadcast;
     private volatile Duration delay = Duration.ZERO;
 
-    /** Lets the store be unreachable since then. */
-    public void cut(Instant since) {
+    /** Reports the store as unreachable since the given time. */
+    public void markUnreachable(Instant since) {
         unreachableSince = since;
     }
 
-    /** Delays answers from now on; the store itself does at once what it is asked. */
+    /** Delays subsequent replies. Requests still take effect immediately. */
     public void delay(Duration value) {
         delay = value;
     }
 
-    private <A> CompletionStage<A> later(CompletionStage<A> answer) {
-        Duration now = delay;
-        return now.isZero()
-                ? answer
-                : answer.whenCompleteAsync(
-                        (value, failure) -> {}, CompletableFuture.delayedExecutor(now.toNanos(), TimeUnit.NANOSECONDS));
+    private <A> CompletionStage<A> delayed(CompletionStage<A> reply) {
+        Duration currentDelay = delay;
+        return currentDelay.isZero()
+                ? reply
+                : reply.whenCompleteAsync(
+                        (value, failure) -> {},
+                        CompletableFuture.delayedExecutor(currentDelay.toNanos(), TimeUnit.NANOSECONDS));
     }
 
-    /** Lets something else broadcast the changes, and fare like that. */
+    /** Reports a separate broadcast system with the given status. */
     public void broadcast(BackendInfo.Broadcast state) {
         broadcast = state;
     }
 
-    /** Stores something that no codec can decode as the state of a topic. */
-    public void storeGarbage(String topic) {
+    /** Stores an undecodable payload as the state of a topic. */
+    public void storeUndecodable(String topic) {
         Version head =
                 store.read(topic, Selection.none()).toCompletableFuture().join().head();
         Commit commit = new Commit(
@@ -79,44 +80,44 @@ public final class UnsteadyBackend implements SyncBackend {
 
     /** Changes the state of a topic's feed. */
     public void feed(String topic, FeedState state) {
-        ChangeListener follower = followers.get(topic);
-        if (follower == null) {
-            throw new IllegalArgumentException("nobody follows " + topic);
+        ChangeListener listener = listeners.get(topic);
+        if (listener == null) {
+            throw new IllegalArgumentException("no subscription to topic " + topic);
         }
-        follower.onState(state);
+        listener.onState(state);
     }
 
     @Override
     public BackendInfo info() {
         BackendInfo info = store.info();
         return new BackendInfo(
-                "unsteady", true, info.maxPayloadBytes(), unreachableSince, Map.of("made", "for tests"), broadcast);
+                "controllable", true, info.maxPayloadBytes(), unreachableSince, Map.of("made", "for tests"), broadcast);
     }
 
     @Override
     public Subscription follow(String topic, Version after, Scope scope, ChangeListener listener) {
-        followers.put(topic, listener);
+        listeners.put(topic, listener);
         return store.follow(topic, after, scope, listener);
     }
 
     @Override
     public CompletionStage<Page> read(String topic, Selection selection) {
-        return later(store.read(topic, selection));
+        return delayed(store.read(topic, selection));
     }
 
     @Override
     public CompletionStage<CommitResult> commit(Commit commit) {
-        return later(store.commit(commit));
+        return delayed(store.commit(commit));
     }
 
     @Override
     public CompletionStage<History> history(String topic, Version after, int limit) {
-        return later(store.history(topic, after, limit));
+        return delayed(store.history(topic, after, limit));
     }
 
     @Override
     public CompletionStage<List<Lease>> keepAlive(Collection<Lease> leases) {
-        return later(store.keepAlive(leases));
+        return delayed(store.keepAlive(leases));
     }
 
     @Override
