@@ -17,8 +17,8 @@ final class ChainSequencer implements Sequencer {
      *    duplicate, whatever came in.
      *  - "delivered" holds only versions of the present chain of deliveries; it is emptied with every new position that
      *    was not reached by delivering.
-     *  - In SETTLED, what is held is at most the beginning of the next commit, and there is no doubt.
-     *  - In FILLING, exactly one question is with the output. Live commits that continue the position are delivered
+     *  - In CAUGHT_UP, what is held is at most the beginning of the next commit, and there is no doubt.
+     *  - In READING_LOG, exactly one question is with the output. Live commits that continue the position are delivered
      *    meanwhile, so an answer may begin before the position; what it repeats is recognised by "delivered", and if the
      *    position has moved too far for that the question is put again from there.
      *  - The pages of a snapshot were read at different moments. The chain from the head of the first must pass through
@@ -27,120 +27,120 @@ final class ChainSequencer implements Sequencer {
      * Memory: the table of links, a budget of held changes, one version for each page of a snapshot.
      */
 
-    private static final int RECENT_LINKS = 64;
-    private static final long HELD_BYTES = 4 << 20;
+    private static final int RECENT_VERSIONS = 64;
+    private static final long BUFFER_BYTES = 4 << 20;
 
     private final Output output;
-    private final HeldChanges held;
-    private final RecentLinks delivered = new RecentLinks(RECENT_LINKS);
-    private final Deque<Version> waypoints = new ArrayDeque<>(0);
-    private Phase phase = Phase.DETACHED;
+    private final ReorderBuffer buffer;
+    private final RecentVersions delivered = new RecentVersions(RECENT_VERSIONS);
+    private final Deque<Version> pageHeads = new ArrayDeque<>(0);
+    private Phase phase = Phase.NO_POSITION;
     private Version position = Version.ABSENT;
-    private Version asked = Version.ABSENT;
-    private long questions;
-    private boolean doubt;
-    private boolean snapshotBegun;
+    private Version requestedAfter = Version.ABSENT;
+    private long logReads;
+    private boolean needsVerification;
+    private boolean snapshotStarted;
 
     ChainSequencer(Output output) {
-        this(output, HELD_BYTES);
+        this(output, BUFFER_BYTES);
     }
 
-    ChainSequencer(Output output, long heldBytes) {
+    ChainSequencer(Output output, long bufferBytes) {
         this.output = output;
-        this.held = new HeldChanges(heldBytes);
+        this.buffer = new ReorderBuffer(bufferBytes);
     }
 
     @Override
     public void live(List<Change> changes) {
-        if (phase != Phase.DETACHED && isNextCommit(changes)) {
+        if (phase != Phase.NO_POSITION && isNextCommit(changes)) {
             deliver(changes);
         } else {
-            changes.forEach(this::admit);
+            changes.forEach(this::bufferOrDrop);
         }
-        if (phase != Phase.DETACHED && !held.isEmpty()) {
-            release();
-            askIfStuck();
+        if (phase != Phase.NO_POSITION && !buffer.isEmpty()) {
+            deliverBuffered();
+            requestLogIfNeeded();
         }
     }
 
     @Override
     public void head(Version head) {
-        if (phase == Phase.DETACHED || !Links.samePlace(head, position)) {
+        if (phase == Phase.NO_POSITION || !HashChain.samePosition(head, position)) {
             verify();
         }
     }
 
     @Override
     public void verify() {
-        doubt = true;
-        askIfStuck();
+        needsVerification = true;
+        requestLogIfNeeded();
     }
 
     @Override
     public boolean page(History page) {
-        if (phase != Phase.FILLING) {
+        if (phase != Phase.READING_LOG) {
             return true;
         }
         if (page instanceof History.Gone gone) {
-            if (asked.equals(position)) {
-                abandon(gone);
+            if (requestedAfter.equals(position)) {
+                reset(gone);
             } else {
-                ask(); // live commits have led on from the position that is gone
+                requestLog(); // live commits have led on from the position that is gone
             }
             return true;
         }
-        History.Changes answer = (History.Changes) page;
-        boolean chained = applyAll(answer.changes());
-        if (phase == Phase.DETACHED) {
+        History.Changes response = (History.Changes) page;
+        boolean chained = deliverFromLog(response.changes());
+        if (phase == Phase.NO_POSITION) {
             return true;
         }
-        if (chained && (!answer.head().isNewerThan(position) || Links.samePlace(answer.head(), position))) {
-            endFill(answer.head());
+        if (chained && (!response.head().isNewerThan(position) || HashChain.samePosition(response.head(), position))) {
+            finishLogRead(response.head());
             return true;
         }
-        if (asked.equals(position)) {
+        if (requestedAfter.equals(position)) {
             return false;
         }
-        ask();
+        requestLog();
         return true;
     }
 
     @Override
     public void awaitSnapshot(boolean attached) {
-        phase = Phase.DETACHED;
-        snapshotBegun = false;
-        held.clear();
-        waypoints.clear();
-        doubt = !attached;
+        phase = Phase.NO_POSITION;
+        snapshotStarted = false;
+        buffer.clear();
+        pageHeads.clear();
+        needsVerification = !attached;
     }
 
     @Override
-    public boolean confirmedBy(Page page) {
+    public boolean isUnchangedIn(Page page) {
         return false;
     }
 
     @Override
     public void snapshot(Page page) {
-        if (!snapshotBegun) {
-            snapshotBegun = true;
+        if (!snapshotStarted) {
+            snapshotStarted = true;
             moveTo(page.head());
-        } else if (!Links.samePlace(page.head(), waypoints.isEmpty() ? position : waypoints.getLast())) {
-            waypoints.add(page.head());
+        } else if (!HashChain.samePosition(page.head(), pageHeads.isEmpty() ? position : pageHeads.getLast())) {
+            pageHeads.add(page.head());
         }
         if (!page.more()) {
-            phase = Phase.SETTLED;
-            doubt |= !waypoints.isEmpty();
-            release();
-            askIfStuck();
+            phase = Phase.CAUGHT_UP;
+            needsVerification |= !pageHeads.isEmpty();
+            deliverBuffered();
+            requestLogIfNeeded();
         }
     }
 
     @Override
     public void resume(Version from) {
         moveTo(from);
-        waypoints.clear();
-        phase = Phase.FILLING;
-        ask();
+        pageHeads.clear();
+        phase = Phase.READING_LOG;
+        requestLog();
     }
 
     @Override
@@ -149,14 +149,14 @@ final class ChainSequencer implements Sequencer {
     }
 
     @Override
-    public boolean settled() {
-        return phase == Phase.SETTLED;
+    public boolean isCaughtUp() {
+        return phase == Phase.CAUGHT_UP;
     }
 
-    private void moveTo(Version place) {
-        position = place;
+    private void moveTo(Version version) {
+        position = version;
         delivered.clear();
-        delivered.add(place);
+        delivered.add(version);
     }
 
     private boolean isNextCommit(List<Change> changes) {
@@ -164,7 +164,7 @@ final class ChainSequencer implements Sequencer {
         Version at = position;
         for (int i = 0; i < size; i++) {
             Change change = changes.get(i);
-            if (change.index() != i || change.count() != size || !Links.continues(at, change)) {
+            if (change.index() != i || change.count() != size || !HashChain.continues(at, change)) {
                 return false;
             }
             at = change.version();
@@ -175,8 +175,8 @@ final class ChainSequencer implements Sequencer {
     private void deliver(List<Change> commit) {
         int size = commit.size();
         Version last = commit.get(size - 1).version();
-        if (!waypoints.isEmpty() && !passesWaypoints(last)) {
-            abandon(new History.Gone(position, last));
+        if (!pageHeads.isEmpty() && !passesPageHeads(last)) {
+            reset(new History.Gone(position, last));
             return;
         }
         for (int i = 0; i < size; i++) {
@@ -187,19 +187,19 @@ final class ChainSequencer implements Sequencer {
     }
 
     /** Heads are ends of commits, so a waypoint is met exactly or was missed. */
-    private boolean passesWaypoints(Version last) {
-        Version next = waypoints.getFirst();
-        if (Links.samePlace(next, last)) {
-            waypoints.removeFirst();
+    private boolean passesPageHeads(Version last) {
+        Version next = pageHeads.getFirst();
+        if (HashChain.samePosition(next, last)) {
+            pageHeads.removeFirst();
             return true;
         }
         return next.isNewerThan(last);
     }
 
-    private void admit(Change change) {
+    private void bufferOrDrop(Change change) {
         Version version = change.version();
-        if (phase == Phase.DETACHED || version.isNewerThan(position)) {
-            if (!held.add(change, questions)) {
+        if (phase == Phase.NO_POSITION || version.isNewerThan(position)) {
+            if (!buffer.add(change, logReads)) {
                 verify();
             }
         } else if (!delivered.contains(version)) {
@@ -207,20 +207,20 @@ final class ChainSequencer implements Sequencer {
         }
     }
 
-    private void release() {
-        doubt |= held.dropOvertaken(position, delivered, questions);
-        List<Change> commit = held.takeCommitAfter(position);
+    private void deliverBuffered() {
+        needsVerification |= buffer.dropUpTo(position, delivered, logReads);
+        List<Change> commit = buffer.takeCommitAfter(position);
         while (commit != null) {
             deliver(commit);
-            if (phase == Phase.DETACHED) {
+            if (phase == Phase.NO_POSITION) {
                 return;
             }
-            doubt |= held.dropOvertaken(position, delivered, questions);
-            commit = held.takeCommitAfter(position);
+            needsVerification |= buffer.dropUpTo(position, delivered, logReads);
+            commit = buffer.takeCommitAfter(position);
         }
     }
 
-    private boolean applyAll(List<Change> changes) {
+    private boolean deliverFromLog(List<Change> changes) {
         int from = 0;
         while (from < changes.size()) {
             Change first = changes.get(from);
@@ -234,7 +234,7 @@ final class ChainSequencer implements Sequencer {
                 return false;
             }
             deliver(commit);
-            if (phase == Phase.DETACHED) {
+            if (phase == Phase.NO_POSITION) {
                 return true;
             }
             from = to;
@@ -242,38 +242,38 @@ final class ChainSequencer implements Sequencer {
         return true;
     }
 
-    private void endFill(Version head) {
+    private void finishLogRead(Version head) {
         // First: a relic that links to the head would go on from it, though the answer says that nothing does.
-        held.dropOlderThan(questions);
-        release();
-        if (phase == Phase.DETACHED) {
+        buffer.dropReceivedBefore(logReads);
+        deliverBuffered();
+        if (phase == Phase.NO_POSITION) {
             return;
         }
-        if (!waypoints.isEmpty()) {
-            abandon(new History.Gone(position, head));
+        if (!pageHeads.isEmpty()) {
+            reset(new History.Gone(position, head));
             return;
         }
-        phase = Phase.SETTLED;
-        askIfStuck();
+        phase = Phase.CAUGHT_UP;
+        requestLogIfNeeded();
     }
 
-    private void askIfStuck() {
-        if (phase == Phase.SETTLED && (doubt || held.isStuckAt(position))) {
-            ask();
+    private void requestLogIfNeeded() {
+        if (phase == Phase.CAUGHT_UP && (needsVerification || buffer.hasGapAfter(position))) {
+            requestLog();
         }
     }
 
-    private void ask() {
-        phase = Phase.FILLING;
-        doubt = false;
-        questions++;
-        asked = position;
-        output.fill(position);
+    private void requestLog() {
+        phase = Phase.READING_LOG;
+        needsVerification = false;
+        logReads++;
+        requestedAfter = position;
+        output.requestLog(position);
     }
 
-    private void abandon(History.Gone seen) {
-        phase = Phase.DETACHED;
-        waypoints.clear();
-        output.reset(position, seen);
+    private void reset(History.Gone gone) {
+        phase = Phase.NO_POSITION;
+        pageHeads.clear();
+        output.reset(position, gone);
     }
 }

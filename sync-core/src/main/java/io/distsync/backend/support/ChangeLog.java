@@ -24,7 +24,7 @@ final class ChangeLog {
     private static final int WIDTH = 4;
 
     /** What {@link #find} answers for a revision that is not retained. */
-    static final int NOWHERE = -1;
+    static final int NOT_FOUND = -1;
 
     private final long epoch;
 
@@ -44,7 +44,7 @@ final class ChangeLog {
      * For each commit in the ring, {@value #WIDTH} numbers: the revision and link of its last change, its store time, and
      * its digest. Searching and trimming look at these alone: an old commit itself has long left the processor's cache.
      */
-    private long[] ends = new long[0];
+    private long[] metadata = new long[0];
 
     private int oldest;
     private int size;
@@ -66,7 +66,7 @@ final class ChangeLog {
     }
 
     /** Whether a sender that knew no more than this version may have sent something the log has forgotten. */
-    boolean hasForgotten(Version known) {
+    boolean isTrimmedBeyond(Version known) {
         return trimmed && (known.epoch() < epoch || (known.epoch() == epoch && known.revision() < baseRevision));
     }
 
@@ -74,51 +74,52 @@ final class ChangeLog {
      * Adds a commit.
      *
      * @param outcomes one for each mutation, {@code null} where it had no effect; at least one is not
-     * @param digest see {@link Content}
+     * @param digest see {@link CommitFingerprint}
      */
     void append(List<@Nullable Change> outcomes, long digest, long nowMillis) {
         if (size == ring.length) {
             grow();
         }
-        int place = place(size);
+        int ringIndex = ringIndex(size);
         Version last = last(outcomes).version();
-        ring[place] = outcomes;
-        ends[place * WIDTH + REVISION] = last.revision();
-        ends[place * WIDTH + LINK] = last.link();
-        ends[place * WIDTH + MILLIS] = nowMillis;
-        ends[place * WIDTH + DIGEST] = digest;
+        ring[ringIndex] = outcomes;
+        metadata[ringIndex * WIDTH + REVISION] = last.revision();
+        metadata[ringIndex * WIDTH + LINK] = last.link();
+        metadata[ringIndex * WIDTH + MILLIS] = nowMillis;
+        metadata[ringIndex * WIDTH + DIGEST] = digest;
         size++;
     }
 
     /** Drops the oldest commits that are neither among the last changes nor young enough to be kept. */
     void trim(Retention retention, long newestRevision, long nowMillis) {
         while (size > 1) {
-            int end = oldest * WIDTH;
-            boolean amongLast = newestRevision - ends[end + REVISION] < retention.changes();
-            if (amongLast || (retention.ageMillis() > 0 && nowMillis - ends[end + MILLIS] < retention.ageMillis())) {
+            int offset = oldest * WIDTH;
+            boolean amongLast = newestRevision - metadata[offset + REVISION] < retention.changes();
+            if (amongLast
+                    || (retention.ageMillis() > 0 && nowMillis - metadata[offset + MILLIS] < retention.ageMillis())) {
                 return;
             }
-            baseRevision = ends[end + REVISION];
-            baseLink = ends[end + LINK];
+            baseRevision = metadata[offset + REVISION];
+            baseLink = metadata[offset + LINK];
             trimmed = true;
-            forget(oldest);
+            clear(oldest);
             oldest = (oldest + 1) & (ring.length - 1);
             size--;
         }
     }
 
-    /** Which commit holds a revision, or {@link #NOWHERE}. */
+    /** Which commit holds a revision, or {@link #NOT_FOUND}. */
     int find(long revision) {
         int index = indexAfter(revision - 1);
-        return index < size && revision > baseRevision ? index : NOWHERE;
+        return index < size && revision > baseRevision ? index : NOT_FOUND;
     }
 
     List<@Nullable Change> outcomes(int index) {
-        return ring[place(index)];
+        return ring[ringIndex(index)];
     }
 
     long digest(int index) {
-        return ends[place(index) * WIDTH + DIGEST];
+        return metadata[ringIndex(index) * WIDTH + DIGEST];
     }
 
     /** Whole commits after a position of this chain, or {@link History.Gone}. */
@@ -140,9 +141,9 @@ final class ChangeLog {
     }
 
     private boolean contains(Version position) {
-        int holder = find(position.revision());
-        return holder != NOWHERE
-                && effective(outcomes(holder)).stream()
+        int index = find(position.revision());
+        return index != NOT_FOUND
+                && effective(outcomes(index)).stream()
                         .anyMatch(change -> change.version().equals(position));
     }
 
@@ -173,7 +174,7 @@ final class ChangeLog {
         int high = size;
         while (low < high) {
             int middle = (low + high) >>> 1;
-            if (ends[place(middle) * WIDTH + REVISION] <= revision) {
+            if (metadata[ringIndex(middle) * WIDTH + REVISION] <= revision) {
                 low = middle + 1;
             } else {
                 high = middle;
@@ -182,13 +183,13 @@ final class ChangeLog {
         return low;
     }
 
-    private int place(int index) {
+    private int ringIndex(int index) {
         return (oldest + index) & (ring.length - 1);
     }
 
     @SuppressWarnings("NullAway") // a place outside the ring's window holds nothing
-    private void forget(int place) {
-        ring[place] = null;
+    private void clear(int ringIndex) {
+        ring[ringIndex] = null;
     }
 
     @SuppressWarnings({"unchecked", "rawtypes"}) // an array of a generic type cannot be made otherwise
@@ -199,13 +200,13 @@ final class ChangeLog {
     private void grow() {
         int capacity = Math.max(INITIAL_CAPACITY, ring.length * 2);
         List<@Nullable Change>[] larger = ring(capacity);
-        long[] largerEnds = new long[capacity * WIDTH];
+        long[] largerMetadata = new long[capacity * WIDTH];
         for (int i = 0; i < size; i++) {
             larger[i] = outcomes(i);
-            System.arraycopy(ends, place(i) * WIDTH, largerEnds, i * WIDTH, WIDTH);
+            System.arraycopy(metadata, ringIndex(i) * WIDTH, largerMetadata, i * WIDTH, WIDTH);
         }
         ring = larger;
-        ends = largerEnds;
+        metadata = largerMetadata;
         oldest = 0;
     }
 }

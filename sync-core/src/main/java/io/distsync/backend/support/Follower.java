@@ -391,7 +391,7 @@ public final class Follower implements Subscription {
         }
         Version from = resetFrom;
         resetFrom = null;
-        if (from == null || !sequencer.confirmedBy(page)) {
+        if (from == null || !sequencer.isUnchangedIn(page)) {
             if (from != null) {
                 tell(() -> listener.onReset(from, page.head()));
             }
@@ -525,9 +525,9 @@ public final class Follower implements Subscription {
     }
 
     private void tellState() {
-        boolean settled = sequencer.settled();
-        FeedState now = stale ? FeedState.STALE : attached && settled ? FeedState.CURRENT : FeedState.RESYNCING;
-        if (settled) {
+        boolean isCaughtUp = sequencer.isCaughtUp();
+        FeedState now = stale ? FeedState.STALE : attached && isCaughtUp ? FeedState.CURRENT : FeedState.RESYNCING;
+        if (isCaughtUp) {
             resets = 0;
         }
         if (now != told) {
@@ -570,7 +570,7 @@ public final class Follower implements Subscription {
         }
 
         @Override
-        public void fill(Version after) {
+        public void requestLog(Version after) {
             due.add(() -> readLog(after));
         }
 

@@ -52,11 +52,11 @@ final class KeySequencer implements Sequencer {
 
     private final Output output;
     private final Map<String, Known> keys = new HashMap<>();
-    private final RecentLinks delivered = new RecentLinks(RECENT_LINKS);
+    private final RecentVersions delivered = new RecentVersions(RECENT_LINKS);
     private final List<List<Change>> held = new ArrayList<>(0);
     private final long budgetBytes;
     private long heldBytes;
-    private Phase phase = Phase.DETACHED;
+    private Phase phase = Phase.NO_POSITION;
     private Version base = Version.ABSENT;
     private Version newest = Version.ABSENT;
     private Version overtaking = Version.ABSENT;
@@ -78,7 +78,7 @@ final class KeySequencer implements Sequencer {
         if (scoped.isEmpty()) {
             return;
         }
-        if (phase != Phase.SETTLED) {
+        if (phase != Phase.CAUGHT_UP) {
             hold(scoped);
         } else if (!accept(scoped)) {
             ask();
@@ -91,7 +91,7 @@ final class KeySequencer implements Sequencer {
         if (!end.isNewerThan(base)) {
             return; // late: it was told, or is of another history
         }
-        if (phase != Phase.SETTLED) {
+        if (phase != Phase.CAUGHT_UP) {
             overtaking = end.isNewerThan(overtaking) ? end : overtaking;
         } else if (commit.get(0).previousLink() == base.link()) {
             live(commit);
@@ -102,7 +102,7 @@ final class KeySequencer implements Sequencer {
 
     @Override
     public void head(Version head) {
-        if (phase == Phase.DETACHED || !Links.samePlace(head, base)) {
+        if (phase == Phase.NO_POSITION || !HashChain.samePosition(head, base)) {
             verify();
         }
     }
@@ -110,14 +110,14 @@ final class KeySequencer implements Sequencer {
     @Override
     public void verify() {
         doubt = true;
-        if (phase == Phase.SETTLED) {
+        if (phase == Phase.CAUGHT_UP) {
             ask();
         }
     }
 
     @Override
     public boolean page(History page) {
-        if (phase != Phase.FILLING) {
+        if (phase != Phase.READING_LOG) {
             return true;
         }
         if (page instanceof History.Gone gone) {
@@ -134,21 +134,21 @@ final class KeySequencer implements Sequencer {
         } else if (reached(answer.head())) {
             endFill(answer.head());
         } else {
-            output.fill(base);
+            output.requestLog(base);
         }
         return true;
     }
 
     @Override
     public void awaitSnapshot(boolean attached) {
-        phase = Phase.DETACHED;
+        phase = Phase.NO_POSITION;
         dropHeld();
         overtaking = Version.ABSENT;
         doubt = !attached;
     }
 
     @Override
-    public boolean confirmedBy(Page page) {
+    public boolean isUnchangedIn(Page page) {
         // A key that was absent, and is again, may have come and gone meanwhile: that is no proof.
         return page.entries().size() == keys.size()
                 && page.entries().stream().allMatch(entry -> {
@@ -159,7 +159,7 @@ final class KeySequencer implements Sequencer {
 
     @Override
     public void snapshot(Page page) {
-        Version told = newest.isNewerThan(page.head()) && confirmedBy(page) ? newest : page.head(); // rewound elsewhere
+        Version told = newest.isNewerThan(page.head()) && isUnchangedIn(page) ? newest : page.head(); // rewound elsewhere
         moveTo(page.head());
         newest = told;
         for (Known known : keys.values()) {
@@ -189,8 +189,8 @@ final class KeySequencer implements Sequencer {
     }
 
     @Override
-    public boolean settled() {
-        return phase == Phase.SETTLED;
+    public boolean isCaughtUp() {
+        return phase == Phase.CAUGHT_UP;
     }
 
     private void moveTo(Version place) {
@@ -245,7 +245,7 @@ final class KeySequencer implements Sequencer {
         }
         Known known = known(change);
         if (known.last == null) {
-            return phase == Phase.FILLING; // only the log, which chains from the base, can vouch for it
+            return phase == Phase.READING_LOG; // only the log, which chains from the base, can vouch for it
         }
         return change.version().isNewerThan(known.last)
                 && change.previous().equals(known.present ? known.last : Version.ABSENT);
@@ -268,7 +268,7 @@ final class KeySequencer implements Sequencer {
     private boolean isChain(List<Change> changes) {
         Version at = base;
         for (Change change : changes) {
-            if (!Links.continues(at, change)) {
+            if (!HashChain.continues(at, change)) {
                 return false;
             }
             at = change.version();
@@ -277,7 +277,7 @@ final class KeySequencer implements Sequencer {
     }
 
     private boolean reached(Version head) {
-        return !head.isNewerThan(base) || Links.samePlace(head, base);
+        return !head.isNewerThan(base) || HashChain.samePosition(head, base);
     }
 
     /** Applies a page of the topic's log; false if it contradicts what was told. */
@@ -326,7 +326,7 @@ final class KeySequencer implements Sequencer {
 
     /** Takes what was held meanwhile; the first that does not fit leads to another question, which covers the rest. */
     private void settle() {
-        phase = Phase.SETTLED;
+        phase = Phase.CAUGHT_UP;
         boolean unexplained = doubt || overtaking.isNewerThan(base);
         for (int i = 0; i < held.size() && !unexplained; i++) {
             unexplained = !accept(held.get(i));
@@ -338,25 +338,25 @@ final class KeySequencer implements Sequencer {
     }
 
     private void ask() {
-        phase = Phase.FILLING;
+        phase = Phase.READING_LOG;
         doubt = false;
         overtaking = Version.ABSENT;
         dropHeld();
         for (Known known : keys.values()) {
             known.unconfirmed = known.last != null && known.last.isNewerThan(base);
         }
-        output.fill(base);
+        output.requestLog(base);
     }
 
     private void abandon(History.Gone seen) {
-        phase = Phase.DETACHED;
+        phase = Phase.NO_POSITION;
         output.reset(newest, seen);
     }
 
     private void hold(List<Change> changes) {
         held.add(changes);
         for (Change change : changes) {
-            heldBytes += HeldChanges.size(change);
+            heldBytes += ReorderBuffer.size(change);
         }
         if (heldBytes > budgetBytes) {
             dropHeld();

@@ -16,15 +16,15 @@ final class RequestMemory {
     private static final int SEQUENCE = 1;
     private static final int REVISION = 2;
     private static final int WIDTH = 3;
-    private static final int NOWHERE = -1;
+    private static final int NOT_FOUND = -1;
     private static final int INITIAL_CAPACITY = 2;
-    private static final long[] NOTHING = {};
+    private static final long[] EMPTY = {};
 
     /** Slots of {@value #WIDTH} longs; revision 0 marks a free one. */
-    private long[] table = NOTHING;
+    private long[] table = EMPTY;
 
     /** The table before the last rebuild, if it has the same size. */
-    private long[] spare = NOTHING;
+    private long[] spare = EMPTY;
 
     private int used;
 
@@ -33,40 +33,41 @@ final class RequestMemory {
      * #remember}: so a commit looks once.
      */
     int find(RequestId request) {
-        return table.length == 0 ? NOWHERE : slot(request.sender(), request.sequence());
+        return table.length == 0 ? NOT_FOUND : offset(request.sender(), request.sequence());
     }
 
     /** The first revision of the commit found, or 0 if the request is not known. */
     long revision(int found) {
-        return found == NOWHERE ? 0 : table[found + REVISION];
+        return found == NOT_FOUND ? 0 : table[found + REVISION];
     }
 
     /** Remembers a request that was looked for and not known. */
     void remember(int found, RequestId request, long revision, long oldestRevision) {
         if ((used + 1) * 4 > table.length / WIDTH * 3) {
             rebuild(oldestRevision);
-            put(slot(request.sender(), request.sequence()), request.sender(), request.sequence(), revision);
+            put(offset(request.sender(), request.sequence()), request.sender(), request.sequence(), revision);
         } else {
             put(found, request.sender(), request.sequence(), revision);
         }
     }
 
-    private void put(int slot, long sender, long sequence, long revision) {
-        table[slot + SENDER] = sender;
-        table[slot + SEQUENCE] = sequence;
-        table[slot + REVISION] = revision;
+    private void put(int offset, long sender, long sequence, long revision) {
+        table[offset + SENDER] = sender;
+        table[offset + SEQUENCE] = sequence;
+        table[offset + REVISION] = revision;
         used++;
     }
 
     /** Offset of the slot that holds the request, or of the free one where it belongs. */
-    private int slot(long sender, long sequence) {
+    private int offset(long sender, long sequence) {
         int mask = table.length / WIDTH - 1;
         // The sequence of one sender counts up: neighbours in time become neighbours in memory.
         int index = (int) (sequence + (sender ^ (sender >>> 32))) & mask;
         while (true) {
-            int slot = index * WIDTH;
-            if (table[slot + REVISION] == 0 || (table[slot + SENDER] == sender && table[slot + SEQUENCE] == sequence)) {
-                return slot;
+            int offset = index * WIDTH;
+            if (table[offset + REVISION] == 0
+                    || (table[offset + SENDER] == sender && table[offset + SEQUENCE] == sequence)) {
+                return offset;
             }
             index = (index + 1) & mask;
         }
@@ -78,12 +79,12 @@ final class RequestMemory {
      */
     private void rebuild(long oldestRevision) {
         long[] old = table;
-        int live = 0;
-        for (int slot = 0; slot < old.length; slot += WIDTH) {
-            live += isLive(old, slot, oldestRevision) ? 1 : 0;
+        int retained = 0;
+        for (int offset = 0; offset < old.length; offset += WIDTH) {
+            retained += isRetained(old, offset, oldestRevision) ? 1 : 0;
         }
         int capacity = INITIAL_CAPACITY;
-        while (capacity < live * 2 + 1) {
+        while (capacity < retained * 2 + 1) {
             capacity *= 2;
         }
         if (spare.length == capacity * WIDTH) {
@@ -92,18 +93,18 @@ final class RequestMemory {
         } else {
             table = new long[capacity * WIDTH];
         }
-        spare = old.length == table.length ? old : NOTHING;
+        spare = old.length == table.length ? old : EMPTY;
         used = 0;
-        for (int slot = 0; slot < old.length; slot += WIDTH) {
-            if (isLive(old, slot, oldestRevision)) {
-                long sender = old[slot + SENDER];
-                long sequence = old[slot + SEQUENCE];
-                put(slot(sender, sequence), sender, sequence, old[slot + REVISION]);
+        for (int offset = 0; offset < old.length; offset += WIDTH) {
+            if (isRetained(old, offset, oldestRevision)) {
+                long sender = old[offset + SENDER];
+                long sequence = old[offset + SEQUENCE];
+                put(offset(sender, sequence), sender, sequence, old[offset + REVISION]);
             }
         }
     }
 
-    private static boolean isLive(long[] table, int slot, long oldestRevision) {
-        return table[slot + REVISION] != 0 && table[slot + REVISION] >= oldestRevision;
+    private static boolean isRetained(long[] table, int offset, long oldestRevision) {
+        return table[offset + REVISION] != 0 && table[offset + REVISION] >= oldestRevision;
     }
 }

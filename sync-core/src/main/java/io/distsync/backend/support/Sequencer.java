@@ -48,12 +48,12 @@ interface Sequencer {
     /** Where a sequencer stands. */
     enum Phase {
         /** Has no position that counts. */
-        DETACHED,
+        NO_POSITION,
 
         /** Awaits an answer of the log. */
-        FILLING,
+        READING_LOG,
 
-        SETTLED
+        CAUGHT_UP
     }
 
     /** Where a sequencer's decisions go. */
@@ -63,7 +63,7 @@ interface Sequencer {
         void deliver(List<Change> commit);
 
         /** Asks for the history after a position; the answer goes to {@link Sequencer#page}. Never two at a time. */
-        void fill(Version after);
+        void requestLog(Version after);
 
         /**
          * The position is not on the present chain, or the log does not reach back to it. The sequencer holds what
@@ -93,7 +93,7 @@ interface Sequencer {
     void verify();
 
     /**
-     * Takes the answer to the last {@link Output#fill}.
+     * Takes the answer to the last {@link Output#requestLog}.
      *
      * @return false if the page does not continue where it was asked to; it was not used, and the same question has to
      *     be put again
@@ -108,7 +108,7 @@ interface Sequencer {
     void awaitSnapshot(boolean attached);
 
     /** Whether the page, read after a reset, proves that nothing happened in scope since the last delivery. */
-    boolean confirmedBy(Page page);
+    boolean isUnchangedIn(Page page);
 
     /** Takes a page of a snapshot; after the last one the sequencer goes on from the head of the first. */
     void snapshot(Page page);
@@ -120,5 +120,5 @@ interface Sequencer {
     Version position();
 
     /** Whether nothing is being waited for: no snapshot, no answer of the log. */
-    boolean settled();
+    boolean isCaughtUp();
 }

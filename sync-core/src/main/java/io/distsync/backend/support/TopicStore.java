@@ -61,11 +61,11 @@ public final class TopicStore {
 
     private final String topic;
     private final Consumer<List<Change>> feed;
-    private final Slots slots = new Slots();
+    private final EntryTable table = new EntryTable();
     private final ChangeLog log;
     private final RequestMemory requests = new RequestMemory();
 
-    private @Nullable SortedSet<Slot> due;
+    private @Nullable SortedSet<StoredEntry> due;
     private @Nullable Map<String, Version> fences;
 
     // The head, as numbers: a reference written on every commit into an old object would cost more than its parts.
@@ -76,7 +76,7 @@ public final class TopicStore {
     private final Version horizon;
     private TopicOptions options = TopicOptions.defaults();
     private long nowMillis;
-    private long usedMillis;
+    private long lastUsedMillis;
 
     /**
      * A store without entries.
@@ -100,7 +100,7 @@ public final class TopicStore {
         long revision = head.revision();
         for (int i = 0; i <= mutation; i++) {
             revision++;
-            link = Links.next(link, head.epoch(), revision, commit.request());
+            link = HashChain.next(link, head.epoch(), revision, commit.request());
         }
         return new Version(head.epoch(), revision, link);
     }
@@ -118,7 +118,7 @@ public final class TopicStore {
     /** Whether nobody used the topic for as long as its options say, and nothing in it asks to be kept. */
     public boolean isIdle(long now) {
         return options.idleMillis() != Long.MAX_VALUE
-                && now - usedMillis >= options.idleMillis()
+                && now - lastUsedMillis >= options.idleMillis()
                 && nextDueMillis() == Long.MAX_VALUE
                 && fences == null;
     }
@@ -140,22 +140,22 @@ public final class TopicStore {
      */
     @SuppressWarnings("ReferenceEquality") // the same options, as a rule; equal ones are only written once more
     public CommitResult commit(Commit commit, long now) {
-        advance(now);
+        advanceClock(now);
         int request = requests.find(commit.request());
         long known = requests.revision(request);
         if (known != 0) {
             int first = log.find(known);
-            if (first != ChangeLog.NOWHERE) {
-                return repeated(commit, first);
+            if (first != ChangeLog.NOT_FOUND) {
+                return replyToRetry(commit, first);
             }
         }
-        if (horizon.isNewerThan(commit.known()) || log.hasForgotten(commit.known())) {
+        if (horizon.isNewerThan(commit.known()) || log.isTrimmedBeyond(commit.known())) {
             return new TooOld(head());
         }
         if (options != commit.options()) {
             options = commit.options();
         }
-        usedMillis = nowMillis;
+        lastUsedMillis = nowMillis;
         if (isDue()) {
             expireTouched(commit);
         }
@@ -170,8 +170,8 @@ public final class TopicStore {
 
     /** Reads entries; those that are due are expired first. */
     public Page read(Selection selection, long now) {
-        advance(now);
-        usedMillis = nowMillis;
+        advanceClock(now);
+        lastUsedMillis = nowMillis;
         if (isDue()) {
             sweep(now, MAX_SWEEP);
         }
@@ -182,25 +182,25 @@ public final class TopicStore {
     public History history(Version after, int limit) {
         History history = log.after(after, limit, head());
         return history instanceof History.Changes changes && !options.logPayloads()
-                ? new History.Changes(told(changes.changes()), changes.head())
+                ? new History.Changes(withLoggedPayloads(changes.changes()), changes.head())
                 : history;
     }
 
     /** Gives the lease its full time again, or returns false if it is gone. */
     public boolean keepAlive(String key, String leaseId, long now) {
-        advance(now);
-        usedMillis = nowMillis;
-        Slot slot = live(key);
-        if (slot == null || slot.lease == null || !slot.lease.id().equals(leaseId)) {
+        advanceClock(now);
+        lastUsedMillis = nowMillis;
+        StoredEntry entry = findUnexpired(key);
+        if (entry == null || entry.lease == null || !entry.lease.id().equals(leaseId)) {
             return false;
         }
-        setLease(slot, slot.lease);
+        setLease(entry, entry.lease);
         return true;
     }
 
     /** Expires due entries, oldest deadline first, at most {@code limit}; returns how many. */
     public int sweep(long now, int limit) {
-        advance(now);
+        advanceClock(now);
         int expired = 0;
         while (expired < limit && isDue()) {
             expire(dueSlots().first());
@@ -211,24 +211,24 @@ public final class TopicStore {
 
     /** Deletes all entries, one change for each, and forgets all fences. */
     public void clear(long now) {
-        advance(now);
-        for (Slot slot : List.copyOf(slots.all().values())) {
-            Change change = remove(slot, Cause.DELETE, RequestId.NONE, 0, 1, Map.of());
+        advanceClock(now);
+        for (StoredEntry entry : List.copyOf(table.all().values())) {
+            Change change = remove(entry, Cause.DELETE, RequestId.NONE, 0, 1, Map.of());
             append(List.of(change), 0);
         }
         fences = null;
     }
 
-    private void advance(long now) {
+    private void advanceClock(long now) {
         nowMillis = Math.max(nowMillis, now);
     }
 
     // --- requests ---------------------------------------------------------------------------------------------------
 
-    private CommitResult repeated(Commit commit, int logged) {
+    private CommitResult replyToRetry(Commit commit, int logged) {
         List<@Nullable Change> outcomes = log.outcomes(logged);
         Version last = ChangeLog.last(outcomes).version();
-        if (!Content.matches(commit, log.digest(logged), outcomes)) {
+        if (!CommitFingerprint.matches(commit, log.digest(logged), outcomes)) {
             throw new RejectedException("request " + commit.request() + " was already used in topic '" + topic
                     + "' for another commit, at " + last);
         }
@@ -251,21 +251,21 @@ public final class TopicStore {
 
     private @Nullable FailedCheck failure(Check check) {
         if (check instanceof Check.VersionIs versionIs) {
-            Slot slot = slot(versionIs.key());
-            Version actual = slot == null ? Version.ABSENT : slot.version();
-            return actual.equals(versionIs.version()) ? null : failed(check, slot);
+            StoredEntry entry = entry(versionIs.key());
+            Version actual = entry == null ? Version.ABSENT : entry.version();
+            return actual.equals(versionIs.version()) ? null : failed(check, entry);
         }
         if (check instanceof Check.Exists exists) {
-            Slot slot = slot(exists.key());
-            return slot != null ? null : failed(check, null);
+            StoredEntry entry = entry(exists.key());
+            return entry != null ? null : failed(check, null);
         }
         Check.Fence fence = (Check.Fence) check;
         Version highest = fences == null ? null : fences.get(fence.name());
         return highest == null || !highest.isNewerThan(fence.token()) ? null : new FailedCheck(check, null, highest);
     }
 
-    private static FailedCheck failed(Check check, @Nullable Slot slot) {
-        return new FailedCheck(check, slot == null ? null : slot.entry(), null);
+    private static FailedCheck failed(Check check, @Nullable StoredEntry entry) {
+        return new FailedCheck(check, entry == null ? null : entry.toEntry(), null);
     }
 
     private void raiseFences(List<Check> checks) {
@@ -319,7 +319,7 @@ public final class TopicStore {
     }
 
     private @Nullable Payload rehearsed(String key, Map<String, @Nullable Payload> written) {
-        return written.containsKey(key) ? written.get(key) : payload(slot(key));
+        return written.containsKey(key) ? written.get(key) : payload(entry(key));
     }
 
     private Committed apply(Commit commit, int effective, int request) {
@@ -329,7 +329,7 @@ public final class TopicStore {
         }
         long firstRevision = revision + 1;
         List<@Nullable Change> outcomes = outcomes(commit, effective);
-        append(outcomes, Content.digest(commit));
+        append(outcomes, CommitFingerprint.digest(commit));
         requests.remember(request, commit.request(), firstRevision, log.oldestRevision());
         return new Committed(ChangeLog.last(outcomes).version(), outcomes, select(commit.selection()));
     }
@@ -358,11 +358,11 @@ public final class TopicStore {
             return write(key, put.payload(), put.lease(), request, index, count, headers);
         }
         if (mutation instanceof Mutation.Add add) {
-            Payload sum = sum(add, payload(slot(add.key())));
+            Payload sum = sum(add, payload(entry(add.key())));
             return write(add.key(), sum, add.lease(), request, index, count, headers);
         }
-        Slot slot = slot(((Mutation.Delete) mutation).key());
-        return slot == null ? null : remove(slot, Cause.DELETE, request, index, count, headers);
+        StoredEntry entry = entry(((Mutation.Delete) mutation).key());
+        return entry == null ? null : remove(entry, Cause.DELETE, request, index, count, headers);
     }
 
     private Change write(
@@ -373,28 +373,28 @@ public final class TopicStore {
             int index,
             int count,
             Map<String, String> headers) {
-        Slot slot = slot(key);
-        Version previous = slot == null ? Version.ABSENT : slot.version();
+        StoredEntry entry = entry(key);
+        Version previous = entry == null ? Version.ABSENT : entry.version();
         Change change = advanceHead(key, previous, payload, Cause.WRITE, request, index, count, headers);
-        if (slot == null) {
-            slot = new Slot(key, change);
-            slots.add(slot);
+        if (entry == null) {
+            entry = new StoredEntry(key, change);
+            table.add(entry);
         } else {
-            slot.written = change;
+            entry.written = change;
         }
         if (lease instanceof LeaseRule.Set set) {
-            setLease(slot, set);
+            setLease(entry, set);
         } else if (lease instanceof LeaseRule.None) {
-            clearLease(slot);
+            clearLease(entry);
         }
         return change;
     }
 
     private Change remove(
-            Slot slot, Cause cause, RequestId request, int index, int count, Map<String, String> headers) {
-        clearLease(slot);
-        slots.remove(slot);
-        return advanceHead(slot.key, slot.version(), null, cause, request, index, count, headers);
+            StoredEntry entry, Cause cause, RequestId request, int index, int count, Map<String, String> headers) {
+        clearLease(entry);
+        table.remove(entry);
+        return advanceHead(entry.key, entry.version(), null, cause, request, index, count, headers);
     }
 
     private Change advanceHead(
@@ -408,7 +408,7 @@ public final class TopicStore {
             Map<String, String> headers) {
         long previousLink = link;
         revision++;
-        link = Links.next(previousLink, epoch, revision, request);
+        link = HashChain.next(previousLink, epoch, revision, request);
         Version version = new Version(epoch, revision, link);
         return new Change(version, previousLink, key, previous, payload, cause, request, index, count, headers);
     }
@@ -433,8 +433,8 @@ public final class TopicStore {
                 + "' would leave the range of ±" + Limits.MAX_INTEGER;
     }
 
-    private static @Nullable Payload payload(@Nullable Slot slot) {
-        return slot == null ? null : slot.payload();
+    private static @Nullable Payload payload(@Nullable StoredEntry entry) {
+        return entry == null ? null : entry.payload();
     }
 
     // --- log --------------------------------------------------------------------------------------------------------
@@ -442,11 +442,11 @@ public final class TopicStore {
     private void append(List<@Nullable Change> outcomes, long digest) {
         log.append(outcomes, digest, nowMillis);
         log.trim(options.retention(), revision, nowMillis);
-        feed.accept(told(ChangeLog.effective(outcomes)));
+        feed.accept(withLoggedPayloads(ChangeLog.effective(outcomes)));
     }
 
     /** Changes as followers see them. */
-    private List<Change> told(List<Change> changes) {
+    private List<Change> withLoggedPayloads(List<Change> changes) {
         return options.logPayloads()
                 ? changes
                 : changes.stream().map(Change::withoutPayload).toList();
@@ -458,66 +458,66 @@ public final class TopicStore {
         return due != null && !due.isEmpty() && due.first().deadlineMillis <= nowMillis;
     }
 
-    private SortedSet<Slot> dueSlots() {
-        SortedSet<Slot> existing = due;
+    private SortedSet<StoredEntry> dueSlots() {
+        SortedSet<StoredEntry> existing = due;
         if (existing == null) {
-            existing = new TreeSet<>(Slot.BY_DEADLINE);
+            existing = new TreeSet<>(StoredEntry.BY_DEADLINE);
             due = existing;
         }
         return existing;
     }
 
-    private void setLease(Slot slot, LeaseRule.Set lease) {
-        clearLease(slot);
-        slot.lease = lease;
-        slot.deadlineMillis = nowMillis + lease.ttlMillis();
-        dueSlots().add(slot);
+    private void setLease(StoredEntry entry, LeaseRule.Set lease) {
+        clearLease(entry);
+        entry.lease = lease;
+        entry.deadlineMillis = nowMillis + lease.ttlMillis();
+        dueSlots().add(entry);
     }
 
-    private void clearLease(Slot slot) {
-        if (slot.lease != null) {
-            dueSlots().remove(slot);
-            slot.lease = null;
-            slot.deadlineMillis = Long.MAX_VALUE;
+    private void clearLease(StoredEntry entry) {
+        if (entry.lease != null) {
+            dueSlots().remove(entry);
+            entry.lease = null;
+            entry.deadlineMillis = Long.MAX_VALUE;
         }
     }
 
-    private void expire(Slot slot) {
-        Change change = remove(slot, Cause.EXPIRED, RequestId.NONE, 0, 1, Map.of());
+    private void expire(StoredEntry entry) {
+        Change change = remove(entry, Cause.EXPIRED, RequestId.NONE, 0, 1, Map.of());
         append(List.of(change), 0);
     }
 
     private void expireTouched(Commit commit) {
         for (Check check : commit.checks()) {
             if (check instanceof Check.VersionIs versionIs) {
-                live(versionIs.key());
+                findUnexpired(versionIs.key());
             } else if (check instanceof Check.Exists exists) {
-                live(exists.key());
+                findUnexpired(exists.key());
             }
         }
         for (Mutation mutation : commit.mutations()) {
             if (mutation instanceof Mutation.Put put) {
-                live(put.key());
+                findUnexpired(put.key());
             } else if (mutation instanceof Mutation.Delete delete) {
-                live(delete.key());
+                findUnexpired(delete.key());
             } else if (mutation instanceof Mutation.Add add) {
-                live(add.key());
+                findUnexpired(add.key());
             }
         }
     }
 
     /** The slot of a key, after expiring it if it is due. */
-    private @Nullable Slot live(String key) {
-        Slot slot = slot(key);
-        if (slot != null && slot.deadlineMillis <= nowMillis) {
-            expire(slot);
+    private @Nullable StoredEntry findUnexpired(String key) {
+        StoredEntry entry = entry(key);
+        if (entry != null && entry.deadlineMillis <= nowMillis) {
+            expire(entry);
             return null;
         }
-        return slot;
+        return entry;
     }
 
-    private @Nullable Slot slot(String key) {
-        return slots.get(key);
+    private @Nullable StoredEntry entry(String key) {
+        return table.get(key);
     }
 
     // --- selections -------------------------------------------------------------------------------------------------
@@ -529,9 +529,9 @@ public final class TopicStore {
         if (selection instanceof Selection.Keys keys) {
             List<Entry> entries = new ArrayList<>(keys.keys().size());
             for (String key : keys.keys()) {
-                Slot slot = live(key);
-                if (slot != null) {
-                    entries.add(slot.entry());
+                StoredEntry entry = findUnexpired(key);
+                if (entry != null) {
+                    entries.add(entry.toEntry());
                 }
             }
             return new Page(head(), entries, false);
@@ -541,19 +541,19 @@ public final class TopicStore {
 
     private Page range(Selection.Range range) {
         List<Entry> entries = new ArrayList<>(Math.min(range.limit(), 16));
-        List<Slot> expired = new ArrayList<>();
+        List<StoredEntry> expired = new ArrayList<>();
         boolean more = false;
-        for (Slot slot : candidates(range)) {
-            if (!slot.key.startsWith(range.prefix())) {
+        for (StoredEntry entry : candidates(range)) {
+            if (!entry.key.startsWith(range.prefix())) {
                 break;
             }
-            if (slot.deadlineMillis <= nowMillis) {
-                expired.add(slot);
+            if (entry.deadlineMillis <= nowMillis) {
+                expired.add(entry);
             } else if (entries.size() == range.limit()) {
                 more = true;
                 break;
             } else {
-                entries.add(slot.entry());
+                entries.add(entry.toEntry());
             }
         }
         expired.forEach(this::expire);
@@ -561,20 +561,20 @@ public final class TopicStore {
     }
 
     /** The slots in the order of the range, beginning where the range begins and going on beyond its end. */
-    private Collection<Slot> candidates(Selection.Range range) {
+    private Collection<StoredEntry> candidates(Selection.Range range) {
         String prefix = range.prefix();
         String after = range.after();
         if (range.order() == Selection.Order.ASCENDING) {
             return after != null && after.compareTo(prefix) >= 0
-                    ? slots.all().tailMap(after, false).values()
-                    : slots.all().tailMap(prefix, true).values();
+                    ? table.all().tailMap(after, false).values()
+                    : table.all().tailMap(prefix, true).values();
         }
         String end = successor(prefix);
         if (after != null && (end == null || after.compareTo(end) < 0)) {
-            return slots.all().headMap(after, false).descendingMap().values();
+            return table.all().headMap(after, false).descendingMap().values();
         }
-        NavigableMap<String, Slot> below =
-                end == null ? slots.all() : slots.all().headMap(end, false);
+        NavigableMap<String, StoredEntry> below =
+                end == null ? table.all() : table.all().headMap(end, false);
         return below.descendingMap().values();
     }
 

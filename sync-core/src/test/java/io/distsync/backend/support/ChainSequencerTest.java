@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 class ChainSequencerTest {
 
     private final ScriptedTopic topic = new ScriptedTopic();
-    private final Decisions decisions = new Decisions();
+    private final RecordingOutput decisions = new RecordingOutput();
     private final ChainSequencer sequencer = new ChainSequencer(decisions);
 
     @BeforeEach
@@ -22,7 +22,7 @@ class ChainSequencerTest {
         topic.commit("a");
         sequencer.awaitSnapshot(true);
         sequencer.snapshot(topic.readNow(Selection.first("", 10)));
-        assertThat(sequencer.settled()).isTrue();
+        assertThat(sequencer.isCaughtUp()).isTrue();
         assertThat(decisions.take()).isEmpty();
     }
 
@@ -45,7 +45,7 @@ class ChainSequencerTest {
             }
 
             @Override
-            public void fill(Version after) {}
+            public void requestLog(Version after) {}
 
             @Override
             public void reset(Version from, History.Gone gone) {}
@@ -67,7 +67,7 @@ class ChainSequencerTest {
         sequencer.live(commit.subList(0, 1));
         sequencer.live(commit.subList(1, 2));
         assertThat(decisions.take()).isEmpty();
-        assertThat(sequencer.settled()).isTrue();
+        assertThat(sequencer.isCaughtUp()).isTrue();
         sequencer.live(commit.subList(2, 3));
 
         assertThat(decisions.take()).containsExactly("2,3,4");
@@ -106,7 +106,7 @@ class ChainSequencerTest {
         sequencer.live(second);
 
         assertThat(decisions.take()).isEmpty();
-        assertThat(sequencer.settled()).isTrue();
+        assertThat(sequencer.isCaughtUp()).isTrue();
     }
 
     @Test
@@ -120,11 +120,11 @@ class ChainSequencerTest {
 
         sequencer.live(second);
         assertThat(decisions.take()).containsExactly("fill 102");
-        assertThat(sequencer.settled()).isFalse();
+        assertThat(sequencer.isCaughtUp()).isFalse();
 
         assertThat(sequencer.page(topic.historyNow(sequencer.position(), 10))).isTrue();
         assertThat(decisions.take()).isEmpty();
-        assertThat(sequencer.settled()).isTrue();
+        assertThat(sequencer.isCaughtUp()).isTrue();
     }
 
     @Test
@@ -137,7 +137,7 @@ class ChainSequencerTest {
         sequencer.page(topic.historyNow(sequencer.position(), 10));
 
         assertThat(decisions.take()).containsExactly("2", "3");
-        assertThat(sequencer.settled()).isTrue();
+        assertThat(sequencer.isCaughtUp()).isTrue();
     }
 
     @Test
@@ -149,10 +149,10 @@ class ChainSequencerTest {
         sequencer.live(second);
 
         assertThat(decisions.take()).containsExactly("fill 1", "2", "3");
-        assertThat(sequencer.settled()).isFalse(); // the answer is still owed
+        assertThat(sequencer.isCaughtUp()).isFalse(); // the answer is still owed
         sequencer.page(topic.historyNow(topic.log().get(0).version(), 10));
         assertThat(decisions.take()).isEmpty();
-        assertThat(sequencer.settled()).isTrue();
+        assertThat(sequencer.isCaughtUp()).isTrue();
     }
 
     @Test
@@ -167,7 +167,7 @@ class ChainSequencerTest {
         sequencer.page(topic.historyNow(sequencer.position(), 2));
 
         assertThat(decisions.take()).containsExactly("fill 1", "2", "3", "fill 3", "4", "5", "fill 5", "6");
-        assertThat(sequencer.settled()).isTrue();
+        assertThat(sequencer.isCaughtUp()).isTrue();
     }
 
     @Test
@@ -184,7 +184,7 @@ class ChainSequencerTest {
         assertThat(decisions.take()).containsExactly("fill 1", "2", "fill 2");
         sequencer.page(topic.historyNow(sequencer.position(), 10));
         assertThat(decisions.take()).containsExactly("3", "4");
-        assertThat(sequencer.settled()).isTrue();
+        assertThat(sequencer.isCaughtUp()).isTrue();
     }
 
     @Test
@@ -198,7 +198,7 @@ class ChainSequencerTest {
         sequencer.page(topic.historyNow(sequencer.position(), 10));
 
         assertThat(decisions.take()).containsExactly("fill 2", "reset 2");
-        assertThat(sequencer.settled()).isFalse();
+        assertThat(sequencer.isCaughtUp()).isFalse();
     }
 
     @Test
@@ -212,7 +212,7 @@ class ChainSequencerTest {
         sequencer.page(topic.historyNow(sequencer.position(), 10));
 
         assertThat(decisions.take()).containsExactly("fill 2");
-        assertThat(sequencer.settled()).isTrue();
+        assertThat(sequencer.isCaughtUp()).isTrue();
     }
 
     @Test
@@ -226,7 +226,7 @@ class ChainSequencerTest {
         sequencer.page(topic.historyNow(sequencer.position(), 10));
 
         assertThat(decisions.take()).containsExactly("fill 1");
-        assertThat(sequencer.settled()).isTrue();
+        assertThat(sequencer.isCaughtUp()).isTrue();
         sequencer.live(topic.commit("b"));
         assertThat(decisions.take()).containsExactly("2");
     }
@@ -241,7 +241,7 @@ class ChainSequencerTest {
         sequencer.page(topic.historyNow(sequencer.position(), 10));
 
         assertThat(decisions.take()).containsExactly("fill 1", "2");
-        assertThat(sequencer.settled()).isTrue();
+        assertThat(sequencer.isCaughtUp()).isTrue();
     }
 
     @Test
@@ -251,7 +251,7 @@ class ChainSequencerTest {
         sequencer.live(topic.commit("a"));
 
         assertThat(decisions.take()).containsExactly("2");
-        assertThat(sequencer.settled()).isTrue();
+        assertThat(sequencer.isCaughtUp()).isTrue();
     }
 
     @Test
@@ -299,7 +299,7 @@ class ChainSequencerTest {
         sequencer.head(topic.head());
 
         assertThat(decisions.take()).isEmpty();
-        assertThat(sequencer.settled()).isTrue();
+        assertThat(sequencer.isCaughtUp()).isTrue();
     }
 
     @Test
@@ -324,7 +324,7 @@ class ChainSequencerTest {
         sequencer.page(topic.historyNow(sequencer.position(), 10));
 
         assertThat(decisions.take()).containsExactly("fill 2");
-        assertThat(sequencer.settled()).isTrue();
+        assertThat(sequencer.isCaughtUp()).isTrue();
     }
 
     @Test
@@ -369,7 +369,7 @@ class ChainSequencerTest {
         }
 
         small.page(early);
-        while (!small.settled()) {
+        while (!small.isCaughtUp()) {
             small.page(topic.historyNow(small.position(), 100));
         }
 
@@ -405,7 +405,7 @@ class ChainSequencerTest {
         sequencer.page(topic.historyNow(sequencer.position(), 10));
 
         assertThat(decisions.take()).containsExactly("fill 1", "2", "fill 2");
-        assertThat(sequencer.settled()).isTrue();
+        assertThat(sequencer.isCaughtUp()).isTrue();
     }
 
     @Test
@@ -419,7 +419,7 @@ class ChainSequencerTest {
         sequencer.page(topic.historyNow(sequencer.position(), 10));
 
         assertThat(decisions.take()).containsExactly("3");
-        assertThat(sequencer.settled()).isTrue();
+        assertThat(sequencer.isCaughtUp()).isTrue();
     }
 
     @Test
@@ -429,7 +429,7 @@ class ChainSequencerTest {
         sequencer.snapshot(topic.readNow(Selection.first("", 10)));
 
         assertThat(decisions.take()).containsExactly("fill 1");
-        assertThat(sequencer.settled()).isFalse();
+        assertThat(sequencer.isCaughtUp()).isFalse();
     }
 
     @Test
@@ -460,11 +460,11 @@ class ChainSequencerTest {
 
         sequencer.snapshot(first);
         sequencer.snapshot(second);
-        assertThat(sequencer.settled()).isFalse();
+        assertThat(sequencer.isCaughtUp()).isFalse();
         sequencer.page(topic.historyNow(sequencer.position(), 10));
 
         assertThat(decisions.take()).containsExactly("fill 3", "4");
-        assertThat(sequencer.settled()).isTrue();
+        assertThat(sequencer.isCaughtUp()).isTrue();
     }
 
     @Test
@@ -472,7 +472,7 @@ class ChainSequencerTest {
         ScriptedTopic empty = new ScriptedTopic();
         sequencer.awaitSnapshot(true);
         sequencer.snapshot(empty.readNow(Selection.first("", 10)));
-        assertThat(sequencer.settled()).isTrue();
+        assertThat(sequencer.isCaughtUp()).isTrue();
 
         sequencer.live(empty.commit("a"));
 

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 class KeySequencerTest {
 
     private final ScriptedTopic topic = new ScriptedTopic();
-    private final Decisions decisions = new Decisions();
+    private final RecordingOutput decisions = new RecordingOutput();
     private final KeySequencer sequencer = new KeySequencer(List.of("a", "b"), decisions);
 
     @BeforeEach
@@ -20,7 +20,7 @@ class KeySequencerTest {
         topic.commit("a");
         sequencer.awaitSnapshot(true);
         sequencer.snapshot(topic.readNow(Selection.keys("a", "b")));
-        assertThat(sequencer.settled()).isTrue();
+        assertThat(sequencer.isCaughtUp()).isTrue();
         assertThat(decisions.take()).isEmpty();
     }
 
@@ -32,7 +32,7 @@ class KeySequencerTest {
         sequencer.live(topic.commit("b"));
 
         assertThat(decisions.take()).containsExactly("3,5", "7");
-        assertThat(sequencer.settled()).isTrue();
+        assertThat(sequencer.isCaughtUp()).isTrue();
     }
 
     @Test
@@ -44,10 +44,10 @@ class KeySequencerTest {
         sequencer.live(next);
 
         assertThat(decisions.take()).containsExactly("fill 1");
-        assertThat(sequencer.settled()).isFalse();
+        assertThat(sequencer.isCaughtUp()).isFalse();
         sequencer.page(topic.historyNow(told, 10));
         assertThat(decisions.take()).containsExactly("2", "3");
-        assertThat(sequencer.settled()).isTrue();
+        assertThat(sequencer.isCaughtUp()).isTrue();
     }
 
     @Test
@@ -58,7 +58,7 @@ class KeySequencerTest {
         sequencer.live(commit);
 
         assertThat(decisions.take()).containsExactly("2");
-        assertThat(sequencer.settled()).isTrue();
+        assertThat(sequencer.isCaughtUp()).isTrue();
     }
 
     @Test
@@ -86,7 +86,7 @@ class KeySequencerTest {
         assertThat(decisions.take()).containsExactly("2", "3");
         sequencer.liveAfterGap(late);
         assertThat(decisions.take()).isEmpty();
-        assertThat(sequencer.settled()).isTrue();
+        assertThat(sequencer.isCaughtUp()).isTrue();
     }
 
     @Test
@@ -102,7 +102,7 @@ class KeySequencerTest {
         sequencer.liveAfterGap(topic.commit("a")); // the first that this feed brings
 
         assertThat(decisions.take()).containsExactly("2");
-        assertThat(sequencer.settled()).isTrue();
+        assertThat(sequencer.isCaughtUp()).isTrue();
     }
 
     @Test

@@ -10,29 +10,29 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /** Changes that came too early, in the order of their versions, up to a budget of memory. */
-final class HeldChanges {
+final class ReorderBuffer {
 
     /** Rough size of a change without its payload. */
     private static final long OVERHEAD_BYTES = 256;
 
-    private final TreeMap<Version, Held> changes = new TreeMap<>();
+    private final TreeMap<Version, Buffered> changes = new TreeMap<>();
     private final long budgetBytes;
     private long usedBytes;
 
-    HeldChanges(long budgetBytes) {
+    ReorderBuffer(long budgetBytes) {
         this.budgetBytes = budgetBytes;
     }
 
-    private record Held(Change change, long arrival) {}
+    private record Buffered(Change change, long logReadsBefore) {}
 
     /**
      * Adds a change, in place of another one with the same epoch and revision.
      *
-     * @param arrival how many questions had been put to the log when it came
+     * @param logReadsBefore how many questions had been put to the log when it came
      * @return false if the budget is exceeded; everything was dropped then
      */
-    boolean add(Change change, long arrival) {
-        Held replaced = changes.put(change.version(), new Held(change, arrival));
+    boolean add(Change change, long logReadsBefore) {
+        Buffered replaced = changes.put(change.version(), new Buffered(change, logReadsBefore));
         usedBytes += size(change) - (replaced == null ? 0 : size(replaced.change));
         if (usedBytes <= budgetBytes) {
             return true;
@@ -55,23 +55,23 @@ final class HeldChanges {
      *
      * @return whether that included a change nobody can explain: it came after the question and was not delivered
      */
-    boolean dropOvertaken(Version position, RecentLinks delivered, long question) {
-        boolean unexplained = false;
+    boolean dropUpTo(Version position, RecentVersions delivered, long logRead) {
+        boolean needsVerification = false;
         while (!changes.isEmpty() && !changes.firstKey().isNewerThan(position)) {
-            Held held = changes.pollFirstEntry().getValue();
-            usedBytes -= size(held.change);
-            unexplained |= held.arrival >= question && !delivered.contains(held.change.version());
+            Buffered buffered = changes.pollFirstEntry().getValue();
+            usedBytes -= size(buffered.change);
+            needsVerification |= buffered.logReadsBefore >= logRead && !delivered.contains(buffered.change.version());
         }
-        return unexplained;
+        return needsVerification;
     }
 
     /** Drops what came before the question was put. */
-    void dropOlderThan(long question) {
-        for (Iterator<Held> all = changes.values().iterator(); all.hasNext(); ) {
-            Held held = all.next();
-            if (held.arrival < question) {
-                usedBytes -= size(held.change);
-                all.remove();
+    void dropReceivedBefore(long logRead) {
+        for (Iterator<Buffered> iterator = changes.values().iterator(); iterator.hasNext(); ) {
+            Buffered buffered = iterator.next();
+            if (buffered.logReadsBefore < logRead) {
+                usedBytes -= size(buffered.change);
+                iterator.remove();
             }
         }
     }
@@ -84,9 +84,9 @@ final class HeldChanges {
             return null;
         }
         List<Change> commit = new ArrayList<>(length);
-        Iterator<Held> all = changes.values().iterator();
+        Iterator<Buffered> iterator = changes.values().iterator();
         while (commit.size() < length) {
-            commit.add(all.next().change);
+            commit.add(iterator.next().change);
         }
         if (!commit.get(length - 1).endsCommit()) {
             return null;
@@ -99,7 +99,7 @@ final class HeldChanges {
     }
 
     /** Whether something is held that is more than the beginning of the commit after the position. */
-    boolean isStuckAt(Version position) {
+    boolean hasGapAfter(Version position) {
         return chainedAfter(position) != changes.size();
     }
 
@@ -107,9 +107,9 @@ final class HeldChanges {
     private int chainedAfter(Version position) {
         int length = 0;
         Version at = position;
-        for (Held held : changes.values()) {
-            Change change = held.change;
-            if (change.index() != length || !Links.continues(at, change)) {
+        for (Buffered buffered : changes.values()) {
+            Change change = buffered.change;
+            if (change.index() != length || !HashChain.continues(at, change)) {
                 return length;
             }
             length++;

@@ -10,18 +10,18 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** The place of one entry: the change that wrote it, and its lease. Not thread-safe. */
-final class Slot {
+final class StoredEntry {
 
     /** Order of expiry. */
-    static final Comparator<Slot> BY_DEADLINE =
-            Comparator.comparingLong((Slot slot) -> slot.deadlineMillis).thenComparing(slot -> slot.key);
+    static final Comparator<StoredEntry> BY_DEADLINE =
+            Comparator.comparingLong((StoredEntry entry) -> entry.deadlineMillis).thenComparing(entry -> entry.key);
 
     final String key;
     Change written;
     LeaseRule.@Nullable Set lease;
     long deadlineMillis = Long.MAX_VALUE;
 
-    Slot(String key, Change written) {
+    StoredEntry(String key, Change written) {
         this.key = key;
         this.written = written;
     }
@@ -34,7 +34,7 @@ final class Slot {
         return Objects.requireNonNull(written.payload());
     }
 
-    Entry entry() {
+    Entry toEntry() {
         return new Entry(key, payload(), version(), lease == null ? null : lease.id());
     }
 }

@@ -14,9 +14,9 @@ import org.jspecify.annotations.Nullable;
  * would cost more than the changes they made; so the log keeps a digest of all but the payloads, and the payloads are
  * compared with those of the changes.
  */
-final class Content {
+final class CommitFingerprint {
 
-    private Content() {}
+    private CommitFingerprint() {}
 
     /** A hash of the checks and mutations, payloads left out. */
     static long digest(Commit commit) {

@@ -8,47 +8,47 @@ import org.jspecify.annotations.Nullable;
  * The entries of a topic in the order of their keys. Most topics have one entry for ever: it is kept without a map, and
  * found without a search. Not thread-safe.
  */
-final class Slots {
+final class EntryTable {
 
     /** The only entry, or with a map the one found last. */
-    private @Nullable Slot recent;
+    private @Nullable StoredEntry recent;
 
     /** All entries, as soon as there was a second one. */
-    private @Nullable NavigableMap<String, Slot> map;
+    private @Nullable NavigableMap<String, StoredEntry> map;
 
     @Nullable
-    Slot get(String key) {
-        Slot last = recent;
+    StoredEntry get(String key) {
+        StoredEntry last = recent;
         if (last != null && last.key.equals(key)) {
             return last;
         }
-        Slot found = map == null ? null : map.get(key);
+        StoredEntry found = map == null ? null : map.get(key);
         if (found != null) {
             recent = found;
         }
         return found;
     }
 
-    void add(Slot slot) {
+    void add(StoredEntry entry) {
         if (recent != null && map == null) {
             all();
         }
-        recent = slot;
+        recent = entry;
         if (map != null) {
-            map.put(slot.key, slot);
+            map.put(entry.key, entry);
         }
     }
 
-    void remove(Slot slot) {
+    void remove(StoredEntry entry) {
         recent = null;
         if (map != null) {
-            map.remove(slot.key);
+            map.remove(entry.key);
         }
     }
 
     /** All entries as a map. */
-    NavigableMap<String, Slot> all() {
-        NavigableMap<String, Slot> all = map;
+    NavigableMap<String, StoredEntry> all() {
+        NavigableMap<String, StoredEntry> all = map;
         if (all == null) {
             all = new TreeMap<>();
             if (recent != null) {

@@ -7,7 +7,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /** What a sequencer decided; the revisions of a commit are joined by a comma. */
-final class Decisions implements Sequencer.Output {
+final class RecordingOutput implements Sequencer.Output {
 
     private final List<String> log = new ArrayList<>();
 
@@ -20,7 +20,7 @@ final class Decisions implements Sequencer.Output {
     }
 
     @Override
-    public void fill(Version after) {
+    public void requestLog(Version after) {
         log.add("fill " + after.revision());
     }
 

@@ -12,7 +12,7 @@ import io.distsync.version.Version;
  * SplitMix64 (Steele, Lea, Flood: Fast Splittable Pseudorandom Number Generators, OOPSLA 2014). The finalizer is a
  * bijection, so links collide only where the sums do.
  */
-final class Links {
+final class HashChain {
 
     // Odd, and random in all their bits: no small multiples of them add up to zero.
     private static final long PREVIOUS = 0x9E3779B97F4A7C15L;
@@ -21,7 +21,7 @@ final class Links {
     private static final long SENDER = 0xB564EF22EC7AECE5L;
     private static final long SEQUENCE = 0xF7C2EBC08F67F2B5L;
 
-    private Links() {}
+    private HashChain() {}
 
     /** The link after one more change; never 0, which stands for the beginning. */
     static long next(long previous, long epoch, long revision, RequestId request) {
@@ -43,7 +43,7 @@ final class Links {
     }
 
     /** Whether both name the same place of the same history; opening an epoch alone does not move the place. */
-    static boolean samePlace(Version a, Version b) {
+    static boolean samePosition(Version a, Version b) {
         return a.link() == b.link() && a.revision() == b.revision();
     }
 
