@@ -52,7 +52,7 @@ final class ChainSequencer implements Sequencer {
 
     @Override
     public void live(List<Change> changes) {
-        if (phase != Phase.NO_POSITION && isNextCommit(changes)) {
+        if (phase != Phase.NO_POSITION && isNextCommit(changes, 0)) {
             deliver(changes);
         } else {
             changes.forEach(this::bufferOrDrop);
@@ -153,18 +153,26 @@ final class ChainSequencer implements Sequencer {
         return phase == Phase.CAUGHT_UP;
     }
 
+    /** Discards the position and requests a reset. Unlike the other methods, {@link Output#deliver} may call it. */
+    void reset() {
+        reset(new History.Gone(position, position));
+    }
+
     private void moveTo(Version version) {
         position = version;
         delivered.clear();
         delivered.add(version);
     }
 
-    private boolean isNextCommit(List<Change> changes) {
+    /** Returns whether the changes continue the position and form one commit, from the given index to its end. */
+    private boolean isNextCommit(List<Change> changes, int firstIndex) {
         int size = changes.size();
         Version at = position;
         for (int i = 0; i < size; i++) {
             Change change = changes.get(i);
-            if (change.index() != i || change.count() != size || !HashChain.continues(at, change)) {
+            if (change.index() != firstIndex + i
+                    || change.count() != firstIndex + size
+                    || !HashChain.continues(at, change)) {
                 return false;
             }
             at = change.version();
@@ -224,13 +232,14 @@ final class ChainSequencer implements Sequencer {
         int from = 0;
         while (from < changes.size()) {
             Change first = changes.get(from);
-            int to = Math.min(changes.size(), from + first.count());
+            // A subscription may start inside a commit. The log then begins with the rest of that commit.
+            int to = Math.min(changes.size(), from + first.count() - first.index());
             if (delivered.contains(first.version())) {
                 from++;
                 continue;
             }
             List<Change> commit = to - from == changes.size() ? changes : List.copyOf(changes.subList(from, to));
-            if (!isNextCommit(commit)) {
+            if (!isNextCommit(commit, first.index())) {
                 return false;
             }
             deliver(commit);

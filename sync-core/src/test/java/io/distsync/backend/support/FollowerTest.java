@@ -161,6 +161,17 @@ class FollowerTest {
         }
 
         @Test
+        void positionInsideACommitDeliversTheRestOfThatCommit() {
+            Version inside = topic.commit("a", "b").get(0).version();
+            topic.commit("a");
+
+            for (Scope scope : List.of(Scope.keys(Set.of("a", "b")), Scope.log(), Scope.entries())) {
+                follow(inside, scope);
+                assertThat(takeCalls()).containsExactly("changes 2", "changes 3", "CURRENT");
+            }
+        }
+
+        @Test
         void nothingIsCurrentBeforeTheFeedIsAttached() {
             topic.commit("a");
             Follower follower = follower(Version.ABSENT, Scope.entries(), listener);
