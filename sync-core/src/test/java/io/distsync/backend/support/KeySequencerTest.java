@@ -3,6 +3,7 @@ package io.distsync.backend.support;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.distsync.backend.Change;
+import io.distsync.backend.History;
 import io.distsync.backend.Selection;
 import io.distsync.version.Version;
 import java.util.List;
@@ -118,5 +119,56 @@ class KeySequencerTest {
         sequencer.page(answer);
 
         assertThat(decisions.take()).containsExactly("2", "fill 2");
+    }
+
+    @Test
+    void logConfirmsLiveChangesWithoutDeliveringThemAgain() {
+        Version verified = topic.head();
+        sequencer.live(topic.commit("other", "a", "other"));
+        topic.commit("b");
+
+        sequencer.verify();
+        sequencer.page(topic.historyNow(verified, 10));
+
+        assertThat(decisions.take()).containsExactly("3", "fill 1", "5");
+        assertThat(sequencer.isCaughtUp()).isTrue();
+    }
+
+    @Test
+    void changeThatTheFeedLostSilentlyCausesOneReset() {
+        Version verified = topic.head();
+        topic.commit("a");
+        sequencer.live(topic.commit("b"));
+        topic.commit("b");
+        topic.commit("b");
+
+        sequencer.head(topic.head());
+        sequencer.page(topic.historyNow(verified, 10));
+
+        assertThat(decisions.take()).containsExactly("3", "fill 1", "reset 3");
+    }
+
+    @Test
+    void commitThatOvertakesTheLogPageNeedsNoSecondRead() {
+        sequencer.verify();
+        History page = topic.historyNow(topic.head(), 10);
+        topic.commit("other");
+        sequencer.live(topic.commit("a"));
+
+        sequencer.page(page);
+
+        assertThat(decisions.take()).containsExactly("fill 1", "3");
+    }
+
+    @Test
+    void deferredCommitsBeyondTheBudgetAreReadFromTheLog() {
+        sequencer.verify();
+        History page = topic.historyNow(topic.head(), 10);
+        topic.payloadBytes(1 << 20);
+        sequencer.live(topic.commit("a"));
+
+        sequencer.page(page);
+
+        assertThat(decisions.take()).containsExactly("fill 1", "fill 1");
     }
 }
