@@ -103,6 +103,8 @@ public final class LocalSyncBackend implements SyncBackend {
     }
 
     @Override
+    @Deprecated
+    @SuppressWarnings({"deprecation", "InlineMeSuggester"}) // implements a deprecated SPI method
     public Version foresee(Version head, Commit commit, int mutation) {
         return TopicStore.foresee(head, commit, mutation);
     }

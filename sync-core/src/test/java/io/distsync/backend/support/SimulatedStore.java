@@ -245,6 +245,8 @@ final class SimulatedStore {
         }
 
         @Override
+        @Deprecated
+        @SuppressWarnings({"deprecation", "InlineMeSuggester"}) // implements a deprecated SPI method
         public Version foresee(Version head, Commit commit, int mutation) {
             return TopicStore.foresee(head, commit, mutation);
         }
