@@ -1,5 +1,6 @@
 package io.distsync.backend.support;
 
+import io.distsync.backend.Payload;
 import java.util.NavigableMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -27,6 +28,12 @@ final class EntryTable {
             recent = found;
         }
         return found;
+    }
+
+    @Nullable
+    Payload payload(String key) {
+        StoredEntry entry = get(key);
+        return entry == null ? null : entry.payload();
     }
 
     void add(StoredEntry entry) {

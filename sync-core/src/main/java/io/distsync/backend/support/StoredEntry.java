@@ -5,16 +5,11 @@ import io.distsync.backend.Entry;
 import io.distsync.backend.LeaseRule;
 import io.distsync.backend.Payload;
 import io.distsync.version.Version;
-import java.util.Comparator;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** The place of one entry: the change that wrote it, and its lease. Not thread-safe. */
 final class StoredEntry {
-
-    /** Order of expiry. */
-    static final Comparator<StoredEntry> BY_DEADLINE =
-            Comparator.comparingLong((StoredEntry entry) -> entry.deadlineMillis).thenComparing(entry -> entry.key);
 
     final String key;
     Change written;

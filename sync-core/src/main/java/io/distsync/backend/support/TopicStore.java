@@ -21,17 +21,12 @@ import io.distsync.backend.RequestId;
 import io.distsync.backend.Selection;
 import io.distsync.backend.TopicOptions;
 import io.distsync.error.RejectedException;
-import io.distsync.version.Limits;
 import io.distsync.version.Version;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.NavigableMap;
-import java.util.SortedSet;
-import java.util.TreeSet;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -65,7 +60,8 @@ public final class TopicStore {
     private final ChangeLog log;
     private final RequestMemory requests = new RequestMemory();
 
-    private @Nullable SortedSet<StoredEntry> due;
+    // Created on first use, because most topics have neither leases nor fences.
+    private @Nullable LeaseIndex leases;
     private @Nullable Map<String, Version> fences;
 
     // The head, as numbers: a reference written on every commit into an old object would cost more than its parts.
@@ -112,7 +108,7 @@ public final class TopicStore {
 
     /** When the next entry is due, in milliseconds; {@link Long#MAX_VALUE} if none has a lease. */
     public long nextDueMillis() {
-        return due == null || due.isEmpty() ? Long.MAX_VALUE : due.first().deadlineMillis;
+        return leases == null ? Long.MAX_VALUE : leases.nextDeadlineMillis();
     }
 
     /** Whether nobody used the topic for as long as its options say, and nothing in it asks to be kept. */
@@ -163,7 +159,7 @@ public final class TopicStore {
         if (!failed.isEmpty()) {
             return new Conflict(head(), failed, select(commit.selection()));
         }
-        int effective = rehearse(commit.mutations());
+        int effective = MutationRules.countChanges(topic, commit.mutations(), table, revision);
         raiseFences(commit.checks());
         return apply(commit, effective, request);
     }
@@ -194,7 +190,7 @@ public final class TopicStore {
         if (entry == null || entry.lease == null || !entry.lease.id().equals(leaseId)) {
             return false;
         }
-        setLease(entry, entry.lease);
+        leases().set(entry, entry.lease, nowMillis);
         return true;
     }
 
@@ -203,7 +199,7 @@ public final class TopicStore {
         advanceClock(now);
         int expired = 0;
         while (expired < limit && isDue()) {
-            expire(dueSlots().first());
+            expire(leases().first());
             expired++;
         }
         return expired;
@@ -251,12 +247,12 @@ public final class TopicStore {
 
     private @Nullable FailedCheck failure(Check check) {
         if (check instanceof Check.VersionIs versionIs) {
-            StoredEntry entry = entry(versionIs.key());
+            StoredEntry entry = table.get(versionIs.key());
             Version actual = entry == null ? Version.ABSENT : entry.version();
             return actual.equals(versionIs.version()) ? null : failed(check, entry);
         }
         if (check instanceof Check.Exists exists) {
-            StoredEntry entry = entry(exists.key());
+            StoredEntry entry = table.get(exists.key());
             return entry != null ? null : failed(check, null);
         }
         Check.Fence fence = (Check.Fence) check;
@@ -278,49 +274,6 @@ public final class TopicStore {
     }
 
     // --- mutations --------------------------------------------------------------------------------------------------
-
-    /**
-     * Counts the mutations that will have an effect, and finds additions that would fail, before anything is changed: a
-     * commit is all or nothing, and each change tells how many its commit has.
-     */
-    private int rehearse(List<Mutation> mutations) {
-        if (!hasDeleteOrAdd(mutations)) {
-            return mutations.size();
-        }
-        Map<String, @Nullable Payload> written = new HashMap<>();
-        int effective = 0;
-        for (Mutation mutation : mutations) {
-            if (mutation instanceof Mutation.Put put) {
-                written.put(put.key(), put.payload());
-            } else if (mutation instanceof Mutation.PutSequential put) {
-                written.put(put.key(revision + effective + 1), put.payload());
-            } else if (mutation instanceof Mutation.Add add) {
-                written.put(add.key(), sum(add, rehearsed(add.key(), written)));
-            } else {
-                String key = ((Mutation.Delete) mutation).key();
-                if (rehearsed(key, written) == null) {
-                    continue;
-                }
-                written.put(key, null);
-            }
-            effective++;
-        }
-        return effective;
-    }
-
-    private static boolean hasDeleteOrAdd(List<Mutation> mutations) {
-        for (int i = 0; i < mutations.size(); i++) {
-            Mutation mutation = mutations.get(i);
-            if (mutation instanceof Mutation.Delete || mutation instanceof Mutation.Add) {
-                return true;
-            }
-        }
-        return false;
-    }
-
-    private @Nullable Payload rehearsed(String key, Map<String, @Nullable Payload> written) {
-        return written.containsKey(key) ? written.get(key) : payload(entry(key));
-    }
 
     private Committed apply(Commit commit, int effective, int request) {
         if (effective == 0) {
@@ -358,10 +311,10 @@ public final class TopicStore {
             return write(key, put.payload(), put.lease(), request, index, count, headers);
         }
         if (mutation instanceof Mutation.Add add) {
-            Payload sum = sum(add, payload(entry(add.key())));
+            Payload sum = MutationRules.sum(topic, add, table.payload(add.key()));
             return write(add.key(), sum, add.lease(), request, index, count, headers);
         }
-        StoredEntry entry = entry(((Mutation.Delete) mutation).key());
+        StoredEntry entry = table.get(((Mutation.Delete) mutation).key());
         return entry == null ? null : remove(entry, Cause.DELETE, request, index, count, headers);
     }
 
@@ -373,7 +326,7 @@ public final class TopicStore {
             int index,
             int count,
             Map<String, String> headers) {
-        StoredEntry entry = entry(key);
+        StoredEntry entry = table.get(key);
         Version previous = entry == null ? Version.ABSENT : entry.version();
         Change change = advanceHead(key, previous, payload, Cause.WRITE, request, index, count, headers);
         if (entry == null) {
@@ -383,7 +336,7 @@ public final class TopicStore {
             entry.written = change;
         }
         if (lease instanceof LeaseRule.Set set) {
-            setLease(entry, set);
+            leases().set(entry, set, nowMillis);
         } else if (lease instanceof LeaseRule.None) {
             clearLease(entry);
         }
@@ -413,30 +366,6 @@ public final class TopicStore {
         return new Change(version, previousLink, key, previous, payload, cause, request, index, count, headers);
     }
 
-    private Payload sum(Mutation.Add add, @Nullable Payload current) {
-        long sum;
-        try {
-            sum = Math.addExact(current == null ? 0 : current.integer(), add.delta());
-        } catch (NumberFormatException e) {
-            throw new RejectedException("entry '" + add.key() + "' of topic '" + topic + "' holds no decimal integer");
-        } catch (ArithmeticException e) {
-            throw new RejectedException(outOfRange(add));
-        }
-        if (sum > Limits.MAX_INTEGER || sum < -Limits.MAX_INTEGER) {
-            throw new RejectedException(outOfRange(add));
-        }
-        return Payload.ofInteger(sum);
-    }
-
-    private String outOfRange(Mutation.Add add) {
-        return "adding " + add.delta() + " to entry '" + add.key() + "' of topic '" + topic
-                + "' would leave the range of ±" + Limits.MAX_INTEGER;
-    }
-
-    private static @Nullable Payload payload(@Nullable StoredEntry entry) {
-        return entry == null ? null : entry.payload();
-    }
-
     // --- log --------------------------------------------------------------------------------------------------------
 
     private void append(List<@Nullable Change> outcomes, long digest) {
@@ -455,30 +384,19 @@ public final class TopicStore {
     // --- leases -----------------------------------------------------------------------------------------------------
 
     private boolean isDue() {
-        return due != null && !due.isEmpty() && due.first().deadlineMillis <= nowMillis;
+        return leases != null && leases.hasDue(nowMillis);
     }
 
-    private SortedSet<StoredEntry> dueSlots() {
-        SortedSet<StoredEntry> existing = due;
-        if (existing == null) {
-            existing = new TreeSet<>(StoredEntry.BY_DEADLINE);
-            due = existing;
+    private LeaseIndex leases() {
+        if (leases == null) {
+            leases = new LeaseIndex();
         }
-        return existing;
-    }
-
-    private void setLease(StoredEntry entry, LeaseRule.Set lease) {
-        clearLease(entry);
-        entry.lease = lease;
-        entry.deadlineMillis = nowMillis + lease.ttlMillis();
-        dueSlots().add(entry);
+        return leases;
     }
 
     private void clearLease(StoredEntry entry) {
-        if (entry.lease != null) {
-            dueSlots().remove(entry);
-            entry.lease = null;
-            entry.deadlineMillis = Long.MAX_VALUE;
+        if (leases != null) {
+            leases.remove(entry);
         }
     }
 
@@ -508,16 +426,12 @@ public final class TopicStore {
 
     /** The slot of a key, after expiring it if it is due. */
     private @Nullable StoredEntry findUnexpired(String key) {
-        StoredEntry entry = entry(key);
+        StoredEntry entry = table.get(key);
         if (entry != null && entry.deadlineMillis <= nowMillis) {
             expire(entry);
             return null;
         }
         return entry;
-    }
-
-    private @Nullable StoredEntry entry(String key) {
-        return table.get(key);
     }
 
     // --- selections -------------------------------------------------------------------------------------------------
@@ -543,10 +457,7 @@ public final class TopicStore {
         List<Entry> entries = new ArrayList<>(Math.min(range.limit(), 16));
         List<StoredEntry> expired = new ArrayList<>();
         boolean more = false;
-        for (StoredEntry entry : candidates(range)) {
-            if (!entry.key.startsWith(range.prefix())) {
-                break;
-            }
+        for (StoredEntry entry : KeyRange.select(table.all(), range)) {
             if (entry.deadlineMillis <= nowMillis) {
                 expired.add(entry);
             } else if (entries.size() == range.limit()) {
@@ -558,33 +469,5 @@ public final class TopicStore {
         }
         expired.forEach(this::expire);
         return new Page(head(), entries, more);
-    }
-
-    /** The slots in the order of the range, beginning where the range begins and going on beyond its end. */
-    private Collection<StoredEntry> candidates(Selection.Range range) {
-        String prefix = range.prefix();
-        String after = range.after();
-        if (range.order() == Selection.Order.ASCENDING) {
-            return after != null && after.compareTo(prefix) >= 0
-                    ? table.all().tailMap(after, false).values()
-                    : table.all().tailMap(prefix, true).values();
-        }
-        String end = successor(prefix);
-        if (after != null && (end == null || after.compareTo(end) < 0)) {
-            return table.all().headMap(after, false).descendingMap().values();
-        }
-        NavigableMap<String, StoredEntry> below =
-                end == null ? table.all() : table.all().headMap(end, false);
-        return below.descendingMap().values();
-    }
-
-    /** The least string greater than everything with the prefix, or {@code null} if there is none. */
-    private static @Nullable String successor(String prefix) {
-        for (int i = prefix.length() - 1; i >= 0; i--) {
-            if (prefix.charAt(i) != Character.MAX_VALUE) {
-                return prefix.substring(0, i) + (char) (prefix.charAt(i) + 1);
-            }
-        }
-        return null;
     }
 }

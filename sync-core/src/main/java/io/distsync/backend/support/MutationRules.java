@@ -1,0 +1,88 @@
+package io.distsync.backend.support;
+
+import io.distsync.backend.Mutation;
+import io.distsync.backend.Payload;
+import io.distsync.error.RejectedException;
+import io.distsync.version.Limits;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/** Computes the effects of mutations without applying them. */
+final class MutationRules {
+
+    private MutationRules() {}
+
+    /**
+     * Returns how many mutations will cause a change. The store needs this dry run because a commit is atomic, and because
+     * each change carries the size of its commit.
+     *
+     * @param revision the revision before the commit
+     * @throws RejectedException if an addition would fail
+     */
+    static int countChanges(String topic, List<Mutation> mutations, EntryTable table, long revision) {
+        if (!hasDeleteOrAdd(mutations)) {
+            return mutations.size();
+        }
+        Map<String, @Nullable Payload> written = new HashMap<>();
+        int effective = 0;
+        for (Mutation mutation : mutations) {
+            if (mutation instanceof Mutation.Put put) {
+                written.put(put.key(), put.payload());
+            } else if (mutation instanceof Mutation.PutSequential put) {
+                written.put(put.key(revision + effective + 1), put.payload());
+            } else if (mutation instanceof Mutation.Add add) {
+                written.put(add.key(), sum(topic, add, currentPayload(table, add.key(), written)));
+            } else {
+                String key = ((Mutation.Delete) mutation).key();
+                if (currentPayload(table, key, written) == null) {
+                    continue;
+                }
+                written.put(key, null);
+            }
+            effective++;
+        }
+        return effective;
+    }
+
+    private static boolean hasDeleteOrAdd(List<Mutation> mutations) {
+        for (int i = 0; i < mutations.size(); i++) {
+            Mutation mutation = mutations.get(i);
+            if (mutation instanceof Mutation.Delete || mutation instanceof Mutation.Add) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private static @Nullable Payload currentPayload(
+            EntryTable table, String key, Map<String, @Nullable Payload> written) {
+        return written.containsKey(key) ? written.get(key) : table.payload(key);
+    }
+
+    /**
+     * Returns the result of an addition. An absent entry counts as 0.
+     *
+     * @throws RejectedException if the entry is not an integer or the sum is out of range
+     */
+    static Payload sum(String topic, Mutation.Add add, @Nullable Payload current) {
+        long sum;
+        try {
+            sum = Math.addExact(current == null ? 0 : current.integer(), add.delta());
+        } catch (NumberFormatException e) {
+            throw new RejectedException("entry '" + add.key() + "' of topic '" + topic + "' holds no decimal integer");
+        } catch (ArithmeticException e) {
+            throw new RejectedException(outOfRange(topic, add));
+        }
+        if (sum > Limits.MAX_INTEGER || sum < -Limits.MAX_INTEGER) {
+            throw new RejectedException(outOfRange(topic, add));
+        }
+        return Payload.ofInteger(sum);
+    }
+
+    private static String outOfRange(String topic, Mutation.Add add) {
+        return "adding " + add.delta() + " to entry '" + add.key() + "' of topic '" + topic
+                + "' would leave the range of ±" + Limits.MAX_INTEGER;
+    }
+}
