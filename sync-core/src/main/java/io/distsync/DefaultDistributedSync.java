@@ -75,19 +75,21 @@ final class DefaultDistributedSync<T> implements DistributedSync<T>, ListenerHol
         requireOpen();
         String name = callbacks.name();
         if (delivery == Delivery.EVERY) {
-            return register(replica.addReader(
-                    seam -> new EveryListener<>(replica, seam, callbacks, topic.givenName(), name, context)));
+            return register(replica.listeners()
+                    .addReader(start -> new EveryListener<>(
+                            replica.listeners(), start, callbacks, topic.givenName(), name, context)));
         }
-        return register(replica.addWatcher(
-                seen -> new LatestListener<>(replica, seen, callbacks, topic.givenName(), name, context)));
+        return register(replica.listeners()
+                .addWatcher(seen ->
+                        new LatestListener<>(replica.listeners(), seen, callbacks, topic.givenName(), name, context)));
     }
 
     @Override
     public Flow.Publisher<Versioned<T>> publisher() {
         return subscriber -> {
             Objects.requireNonNull(subscriber, "subscriber");
-            StatePublisher<T> publisher =
-                    replica.addReader(seam -> new StatePublisher<>(replica, seam, subscriber, this::end, context));
+            StatePublisher<T> publisher = replica.listeners()
+                    .addReader(start -> new StatePublisher<>(replica, start, subscriber, this::end, context));
             tasks.add(publisher);
             if (publisher.isClosed()) {
                 tasks.remove(publisher); // the subscriber has cancelled already
@@ -113,7 +115,7 @@ final class DefaultDistributedSync<T> implements DistributedSync<T>, ListenerHol
     private void end(SerialTask task) {
         tasks.remove(task);
         task.close(); // it reads from the replica until then
-        replica.remove(task);
+        replica.listeners().remove(task);
     }
 
     @Override

@@ -53,7 +53,7 @@ final class DefaultMapReplica<V> implements MapReplica<V>, ListenerHolder {
         if (closedSince != null) {
             throw new ServiceClosedException("the replica is closed");
         }
-        MapListenerTask<V> task = replica.addMapListener(listener);
+        MapListenerTask<V> task = replica.listeners().addMapListener(listener);
         tasks.add(task);
         if (closedSince != null) {
             end(task);
@@ -64,7 +64,7 @@ final class DefaultMapReplica<V> implements MapReplica<V>, ListenerHolder {
     private void end(MapListenerTask<V> task) {
         tasks.remove(task);
         task.close(); // it reads from the replica until then
-        replica.remove(task);
+        replica.listeners().remove(task);
     }
 
     @Override

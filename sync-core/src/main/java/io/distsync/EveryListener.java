@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 /** Tells a listener every change, from its own position in the stream. */
 final class EveryListener<T> extends ListenerTask {
 
-    private final Replica<T> replica;
+    private final ListenerHub<T> hub;
     private final SyncListenerCallbacks<T> callbacks;
     private final Broadcast.Cursor<Object> cursor;
 
@@ -16,17 +16,17 @@ final class EveryListener<T> extends ListenerTask {
     private Version told;
 
     EveryListener(
-            Replica<T> replica,
-            Replica.Seam<T> seam,
+            ListenerHub<T> hub,
+            ListenerHub.Start<T> start,
             SyncListenerCallbacks<T> callbacks,
             String topic,
             String name,
             ServiceContext context) {
         super(topic, name, context);
-        this.replica = replica;
+        this.hub = hub;
         this.callbacks = callbacks;
-        this.cursor = seam.cursor();
-        this.first = seam.state().present() ? seam.state() : null;
+        this.cursor = start.cursor();
+        this.first = start.state().present() ? start.state() : null;
         this.told = Version.ABSENT;
     }
 
@@ -36,7 +36,7 @@ final class EveryListener<T> extends ListenerTask {
     }
 
     @Override
-    @SuppressWarnings("unchecked") // the stream of a Replica<T> holds Versioned<T>, Told, Reset and Failure
+    @SuppressWarnings("unchecked") // all items of a ListenerHub<T> have the type argument T
     boolean step() {
         Versioned<T> initial = first;
         if (initial != null) {
@@ -49,16 +49,16 @@ final class EveryListener<T> extends ListenerTask {
         }
         Object item = cursor.next();
         if (item == null) {
-            Versioned<T> current = replica.rejoin(cursor);
-            reset(current.version(), current);
+            Versioned<T> current = hub.skipStates(cursor);
+            reset(current.version(), current, ResetCause.OVERFLOW);
         } else if (item instanceof Versioned<?> versioned) {
             tell((Versioned<T>) versioned, Map.of());
-        } else if (item instanceof Replica.Told<?> traced) {
+        } else if (item instanceof ListenerHub.Traced<?> traced) {
             tell((Versioned<T>) traced.state(), traced.headers());
-        } else if (item instanceof Replica.Reset<?> reset) {
-            reset(reset.to(), (Versioned<T>) reset.state());
+        } else if (item instanceof ListenerHub.Reset<?> reset) {
+            reset(reset.to(), (Versioned<T>) reset.state(), ResetCause.HISTORY_GONE);
         } else {
-            report(((Replica.Failure) item).reason());
+            report(((ListenerHub.Failure) item).reason());
         }
         return true;
     }
@@ -68,10 +68,10 @@ final class EveryListener<T> extends ListenerTask {
         deliver(headers, () -> callbacks.onChange(state));
     }
 
-    private void reset(Version to, Versioned<T> current) {
+    private void reset(Version to, Versioned<T> current, ResetCause cause) {
         Version from = told;
         told = current.version();
-        countReset();
+        recordReset(from, to, cause);
         deliver(Map.of(), () -> callbacks.onReset(from, to, current));
     }
 

@@ -5,7 +5,7 @@ import io.distsync.version.Version;
 /** Tells a listener the newest state whenever it is ready for one. */
 final class LatestListener<T> extends ListenerTask {
 
-    private final Replica<T> replica;
+    private final ListenerHub<T> hub;
     private final SyncListenerCallbacks<T> callbacks;
 
     // The running thread's.
@@ -13,14 +13,14 @@ final class LatestListener<T> extends ListenerTask {
     private long errorsTold;
 
     LatestListener(
-            Replica<T> replica,
-            Replica.Latest<T> seen,
+            ListenerHub<T> hub,
+            ListenerHub.Latest<T> seen,
             SyncListenerCallbacks<T> callbacks,
             String topic,
             String name,
             ServiceContext context) {
         super(topic, name, context);
-        this.replica = replica;
+        this.hub = hub;
         this.callbacks = callbacks;
         this.told = seen.state().present() ? Version.ABSENT : seen.state().version();
         this.errorsTold = seen.failures();
@@ -28,13 +28,13 @@ final class LatestListener<T> extends ListenerTask {
 
     @Override
     boolean hasWork() {
-        Replica.Latest<T> latest = replica.latest();
+        ListenerHub.Latest<T> latest = hub.latest();
         return !latest.state().version().equals(told) || latest.failures() != errorsTold;
     }
 
     @Override
     boolean step() {
-        Replica.Latest<T> latest = replica.latest();
+        ListenerHub.Latest<T> latest = hub.latest();
         Throwable failure = latest.failure();
         if (latest.failures() != errorsTold) {
             errorsTold = latest.failures();

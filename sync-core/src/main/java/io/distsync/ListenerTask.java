@@ -1,6 +1,7 @@
 package io.distsync;
 
 import io.distsync.log.LogEvent;
+import io.distsync.version.Version;
 import java.util.Map;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -63,7 +64,14 @@ abstract class ListenerTask extends SerialTask {
         }
     }
 
-    final void countReset() {
+    final void recordReset(Version from, Version to, ResetCause cause) {
+        log.debug(
+                "Topic '{}': listener {} is reset from {} to {} because {}",
+                topic,
+                name,
+                from,
+                to,
+                cause.description());
         resets++;
         metrics.reset(topic);
     }

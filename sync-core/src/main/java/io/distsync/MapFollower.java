@@ -77,7 +77,7 @@ final class MapFollower<V> implements ChangeListener, Subscription, ListenerHold
         MapItem<V> skipped;
         synchronized (this) {
             cursor.skip();
-            skipped = new MapItem.Skipped<>(told, position);
+            skipped = new MapItem.Reset<>(told, position, ResetCause.OVERFLOW);
             if (scope instanceof Scope.Log) {
                 return List.of(skipped);
             }
@@ -135,7 +135,7 @@ final class MapFollower<V> implements ChangeListener, Subscription, ListenerHold
     @Override
     public synchronized void onReset(Version from, Version to) {
         beginLoading();
-        items.publish(new MapItem.Skipped<>(from, to));
+        items.publish(new MapItem.Reset<>(from, to, ResetCause.HISTORY_GONE));
     }
 
     @Override

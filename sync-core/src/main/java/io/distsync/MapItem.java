@@ -57,7 +57,7 @@ sealed interface MapItem<V> {
         }
     }
 
-    record Skipped<V>(Version from, Version to) implements MapItem<V> {}
+    record Reset<V>(Version from, Version to, ResetCause cause) implements MapItem<V> {}
 
     record State<V>(FeedState state) implements MapItem<V> {}
 

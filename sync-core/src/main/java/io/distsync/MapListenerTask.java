@@ -75,8 +75,8 @@ final class MapListenerTask<V> extends ListenerTask {
             told = snapshot.head();
             // A copy, because other listeners share the snapshot, and one of them may sort its list.
             deliver(Map.of(), () -> listener.onSnapshot(new ArrayList<>(snapshot.entries()), snapshot.head()));
-        } else if (item instanceof MapItem.Skipped<V> skipped) {
-            countReset();
+        } else if (item instanceof MapItem.Reset<V> skipped) {
+            recordReset(skipped.from(), skipped.to(), skipped.cause());
             deliver(Map.of(), () -> listener.onReset(skipped.from(), skipped.to()));
         } else if (item instanceof MapItem.State<V> state) {
             deliver(Map.of(), () -> listener.onState(state.state()));

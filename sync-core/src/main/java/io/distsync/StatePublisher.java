@@ -32,15 +32,15 @@ final class StatePublisher<T> extends SerialTask implements Flow.Subscription {
 
     StatePublisher(
             Replica<T> replica,
-            Replica.Seam<T> seam,
+            ListenerHub.Start<T> start,
             Flow.Subscriber<? super Versioned<T>> subscriber,
             Consumer<SerialTask> ended,
             ServiceContext context) {
         super(context.dispatcher(), context.shutdownGrace());
         this.replica = replica;
         this.subscriber = Objects.requireNonNull(subscriber, "subscriber");
-        this.cursor = seam.cursor();
-        this.first = seam.state().present() ? seam.state() : null;
+        this.cursor = start.cursor();
+        this.first = start.state().present() ? start.state() : null;
         this.ended = ended;
     }
 
@@ -103,7 +103,7 @@ final class StatePublisher<T> extends SerialTask implements Flow.Subscription {
         return false;
     }
 
-    @SuppressWarnings("unchecked") // the stream of a Replica<T> holds Versioned<T>, Told, Reset and Failure
+    @SuppressWarnings("unchecked") // all items of a ListenerHub<T> have the type argument T
     private void next() {
         Versioned<T> initial = first;
         Object item = initial;
@@ -111,14 +111,14 @@ final class StatePublisher<T> extends SerialTask implements Flow.Subscription {
             item = cursor.next();
         }
         first = null;
-        if (item instanceof Replica.Told<?> traced) {
+        if (item instanceof ListenerHub.Traced<?> traced) {
             item = traced.state();
         }
         if (item instanceof Versioned<?> versioned) {
             told = versioned.version();
             demand.updateAndGet(n -> n == Long.MAX_VALUE ? n : n - 1);
             subscriber.onNext((Versioned<T>) versioned);
-        } else if (item instanceof Replica.Failure failure) {
+        } else if (item instanceof ListenerHub.Failure failure) {
             end();
             subscriber.onError(failure.reason());
         } else {

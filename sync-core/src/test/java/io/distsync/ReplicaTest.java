@@ -92,7 +92,7 @@ class ReplicaTest {
     @Test
     void undecodableEntryDoesNotKeepListenersFromTheSingleState() {
         Recorder<Counter> listener = new Recorder<>();
-        replica.addReader(seam -> new EveryListener<>(replica, seam, listener, "replica", "listener", context));
+        replica.listeners().addReader(start -> new EveryListener<>(replica.listeners(), start, listener, "replica", "listener", context));
         replica.onSnapshot(page(2, entry("", 1, counter(1)), entry("a", 2, GARBAGE)));
         Nodes.eventually(() -> assertThat(listener.values()).containsExactly(Counter.of(1)));
     }
@@ -100,7 +100,7 @@ class ReplicaTest {
     @Test
     void undecodableEntryOfASnapshotIsReportedToListenersOfTheMap() {
         MapRecorder<Counter> listener = new MapRecorder<>();
-        replica.addMapListener(listener);
+        replica.listeners().addMapListener(listener);
         replica.onSnapshot(page(2, entry("a", 1, counter(1)), entry("b", 2, GARBAGE)));
         Nodes.eventually(() -> assertThat(listener.entries()).containsOnlyKeys("a"));
         assertThat(listener.errors()).hasSize(1);
