@@ -79,8 +79,12 @@ final class Dispatcher implements Executor {
         try {
             task.run();
         } catch (Throwable e) {
-            LogEvent.DISPATCHER_FAILED.on(log).setCause(e).log("a task of the dispatcher failed");
+            logFailure(e);
         }
+    }
+
+    static void logFailure(Throwable cause) {
+        LogEvent.DISPATCHER_FAILED.on(log).setCause(cause).log("A task of the dispatcher failed");
     }
 
     private void watch() {

@@ -31,11 +31,6 @@ final class EveryListener<T> extends ListenerTask {
     }
 
     @Override
-    boolean hasWork() {
-        return cursor.hasNext();
-    }
-
-    @Override
     @SuppressWarnings("unchecked") // all items of a ListenerHub<T> have the type argument T
     boolean step() {
         Versioned<T> initial = first;

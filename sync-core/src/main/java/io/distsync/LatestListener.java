@@ -27,12 +27,6 @@ final class LatestListener<T> extends ListenerTask {
     }
 
     @Override
-    boolean hasWork() {
-        ListenerHub.Latest<T> latest = hub.latest();
-        return !latest.state().version().equals(told) || latest.failures() != errorsTold;
-    }
-
-    @Override
     boolean step() {
         ListenerHub.Latest<T> latest = hub.latest();
         Throwable failure = latest.failure();
@@ -58,7 +52,8 @@ final class LatestListener<T> extends ListenerTask {
 
     @Override
     long lag() {
-        return hasWork() ? 1 : 0;
+        ListenerHub.Latest<T> latest = hub.latest();
+        return latest.state().version().equals(told) && latest.failures() == errorsTold ? 0 : 1;
     }
 
     @Override

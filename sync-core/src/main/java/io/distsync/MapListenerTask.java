@@ -45,11 +45,6 @@ final class MapListenerTask<V> extends ListenerTask {
     }
 
     @Override
-    boolean hasWork() {
-        return !first.isEmpty() || cursor.hasNext();
-    }
-
-    @Override
     boolean step() {
         MapItem<V> item = first.poll();
         if (item == null) {

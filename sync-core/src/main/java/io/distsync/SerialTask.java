@@ -1,86 +1,82 @@
 package io.distsync;
 
 import io.distsync.backend.Subscription;
+import io.distsync.concurrent.Mailbox;
 import io.distsync.log.LogEvent;
-import java.lang.invoke.MethodHandles;
-import java.lang.invoke.VarHandle;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.ReentrantLock;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Work that is done in steps, one at a time, on the dispatcher, whenever somebody says there is some. */
-abstract class SerialTask implements Runnable, Subscription {
+/** A task that runs on the dispatcher, one step at a time, from a {@link #wake()} until no work is left. */
+abstract class SerialTask implements Subscription {
 
     /*
-     * Threads. `scheduled` is set by whoever finds work and cleared by the running thread when a step finds none; after
-     * clearing it the running thread looks once more, so no work is left behind. At most one thread runs the task at a
-     * time, because only the one that sets `scheduled` hands it to the dispatcher. `running` is held around the steps, so
-     * that close() can wait for the callback in progress; being reentrant, it lets a callback close its own task.
+     * Threads. The mailbox runs one turn at a time. `awake` only coalesces wake-ups, so a busy task costs the publisher one
+     * volatile read. A turn holds `running`, so that close() can wait for the current callback. The lock is reentrant, so a
+     * callback can close its own task.
      */
 
     private static final Logger log = LoggerFactory.getLogger(SerialTask.class);
-    private static final VarHandle SCHEDULED;
 
-    static {
-        try {
-            SCHEDULED = MethodHandles.lookup().findVarHandle(SerialTask.class, "scheduled", boolean.class);
-        } catch (ReflectiveOperationException e) {
-            throw new ExceptionInInitializerError(e);
-        }
-    }
-
-    /** Steps after which the task goes to the end of the dispatcher's queue, so that others get their turn. */
-    private static final int TURN = 256;
+    /** After this number of steps, the task yields to the other tasks in the dispatcher's queue. */
+    private static final int STEPS_PER_TURN = 256;
 
     private final Dispatcher dispatcher;
     private final Duration closeTimeout;
+    private final Mailbox mailbox;
+    private final Runnable turn = this::runTurn;
+    private final AtomicBoolean awake = new AtomicBoolean();
     private final ReentrantLock running = new ReentrantLock();
-
-    @SuppressWarnings("UnusedVariable") // by VarHandle
-    private boolean scheduled;
-
     private volatile boolean closed;
 
     SerialTask(Dispatcher dispatcher, Duration closeTimeout) {
         this.dispatcher = dispatcher;
         this.closeTimeout = closeTimeout;
+        this.mailbox = Mailbox.on(dispatcher, this::onStepFailure);
     }
 
-    /** Does one piece of work; false if there is none. Must not throw. */
+    /** Performs one unit of work. Returns false if there is none. An exception ends the task. */
     abstract boolean step();
-
-    /** Whether {@link #step} would find work. */
-    abstract boolean hasWork();
 
     final boolean isClosed() {
         return closed;
     }
 
-    /** Says that there may be work. Cheap if the task already knows. */
+    /** Signals that work may be available. */
     final void wake() {
-        if (!(boolean) SCHEDULED.getVolatile(this) && SCHEDULED.compareAndSet(this, false, true)) {
-            dispatcher.execute(this);
+        if (!awake.get() && awake.compareAndSet(false, true)) {
+            mailbox.post(turn);
         }
     }
 
-    @Override
-    public final void run() {
+    private void runTurn() {
         running.lock();
         try {
-            for (int i = 0; i < TURN; i++) {
-                if (closed || !step()) {
-                    SCHEDULED.setVolatile(this, false);
-                    if (closed || !hasWork() || !SCHEDULED.compareAndSet(this, false, true)) {
-                        return;
+            for (int i = 0; i < STEPS_PER_TURN; i++) {
+                if (!stepIfOpen()) {
+                    awake.set(false);
+                    if (stepIfOpen()) { // the flag may have suppressed the wake-up for this work
+                        wake();
                     }
+                    return;
                 }
             }
         } finally {
             running.unlock();
         }
-        dispatcher.execute(this);
+        dispatcher.execute(() -> mailbox.post(turn));
+    }
+
+    private boolean stepIfOpen() {
+        return !closed && step();
+    }
+
+    private void onStepFailure(Throwable cause) {
+        closed = true;
+        Dispatcher.logFailure(cause);
     }
 
     @Override
@@ -92,7 +88,7 @@ abstract class SerialTask implements Runnable, Subscription {
             } else {
                 LogEvent.LISTENER_OUTLASTED_CLOSE
                         .on(log)
-                        .log("a callback was still running {} after its subscription was closed", closeTimeout);
+                        .log("A callback was still running {} after its subscription was closed", closeTimeout);
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();

@@ -67,15 +67,6 @@ final class StatePublisher<T> extends SerialTask implements Flow.Subscription {
     }
 
     @Override
-    boolean hasWork() {
-        return !subscribed
-                || cancelled
-                || violation != null
-                || completing
-                || (demand.get() > 0 && (first != null || cursor.hasNext()));
-    }
-
-    @Override
     boolean step() {
         if (!subscribed) {
             subscribed = true;

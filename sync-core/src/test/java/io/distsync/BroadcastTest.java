@@ -127,11 +127,6 @@ class BroadcastTest {
         boolean step() {
             return false;
         }
-
-        @Override
-        boolean hasWork() {
-            return false;
-        }
     }
 
     /** A task whose position is moved by the test. */
