@@ -2,6 +2,10 @@ package io.distsync;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
 import io.distsync.ServiceContext.Settings;
 import io.distsync.backend.Change;
 import io.distsync.backend.Entry;
@@ -16,8 +20,11 @@ import io.distsync.time.TimeSource;
 import io.distsync.version.Version;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.slf4j.LoggerFactory;
 
 /** A view whose feed brings values that cannot be decoded, in a history that was lost or rewound. */
 class ReplicaTest {
@@ -92,7 +99,9 @@ class ReplicaTest {
     @Test
     void undecodableEntryDoesNotKeepListenersFromTheSingleState() {
         Recorder<Counter> listener = new Recorder<>();
-        replica.listeners().addReader(start -> new EveryListener<>(replica.listeners(), start, listener, "replica", "listener", context));
+        replica.listeners()
+                .addReader(start ->
+                        new EveryListener<>(replica.listeners(), start, listener, "replica", "listener", context));
         replica.onSnapshot(page(2, entry("", 1, counter(1)), entry("a", 2, GARBAGE)));
         Nodes.eventually(() -> assertThat(listener.values()).containsExactly(Counter.of(1)));
     }
@@ -104,6 +113,40 @@ class ReplicaTest {
         replica.onSnapshot(page(2, entry("a", 1, counter(1)), entry("b", 2, GARBAGE)));
         Nodes.eventually(() -> assertThat(listener.entries()).containsOnlyKeys("a"));
         assertThat(listener.errors()).hasSize(1);
+    }
+
+    @Test
+    void eachResetIsLoggedWithItsCause() {
+        Logger log = (Logger) LoggerFactory.getLogger(ListenerTask.class);
+        ListAppender<ILoggingEvent> logged = new ListAppender<>();
+        Level level = log.getLevel();
+        logged.start();
+        log.addAppender(logged);
+        log.setLevel(Level.DEBUG);
+        try {
+            List<Version> received = new CopyOnWriteArrayList<>();
+            ListenerHub<Counter> hub = replica.listeners();
+            hub.addReader(start -> new EveryListener<>(
+                    hub, start, state -> received.add(state.version()), "replica", "slow", context));
+
+            // The states of one call are published together, so they overflow the buffer of any listener.
+            replica.onChanges(LongStream.rangeClosed(1, 300)
+                    .mapToObj(i -> change("", i, counter(i)))
+                    .toList());
+            Nodes.eventually(() -> assertThat(received).containsExactly(version(300)));
+            replica.onReset(version(300), version(900));
+            replica.onSnapshot(page(900, entry("", 300, counter(300))));
+            Nodes.eventually(() -> assertThat(received).containsExactly(version(300), version(300)));
+
+            assertThat(logged.list)
+                    .extracting(ILoggingEvent::getFormattedMessage)
+                    .satisfiesExactly(
+                            line -> assertThat(line).contains("listener slow is reset", "listener buffer"),
+                            line -> assertThat(line).contains("listener slow is reset", "trimmed, lost or rewound"));
+        } finally {
+            log.setLevel(level);
+            log.detachAppender(logged);
+        }
     }
 
     private Payload counter(long value) {
