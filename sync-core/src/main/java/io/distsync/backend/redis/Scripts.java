@@ -13,6 +13,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.UnaryOperator;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -62,6 +63,8 @@ final class Scripts {
     private static final String HEX =
             IntStream.range(0, 256).mapToObj("%02x"::formatted).collect(Collectors.joining());
 
+    private static final Pattern INCLUDE = Pattern.compile("(?m)^ *-- @include (\\S+)$");
+
     private final Map<Kind, String> texts = new EnumMap<>(Kind.class);
 
     /**
@@ -75,9 +78,10 @@ final class Scripts {
     Scripts(String prefix, String channel, boolean sharded, boolean broadcast, UnaryOperator<String> seam) {
         Pattern foreign = Pattern.compile("(?m)^.* -- @" + (broadcast ? "channel" : "broadcast") + "\n");
         String shared = load("topic.lua");
+        String sections = load("common.lua");
         for (Kind kind : Kind.values()) {
-            String text = foreign.matcher((STAND_ALONE.contains(kind) ? "" : shared) + load(kind.resource()))
-                    .replaceAll("");
+            String source = (STAND_ALONE.contains(kind) ? "" : shared) + load(kind.resource());
+            String text = foreign.matcher(expandIncludes(source, sections)).replaceAll("");
             texts.put(
                     kind,
                     seam.apply(text.replace("@prefix@", prefix)
@@ -106,6 +110,22 @@ final class Scripts {
             scripts.put(kind, new Script(own, HexFormat.of().formatHex(hash)));
         });
         return scripts;
+    }
+
+    /** Replaces each include line with the named section, which may include other sections. */
+    static String expandIncludes(String source, String sections) {
+        return INCLUDE.matcher(source)
+                .replaceAll(include ->
+                        Matcher.quoteReplacement(expandIncludes(section(include.group(1), sections), sections)));
+    }
+
+    private static String section(String name, String sections) {
+        Matcher section = Pattern.compile("(?s)-- @section " + name + "\\R(.*?)\\R-- @end")
+                .matcher(sections);
+        if (!section.find()) {
+            throw new IllegalStateException("common.lua has no section '" + name + "'");
+        }
+        return section.group(1);
     }
 
     static String load(String name) {

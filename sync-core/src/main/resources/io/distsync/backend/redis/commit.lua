@@ -18,7 +18,7 @@ local PRESENT = string.rep('-', 65)
 local sub = string.sub
 
 local requested, digest = ARGV[2], ARGV[3]
-local knownEpoch, knownRevision = tonumber(ARGV[4]), tonumber(ARGV[5])
+local knownEpoch = tonumber(ARGV[4])
 S.known = knownEpoch
 S.retained, S.age, S.payloads = tonumber(ARGV[6]), tonumber(ARGV[7]), ARGV[8] == '1'
 
@@ -98,7 +98,9 @@ if S.revision > 0 and redis.call('EXISTS', S.young, S.old) < (S.generation > 0 a
   redis.call('UNLINK', S.young, S.old)
   S.horizon, S.generation, S.infoChanged = S.stem .. text(S.revision), 0, true
 end
-if S.horizon ~= '0-0' and older(knownEpoch, knownRevision, parsed(S.horizon)) then
+local horizon = S.horizon
+-- @include horizon
+if tooOld then
   return finished({'O', S.top})
 end
 
@@ -251,7 +253,9 @@ if effective > 0 then
     redis.call('RENAME', S.young, S.old)
     S.generation, S.infoChanged = S.first - 1, true
   end
-  redis.call('HSET', S.young, '', PRESENT, requested, concat({text(S.epoch), text(S.first), reply[4], concat(sums, ','), digest}, ' '))
+  local epoch, first, effects, sumList = text(S.epoch), text(S.first), reply[4], concat(sums, ',')
+  -- @include receipt
+  redis.call('HSET', S.young, '', PRESENT, requested, receipt)
   trim()
 end
 if next(fences) then

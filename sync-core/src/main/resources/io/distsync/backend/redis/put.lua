@@ -32,36 +32,7 @@ local horizon, generation = match(stored[2], '^1 @pattern@ (%S+) (%d+) %d+ @patt
 if not horizon then
   return {'G'} -- another incarnation, leases, or idle times
 end
-local epoch, revision = match(head, '^(%d+)-(%d+)-%x+$')
-if not epoch then
-  return {'G'} -- not written by a script
-end
-local remembered = redis.pcall('HMGET', young, '', request)
-if not remembered[1] or remembered[2] then
-  return {'G'} -- what is remembered was lost, or has the request
-end
--- If nothing has happened since before its sender asked first, the older generation cannot have it.
-if generation ~= '0' and (ARGV[5] ~= revision or ARGV[4] ~= epoch) then
-  remembered = redis.pcall('HMGET', KEYS[4], '', request)
-  if not remembered[1] or remembered[2] then
-    return {'G'}
-  end
-end
-local retained = tonumber(ARGV[6])
-revision = tonumber(revision)
-if ARGV[4] ~= epoch and tonumber(ARGV[4]) > tonumber(epoch) then
-  return {'G'} -- the sender knew a newer history
-end
-if retained > 0 and revision + 1 - tonumber(generation) > retained then
-  return {'G'} -- the memory of requests is to be turned over
-end
-if horizon ~= '0-0' then
-  local e, r = match(horizon, '^(%d+)-(%d+)')
-  local knownEpoch, oldestEpoch = tonumber(ARGV[4]), tonumber(e)
-  if knownEpoch < oldestEpoch or (knownEpoch == oldestEpoch and tonumber(ARGV[5]) < tonumber(r)) then
-    return {'G'}
-  end
-end
+-- @include admit
 
 local nothing = '0-0-0000000000000000'
 local count, keys = #operations, tonumber(ARGV[9])
@@ -103,45 +74,23 @@ end
 
 local from = retained > 0 and revision + count - retained + 1 or 0 -- the first revision the log has to keep
 local trims = from > 1 and (revision + count) % 128 < count
-if trims then
-  local oldest = redis.call('XRANGE', stream, '-', '+', 'COUNT', 1)[1]
-  if not oldest or match(oldest[1], '^%d+') ~= epoch then
-    return {'G'} -- no log, or one that begins in a former epoch
-  end
-end
 
 local pieces = #ARGV - ARGV[8] + 1
-local before, value, behind = ARGV[pieces], ARGV[pieces + 1] or '', ARGV[pieces + 2] or ''
+local body1, body2, body3 = ARGV[pieces], ARGV[pieces + 1] or '', ARGV[pieces + 2] or ''
 if #ARGV > pieces + 2 then
-  before, value, behind = table.concat(ARGV, '', pieces), '', ''
+  body1, body2, body3 = table.concat(ARGV, '', pieces), '', ''
 end
 local clock = redis.call('TIME')
-local first = format('%d', revision + 1)
-local id = epoch .. '-' .. (count == 1 and first or format('%d', revision + count))
-local hash = sub(redis.sha1hex(head .. ' ' .. epoch .. '-' .. first .. ' ' .. request), 1, 14)
-local now = clock[1] .. format('%03d', clock[2] / 1000)
-local record = operations .. ' ' .. hash .. ' ' .. request .. ' ' .. now .. ' ' .. head .. ' '
-  .. (keys == 1 and reply[4] or table.concat(reply, ' ', 4)) .. '\n'
-  .. before .. value .. behind
-if type(redis.pcall('ZADD', KEYS[5], now, id .. ' ' .. ARGV[1])) ~= 'number' then -- @broadcast
-  return {'G'} -- @broadcast
-end -- @broadcast
-if type(redis.pcall('XADD', stream, 'NOMKSTREAM', id, 'c', record)) ~= 'string' then
-  return {'G'} -- no log, or one that is ahead
-end
-local hex, mark = '@hex@', '-' .. hash
-local version = id .. mark .. sub(hex, 2 * count - 1, 2 * count)
+local time = clock[1] .. format('%03d', clock[2] / 1000)
+local replaced = keys == 1 and reply[4] or table.concat(reply, ' ', 4)
+-- @include append
+
 for i = 10, 7 + 3 * keys, 3 do
   local key, place = ARGV[i], tonumber(ARGV[i + 1])
   local written = place == count and version
     or epoch .. '-' .. format('%d', revision + place) .. mark .. sub(hex, 2 * place - 1, 2 * place)
   redis.call('HSET', kv, 'head', version, 'v' .. key, written, 'p' .. key, ARGV[tonumber(ARGV[i + 2])])
 end
-redis.call('HSET', young, request, epoch .. ' ' .. first .. ' ' .. string.rep('1', count) .. '  ' .. ARGV[3])
-if trims then
-  redis.call('XTRIM', stream, 'MINID', '~', epoch .. '-' .. format('%d', from))
-end
-redis.pcall('@publish@', '@channel@{' .. ARGV[1] .. '}', #record > 65536 and version or record) -- @channel
-redis.pcall('@publish@', '@channel@{' .. ARGV[1] .. '}', version) -- @broadcast
+-- @include finish
 reply[2] = version
 return reply

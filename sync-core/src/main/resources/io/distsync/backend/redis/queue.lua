@@ -47,36 +47,7 @@ local horizon, generation, grace, longest, idle =
 if idle ~= ARGV[7] then
   return {'G'} -- another incarnation, or idle times
 end
-local epoch, revision = match(head, '^(%d+)-(%d+)-%x+$')
-if not epoch then
-  return {'G'} -- not written by a script
-end
-local remembered = redis.pcall('HMGET', young, '', request)
-if not remembered[1] or remembered[2] then
-  return {'G'} -- what is remembered was lost, or has the request
-end
--- If nothing has happened since before its sender asked first, the older generation cannot have it.
-if generation ~= '0' and (ARGV[5] ~= revision or ARGV[4] ~= epoch) then
-  remembered = redis.pcall('HMGET', KEYS[4], '', request)
-  if not remembered[1] or remembered[2] then
-    return {'G'}
-  end
-end
-local retained = tonumber(ARGV[6])
-revision = tonumber(revision)
-if ARGV[4] ~= epoch and tonumber(ARGV[4]) > tonumber(epoch) then
-  return {'G'} -- the sender knew a newer history
-end
-if retained > 0 and revision + 1 - generation > retained then
-  return {'G'} -- the memory of requests is to be turned over
-end
-if horizon ~= '0-0' then
-  local e, r = match(horizon, '^(%d+)-(%d+)')
-  local knownEpoch, oldestEpoch = tonumber(ARGV[4]), tonumber(e)
-  if knownEpoch < oldestEpoch or (knownEpoch == oldestEpoch and tonumber(ARGV[5]) < tonumber(r)) then
-    return {'G'}
-  end
-end
+-- @include admit
 
 local clock = redis.call('TIME')
 local time = clock[1] .. format('%03d', clock[2] / 1000)
@@ -87,7 +58,7 @@ if earliest.err or earliest[2] and tonumber(earliest[2]) <= now then
 end
 
 -- What is deleted, and what is put; both also as the log has it.
-local contents, versions, deleted = {}, '', {}
+local contents, replaced, deleted = {}, nil, {}
 for i = 1, deletions do
   local key, wanted = ARGV[12 + 2 * i], ARGV[13 + 2 * i]
   local version, leased = match(stored[2 + i] or '', '^(%S+)( ?)')
@@ -95,7 +66,7 @@ for i = 1, deletions do
     return {'G'} -- a conflict, or leases that were lost
   end
   contents[2 * i - 1], contents[2 * i] = key, ''
-  versions = versions .. ' ' .. wanted
+  replaced = replaced and replaced .. ' ' .. wanted or wanted
   deleted[key] = true
 end
 local due, bytes = nil, 0
@@ -113,7 +84,7 @@ for i = 1, puts do
   end
   contents[2 * (deletions + i) - 1] = key
   contents[2 * (deletions + i)] = ARGV[8] == 'W' and ARGV[at] or ''
-  versions = versions .. ' 0-0-0000000000000000'
+  replaced = replaced and replaced .. ' 0-0-0000000000000000' or '0-0-0000000000000000'
 end
 
 -- What there will be: the entries that are put are the last ones, and what is deleted is none of them.
@@ -172,21 +143,14 @@ elseif type(redis.pcall('ZCARD', KEYS[6])) ~= 'number' then
   return {'G'}
 end
 
-local first = format('%d', revision + 1)
-revision = revision + count
-local from = retained > 0 and revision - retained + 1 or 0 -- the first revision the log has to keep
+local lastRevision = revision + count
+local from = retained > 0 and lastRevision - retained + 1 or 0 -- the first revision the log has to keep
 local trims = false
 if from > 1 then
-  trims = revision % 128 < count
-  if not trims and longest ~= '0' and revision % 16 < count then
+  trims = lastRevision % 128 < count
+  if not trims and longest ~= '0' and lastRevision % 16 < count then
     local length = redis.pcall('XLEN', stream)
     trims = type(length) == 'number' and length + 1 > retained + 128
-  end
-  if trims then
-    local oldest = redis.pcall('XRANGE', stream, '-', '+', 'COUNT', '1')[1]
-    if not oldest or match(oldest[1], '^%d+') ~= epoch then
-      return {'G'} -- no log, or one that begins in a former epoch
-    end
   end
 end
 
@@ -206,19 +170,10 @@ end
 if type(redis.pcall('ZCARD', KEYS[7])) ~= 'number' or type(redis.pcall('ZCARD', KEYS[8])) ~= 'number' then
   return {'G'}
 end
-local id = epoch .. '-' .. (count == 1 and first or format('%d', revision))
-local hash = sub(redis.sha1hex(head .. ' ' .. epoch .. '-' .. first .. ' ' .. request), 1, 14)
-local record = string.rep('D', deletions) .. string.rep(ARGV[8], puts) .. ' ' .. hash .. ' ' .. request .. ' ' .. time .. ' '
-  .. head .. versions .. '\n' .. cmsgpack.pack(contents)
-if type(redis.pcall('ZADD', KEYS[9], time, id .. ' ' .. ARGV[1])) ~= 'number' then -- @broadcast
-  return {'G'} -- @broadcast
-end -- @broadcast
-if type(redis.pcall('XADD', stream, 'NOMKSTREAM', id, 'c', record)) ~= 'string' then
-  return {'G'} -- no log, or one that is ahead
-end
+local operations = string.rep('D', deletions) .. string.rep(ARGV[8], puts)
+local body1, body2, body3 = cmsgpack.pack(contents), '', ''
+-- @include append
 
-local hex, mark = '@hex@', '-' .. hash
-local version = id .. mark .. sub(hex, 2 * count - 1, 2 * count)
 -- Entries are added before others are removed. A set that becomes empty is deleted, and in a slot that is migrating Redis
 -- refuses to write a key that does not exist.
 local state = {'HSET', kv, 'head', version}
@@ -228,7 +183,7 @@ if puts > 0 then
     local at, place = putsAt + 3 * i - 3, deletions + i
     local key, payload, ttl, lease = contents[2 * place - 1], ARGV[at], ARGV[at + 1], ARGV[at + 2]
     local put = place == count and version
-      or epoch .. '-' .. format('%d', revision - count + place) .. mark .. sub(hex, 2 * place - 1, 2 * place)
+      or epoch .. '-' .. format('%d', revision + place) .. mark .. sub(hex, 2 * place - 1, 2 * place)
     leases[2 * i + 1], leases[2 * i + 2] = format('%.0f', now + ttl), key
     names[2 * i + 1], names[2 * i + 2] = '0', key
     state[4 * i + 1], state[4 * i + 2] = 'v' .. key, put .. ' ' .. ttl .. ' ' .. lease
@@ -267,11 +222,6 @@ if due then
 else
   redis.call('ZREM', KEYS[7], ARGV[1])
 end
-redis.call('HSET', young, request, epoch .. ' ' .. first .. ' ' .. string.rep('1', count) .. '  ' .. ARGV[3])
-if trims then
-  redis.call('XTRIM', stream, 'MINID', '~', epoch .. '-' .. format('%d', from))
-end
-redis.pcall('@publish@', '@channel@{' .. ARGV[1] .. '}', #record > 65536 and version or record) -- @channel
-redis.pcall('@publish@', '@channel@{' .. ARGV[1] .. '}', version) -- @broadcast
+-- @include finish
 page[1] = version
 return {'C', version, head, page}

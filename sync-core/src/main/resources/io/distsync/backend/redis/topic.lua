@@ -192,11 +192,11 @@ local function log(request, changes, headers)
       S.incarnation, S.infoChanged = S.own, true
     end
   end
-  local operations, contents, previous, found = {}, {}, {}, {}
+  local letters, contents, previous, found = {}, {}, {}, {}
   for i = 1, count do
     local change = changes[i]
     local entry, value = change[1], change[3]
-    operations[i] = change[2]
+    letters[i] = change[2]
     contents[2 * i - 1], contents[2 * i] = entry.key, S.payloads and value or ''
     if not found[entry] then
       found[entry] = true
@@ -211,9 +211,11 @@ local function log(request, changes, headers)
   end -- @broadcast
   local hash, id, record
   local function add(option)
-    hash = string.sub(redis.sha1hex(S.before .. ' ' .. S.stem .. text(S.first) .. ' ' .. request), 1, 14)
+    local sub = string.sub
+    local head, epoch, first, time = S.before, sub(S.stem, 1, -2), text(S.first), text(S.now)
+    local operations, replaced, body1, body2, body3 = concat(letters), concat(previous, ' '), packed, '', ''
+    -- @include log-record
     id = S.stem .. text(last)
-    record = concat({concat(operations), hash, request, text(S.now), S.before, concat(previous, ' ')}, ' ') .. '\n' .. packed
     if option then
       return redis.pcall('XADD', S.stream, option, id, 'c', record)
     end

@@ -1,0 +1,104 @@
+-- The rules and formats that the commit scripts share. This file never runs by itself. When a backend is created, it
+-- replaces each "@include name" line of a script with the section of that name.
+--
+-- Sections are plain statements, because Redis would create functions again for each call. A section reads the locals
+-- that its comment lists, and may use `format`, `match` and `sub` of the string library. In every commit script, ARGV[1]
+-- to ARGV[6] are topic, request id, digest, known epoch, known revision and retained changes.
+
+-- all commits: put.lua, queue.lua, and commit.lua with topic.lua -------------------------------------------------------
+
+-- Checks whether the request may be older than the request memory.
+-- Reads horizon. Declares tooOld.
+-- @section horizon
+local tooOld = false
+if horizon ~= '0-0' then
+  local e, r = match(horizon, '^(%d+)-(%d+)')
+  local senderEpoch, oldestEpoch = tonumber(ARGV[4]), tonumber(e)
+  tooOld = senderEpoch < oldestEpoch or (senderEpoch == oldestEpoch and tonumber(ARGV[5]) < tonumber(r))
+end
+-- @end
+
+-- Builds the log record of a commit; LogEntries.java describes the format. The body has three parts, so that a large
+-- payload is copied only once.
+-- Reads head, epoch, first, request, operations, time, replaced, body1, body2, body3. Assigns hash, record.
+-- @section log-record
+hash = sub(redis.sha1hex(head .. ' ' .. epoch .. '-' .. first .. ' ' .. request), 1, 14)
+record = operations .. ' ' .. hash .. ' ' .. request .. ' ' .. time .. ' ' .. head .. ' ' .. replaced .. '\n'
+  .. body1 .. body2 .. body3
+-- @end
+
+-- Builds the value that the request memory stores for an applied commit.
+-- Reads epoch, first, effects, sumList. Declares receipt.
+-- @section receipt
+local receipt = epoch .. ' ' .. first .. ' ' .. effects .. ' ' .. sumList .. ' ' .. ARGV[3]
+-- @end
+
+-- fast scripts: put.lua and queue.lua ----------------------------------------------------------------------------------
+
+-- Falls back to commit.lua unless the request is certainly new and the request memory has room for it.
+-- Reads head, horizon, generation, young, request. Declares epoch, revision, retained.
+-- @section admit
+local epoch, revision = match(head, '^(%d+)-(%d+)-%x+$')
+if not epoch then
+  return {'G'} -- the head is malformed
+end
+local remembered = redis.pcall('HMGET', young, '', request)
+if not remembered[1] or remembered[2] then
+  return {'G'} -- the request memory is lost, or this is a retry
+end
+-- If the sender knew the current head before its first attempt, the older generation cannot contain the request.
+if generation ~= '0' and (ARGV[5] ~= revision or ARGV[4] ~= epoch) then
+  remembered = redis.pcall('HMGET', KEYS[4], '', request)
+  if not remembered[1] or remembered[2] then
+    return {'G'}
+  end
+end
+local retained = tonumber(ARGV[6])
+revision = tonumber(revision)
+if ARGV[4] ~= epoch and tonumber(ARGV[4]) > tonumber(epoch) then
+  return {'G'} -- the sender knew a newer epoch
+end
+if retained > 0 and revision + 1 - generation > retained then
+  return {'G'} -- the request memory needs a new generation
+end
+-- @include horizon
+if tooOld then
+  return {'G'}
+end
+-- @end
+
+-- Appends the commit to the outbox, if there is one, and to the log. A script must not fall back after this section.
+-- Reads stream, revision, count, trims and the inputs of log-record. Declares first, record, version, hex, mark.
+-- @section append
+if trims then
+  local oldest = redis.pcall('XRANGE', stream, '-', '+', 'COUNT', '1')[1]
+  if not oldest or match(oldest[1], '^%d+') ~= epoch then
+    return {'G'} -- the log is missing or starts in an earlier epoch
+  end
+end
+local first = format('%d', revision + 1)
+local id = epoch .. '-' .. (count == 1 and first or format('%d', revision + count))
+local hash, record
+-- @include log-record
+if type(redis.pcall('ZADD', KEYS[#KEYS], time, id .. ' ' .. ARGV[1])) ~= 'number' then -- @broadcast
+  return {'G'} -- @broadcast
+end -- @broadcast
+if type(redis.pcall('XADD', stream, 'NOMKSTREAM', id, 'c', record)) ~= 'string' then
+  return {'G'} -- the log is missing or ahead of the state
+end
+local hex, mark = '@hex@', '-' .. hash
+local version = id .. mark .. sub(hex, 2 * count - 1, 2 * count)
+-- @end
+
+-- Remembers the request, trims the log and publishes the commit.
+-- Reads from (the first revision to keep) and the locals of admit and append.
+-- @section finish
+local effects, sumList = string.rep('1', count), ''
+-- @include receipt
+redis.call('HSET', young, request, receipt)
+if trims then
+  redis.call('XTRIM', stream, 'MINID', '~', epoch .. '-' .. format('%d', from))
+end
+redis.pcall('@publish@', '@channel@{' .. ARGV[1] .. '}', #record > 65536 and version or record) -- @channel
+redis.pcall('@publish@', '@channel@{' .. ARGV[1] .. '}', version) -- @broadcast
+-- @end
