@@ -19,6 +19,8 @@ import io.distsync.testsupport.redis.RedisServer;
 import io.distsync.testsupport.redis.RedisServer.Durability;
 import io.distsync.testsupport.tier.FullBuildTest;
 import io.distsync.testsupport.tier.ServerTest;
+import io.distsync.time.TimeSource;
+import io.distsync.time.VirtualTime;
 import io.distsync.version.Version;
 import io.lettuce.core.ClientOptions;
 import io.lettuce.core.RedisClient;
@@ -34,6 +36,7 @@ import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -73,7 +76,7 @@ class RedisReplicationIdTest {
 
     @BeforeEach
     void start() {
-        server = RedisServer.start(Durability.NONE, "repl-backlog-ttl 1", "repl-diskless-sync-delay 0");
+        server = RedisServer.start(Durability.NONE, "repl-diskless-sync-delay 0");
         replica = RedisServer.start(Durability.NONE, "repl-diskless-sync-delay 0");
     }
 
@@ -83,10 +86,15 @@ class RedisReplicationIdTest {
         server.close();
     }
 
-    /** Without sweeps, which would run scripts. */
+    /** Opens a node whose clock stands still, so that a slow machine cannot make its last heartbeat too old. */
     private SyncBackend open(Duration heartbeat) {
+        return open(heartbeat, new VirtualTime());
+    }
+
+    private SyncBackend open(Duration heartbeat, TimeSource time) {
         return RedisSyncBackend.builder(driver, RedisURI.create("127.0.0.1", server.port()))
                 .heartbeat(heartbeat)
+                .time(time)
                 .sweep(Duration.ofHours(1))
                 .build();
     }
@@ -120,11 +128,40 @@ class RedisReplicationIdTest {
             write(other, Mutation.add("n", 1));
             String before = id(server);
 
+            server.call("CONFIG", "SET", "repl-backlog-ttl", "1");
             replica.kill();
 
             await().atMost(BOUND).until(() -> !id(server).equals(before));
             writeInTurnUntilTheIdIsStored(one, other);
             assertThat(epochs).hasSize(1);
+        }
+    }
+
+    @Test
+    void stalledNodeTreatsANewIdAsARestart() {
+        try (SyncBackend stalled = open(Duration.ofSeconds(1), new JumpingClock())) {
+            write(stalled, Mutation.add("n", 1));
+
+            attach(replica, server);
+
+            writeInTurnUntilTheIdIsStored(stalled, stalled);
+            assertThat(epochs).hasSize(2);
+        }
+    }
+
+    /** Advances by more than three heartbeats between any two readings. */
+    private static final class JumpingClock implements TimeSource {
+
+        private final AtomicLong nanos = new AtomicLong();
+
+        @Override
+        public long nanos() {
+            return nanos.addAndGet(Duration.ofSeconds(4).toNanos());
+        }
+
+        @Override
+        public long epochMillis() {
+            return 0;
         }
     }
 
