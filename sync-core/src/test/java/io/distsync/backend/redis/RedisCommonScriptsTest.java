@@ -76,7 +76,7 @@ class RedisCommonScriptsTest extends RedisTestCase {
         return RedisSyncBackend.builder(driver, RedisURI.create("127.0.0.1", server.port()))
                 .prefix(prefix)
                 .sweep(Duration.ofHours(1))
-                .seam(script -> RedisFixture.onTestClock(seam.apply(script)))
+                .seam(script -> RedisFixture.onTestClock(RedisFixture.withoutSweeps(seam.apply(script))))
                 .build();
     }
 

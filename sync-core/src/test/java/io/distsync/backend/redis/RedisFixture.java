@@ -91,6 +91,11 @@ public class RedisFixture implements BackendFixture {
         return backend;
     }
 
+    /** Makes {@code due.lua} list no topics. A long interval is not enough, because the first sweep starts at random. */
+    static String withoutSweeps(String script) {
+        return script.contains("'ZRANGEBYSCORE', KEYS[i]") ? "return {-1}" : script;
+    }
+
     /** A script for a common case that leaves everything to the general one. */
     static String leavingAll(String script) {
         return script.contains("{'G'}")
