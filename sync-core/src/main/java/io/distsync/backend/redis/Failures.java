@@ -20,9 +20,7 @@ final class Failures {
 
     /** The server refused for a reason that passes, before it did anything. */
     private static final Set<String> PASSING = Set.of(
-            "LOADING",
             "BUSY",
-            "READONLY",
             "MASTERDOWN",
             "CLUSTERDOWN",
             "TRYAGAIN",
@@ -146,8 +144,9 @@ final class Failures {
         return failure instanceof RedisCommandExecutionException;
     }
 
-    static boolean isOfAReplica(Throwable failure) {
-        return code(failure).equals("READONLY");
+    /** Returns whether the server replied that it is in a {@link ServerCondition}. */
+    static boolean isServerCondition(Throwable failure) {
+        return isErrorReply(failure) && ServerCondition.anyHasErrorCode(code(failure));
     }
 
     static boolean isMissingRight(Throwable failure) {
@@ -174,7 +173,7 @@ final class Failures {
         }
         String code = code(cause);
         String message = "Redis refused a request for topic '" + topic + "': " + cause.getMessage();
-        if (PASSING.contains(code)) {
+        if (PASSING.contains(code) || isServerCondition(cause)) {
             return new BackendUnavailableException(message, cause);
         }
         return LASTING.contains(code) ? new RejectedException(message, cause) : null;

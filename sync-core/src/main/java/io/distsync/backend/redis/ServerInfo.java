@@ -57,7 +57,7 @@ record ServerInfo(Map<String, String> fields, List<String> former) {
     }
 
     boolean isPrimary() {
-        return !fields.getOrDefault("role", "master").equals("slave");
+        return !ServerCondition.REPLICA.isReportedBy(this);
     }
 
     /**
@@ -119,12 +119,7 @@ record ServerInfo(Map<String, String> fields, List<String> former) {
             throw new RejectedException("its INFO has no master_replid, so a restart or fail-over could go unnoticed"
                     + " and end locks too early; if a proxy leaves the field out, connect to the server itself");
         }
-        if (!isPrimary()) {
-            throw new BackendUnavailableException("the server is a replica");
-        }
-        if (fields.getOrDefault("loading", "0").equals("1")) {
-            throw new BackendUnavailableException("the server is loading its data");
-        }
+        ServerCondition.requireNone(this);
     }
 
     /** Whether scripts that are loaded stay on this server. Up to 6.2 SCRIPT LOAD reaches its replicas, too. */

@@ -253,7 +253,7 @@ final class SessionManager implements Heartbeat.Listener {
         switch (SessionRule.afterHeartbeat(source.info(), reported)) {
             case CONFIRM -> idConfirmedAtNanos = sentAtNanos;
             case REFRESH -> refresh(source);
-            case DROP -> drop(source, new BackendUnavailableException("the server is a replica now"));
+            case DROP -> drop(source, ServerCondition.REPLICA.toException());
         }
     }
 

@@ -9,7 +9,7 @@ final class SessionRule {
         CONFIRM,
         /** The server has a new replication id, so the session needs new scripts. */
         REFRESH,
-        /** The server cannot serve requests. */
+        /** The server has become a Redis replica. */
         DROP
     }
 
@@ -45,15 +45,15 @@ final class SessionRule {
 
     /** Returns whether a failed command ends the session. The driver reports broken connections separately. */
     static boolean dropsAfterCommand(Throwable failure) {
-        return Failures.isErrorReply(failure) && Failures.isOfAReplica(failure);
+        return Failures.isServerCondition(failure);
     }
 
     /**
-     * Returns whether a failed PING ends the session. An error reply proves that the connection works. For example, a
+     * Returns whether a failed PING ends the session. Most error replies count as a sign of life. For example, a
      * server that cannot write to its disk rejects PING but still serves reads.
      */
     static boolean dropsAfterPing(Throwable failure) {
-        return !Failures.isErrorReply(failure);
+        return !Failures.isErrorReply(failure) || Failures.isServerCondition(failure);
     }
 
     /**

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.distsync.backend.redis.SessionRule.HeartbeatStep;
 import io.distsync.backend.redis.SessionRule.RefreshStep;
+import io.distsync.error.BackendUnavailableException;
 import io.lettuce.core.RedisCommandExecutionException;
 import io.lettuce.core.RedisException;
 import org.junit.jupiter.api.Test;
@@ -31,11 +32,14 @@ class SessionRuleTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"READONLY You can't write", "ERR Error running script: -READONLY You can't write"})
+    @ValueSource(
+            strings = {"LOADING dataset", "READONLY replica", "ERR Error running script: -READONLY You can't write"})
     void serverThatCannotServeEndsTheSession(String reply) {
         Throwable failure = new RedisCommandExecutionException(reply);
 
         assertThat(SessionRule.dropsAfterCommand(failure)).isTrue();
+        assertThat(SessionRule.dropsAfterPing(failure)).isTrue();
+        assertThat(Failures.ofCommit("t", failure)).isInstanceOf(BackendUnavailableException.class);
     }
 
     @ParameterizedTest
