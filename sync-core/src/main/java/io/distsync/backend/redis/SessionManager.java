@@ -198,8 +198,7 @@ final class SessionManager implements Heartbeat.Listener {
         failedAttempts = 0;
         unreachableSince = null;
         lastFailure = null;
-        session = opened;
-        attempt = null;
+        session = opened; // `attempt` stays set for a caller that has just found no session
         logConnected(opened.info());
         listener.connected();
         result.complete(opened);
