@@ -3,7 +3,7 @@ package io.distsync.lock;
 import io.distsync.lease.FencingToken;
 import io.distsync.lease.LossReason;
 import io.distsync.lease.Release;
-import io.distsync.queue.Held;
+import io.distsync.queue.HoldHandle;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
@@ -17,9 +17,9 @@ import java.util.function.Consumer;
  */
 public final class LockGrant implements AutoCloseable {
 
-    private final Held held;
+    private final HoldHandle held;
 
-    LockGrant(Held held) {
+    LockGrant(HoldHandle held) {
         this.held = held;
     }
 

@@ -1,17 +1,17 @@
 package io.distsync.lock;
 
-import io.distsync.queue.Terms;
+import io.distsync.queue.HoldOptions;
 import java.time.Duration;
 
 /** How a lock is held. */
 public final class LockOptions {
 
-    private static final LockOptions DEFAULTS = new LockOptions(new Terms(Duration.ofSeconds(30), null), false);
+    private static final LockOptions DEFAULTS = new LockOptions(new HoldOptions(Duration.ofSeconds(30), null), false);
 
-    private final Terms terms;
+    private final HoldOptions terms;
     private final boolean shared;
 
-    private LockOptions(Terms terms, boolean shared) {
+    private LockOptions(HoldOptions terms, boolean shared) {
         this.terms = terms;
         this.shared = shared;
     }
@@ -27,7 +27,7 @@ public final class LockOptions {
      * @throws IllegalArgumentException if it is shorter than 100 ms or longer than a year
      */
     public LockOptions withLease(Duration value) {
-        return new LockOptions(new Terms(value, terms.maximumHold()), shared);
+        return new LockOptions(new HoldOptions(value, terms.maximumHold()), shared);
     }
 
     /**
@@ -37,7 +37,7 @@ public final class LockOptions {
      * @throws IllegalArgumentException if it is not positive, or longer than a year
      */
     public LockOptions withMaximumHold(Duration value) {
-        return new LockOptions(new Terms(terms.lease(), value), shared);
+        return new LockOptions(new HoldOptions(terms.lease(), value), shared);
     }
 
     /**
@@ -52,7 +52,7 @@ public final class LockOptions {
         return shared;
     }
 
-    Terms terms() {
+    HoldOptions terms() {
         return terms;
     }
 }

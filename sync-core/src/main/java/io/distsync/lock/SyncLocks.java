@@ -6,7 +6,7 @@ import io.distsync.lease.HeldAction;
 import io.distsync.lease.HeldCall;
 import io.distsync.lease.HoldMetrics;
 import io.distsync.lease.HoldStatus;
-import io.distsync.queue.Claim;
+import io.distsync.queue.LockRequest;
 import io.distsync.queue.Contender;
 import io.distsync.queue.LeaseQueues;
 import io.distsync.time.Scheduler;
@@ -38,7 +38,7 @@ import org.jspecify.annotations.Nullable;
 public final class SyncLocks implements AutoCloseable {
 
     /*
-     * Threads. Nothing is kept here; see LeaseQueues and Claim.
+     * Threads. Nothing is kept here; see LeaseQueues and LockRequest.
      */
 
     /**
@@ -166,9 +166,9 @@ public final class SyncLocks implements AutoCloseable {
         return new LockNotAcquiredException(queues.holders(name, wait));
     }
 
-    private Claim claim(String name, Duration wait, LockOptions options) {
+    private LockRequest claim(String name, Duration wait, LockOptions options) {
         Objects.requireNonNull(options, "options");
-        return queues.claim(name, wait, line -> new LockClaim(line, owner, options.isShared(), options.terms(), wait));
+        return queues.claim(name, wait, line -> new LockWaiter(line, owner, options.isShared(), options.terms(), wait));
     }
 
     /** What is held here and waited for at this moment, by name; without a question to the store. */

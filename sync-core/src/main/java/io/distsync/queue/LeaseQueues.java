@@ -43,9 +43,9 @@ public final class LeaseQueues implements AutoCloseable {
     private final Scheduler scheduler;
     private final LeaseKeeper keeper;
     private final Callbacks callbacks;
-    private final ClaimObserver observer;
+    private final RequestObserver observer;
     private final ConcurrentHashMap<String, Counted> lines = new ConcurrentHashMap<>();
-    private final Set<Claim> claims = ConcurrentHashMap.newKeySet();
+    private final Set<LockRequest> claims = ConcurrentHashMap.newKeySet();
     private volatile boolean closed;
 
     /**
@@ -76,7 +76,7 @@ public final class LeaseQueues implements AutoCloseable {
         }
     }
 
-    private record Counted(Line line, int claims) {
+    private record Counted(LocalQueue line, int claims) {
 
         Counted and(int more) {
             return new Counted(line, claims + more);
@@ -89,7 +89,7 @@ public final class LeaseQueues implements AutoCloseable {
         scheduler = Scheduler.givenOrThreaded(settings.scheduler(), "distsync-" + settings.kind() + "s");
         keeper = new LeaseKeeper(time, scheduler);
         callbacks = new Callbacks("distsync-" + settings.kind() + "s-callback");
-        observer = new ClaimObserver(time, metrics);
+        observer = new RequestObserver(time, metrics);
     }
 
     /**
@@ -99,12 +99,12 @@ public final class LeaseQueues implements AutoCloseable {
      * @throws IllegalArgumentException if the name is empty, or the wait is negative or longer than a year
      * @throws ServiceClosedException if the queues are closed
      */
-    public Claim claim(String name, Duration wait, Function<Line, ? extends Claim> claim) {
+    public LockRequest claim(String name, Duration wait, Function<LocalQueue, ? extends LockRequest> claim) {
         if (wait.isNegative() || wait.compareTo(LONGEST_WAIT) > 0) {
             throw new IllegalArgumentException(
                     "wait must be from 0 to " + Text.of(LONGEST_WAIT) + ", but is " + Text.of(wait));
         }
-        Claim made = claim.apply(enter(name));
+        LockRequest made = claim.apply(enter(name));
         claims.add(made);
         observer.observe(made);
         var unused = made.gone().thenRun(() -> claims.remove(made));
@@ -116,7 +116,7 @@ public final class LeaseQueues implements AutoCloseable {
     }
 
     /** Begins a claim, and waits until it is granted or over. */
-    public <G> Optional<G> await(Claim claim, Function<Held, G> grant) {
+    public <G> Optional<G> await(LockRequest claim, Function<HoldHandle, G> grant) {
         Attendant here = attendant();
         try {
             claim.begin(here);
@@ -134,14 +134,14 @@ public final class LeaseQueues implements AutoCloseable {
                 return Optional.empty();
             }
             claim.takenBy(Thread.currentThread());
-            return Optional.of(grant.apply(new Held(claim)));
+            return Optional.of(grant.apply(new HoldHandle(claim)));
         } catch (CompletionException e) {
             throw raise(claim, Objects.requireNonNull(e.getCause()));
         }
     }
 
     /** Begins a claim; completes on a thread made for it when it is granted or over. Gives it up if it is completed otherwise. */
-    public <G> CompletableFuture<Optional<G>> whenGranted(Claim claim, Function<Held, G> grant) {
+    public <G> CompletableFuture<Optional<G>> whenGranted(LockRequest claim, Function<HoldHandle, G> grant) {
         claim.begin(null);
         CompletableFuture<Optional<G>> asked = new CompletableFuture<>();
         var unused = claim.granted()
@@ -149,7 +149,7 @@ public final class LeaseQueues implements AutoCloseable {
                     if (failure != null) {
                         asked.completeExceptionally(failure);
                     } else if (!asked.complete(
-                            granted ? Optional.of(grant.apply(new Held(claim))) : Optional.empty())) {
+                            granted ? Optional.of(grant.apply(new HoldHandle(claim))) : Optional.empty())) {
                         abandon(claim, granted);
                     }
                 }));
@@ -157,13 +157,13 @@ public final class LeaseQueues implements AutoCloseable {
         return asked;
     }
 
-    private static void abandon(Claim claim, boolean granted) {
+    private static void abandon(LockRequest claim, boolean granted) {
         if (granted) {
             var unused = claim.release(null);
         }
     }
 
-    private static RuntimeException raise(Claim claim, Throwable failure) {
+    private static RuntimeException raise(LockRequest claim, Throwable failure) {
         return failure instanceof RuntimeException unchecked
                 ? unchecked
                 : new NotAppliedException(claim + " was not acquired", failure);
@@ -198,14 +198,14 @@ public final class LeaseQueues implements AutoCloseable {
             }
             closed = true;
         }
-        Set<Claim> last = Set.copyOf(claims);
-        last.forEach(Claim::stopWaiting);
+        Set<LockRequest> last = Set.copyOf(claims);
+        last.forEach(LockRequest::stopWaiting);
         boolean unused = awaitQuietly(attendant(), allGone(last.stream().filter(claim -> !claim.isInUse())));
         var unusedToo = allGone(last.stream()).thenRun(this::end);
     }
 
-    private static CompletableFuture<Void> allGone(Stream<Claim> claims) {
-        return CompletableFuture.allOf(claims.map(Claim::gone).toArray(CompletableFuture[]::new));
+    private static CompletableFuture<Void> allGone(Stream<LockRequest> claims) {
+        return CompletableFuture.allOf(claims.map(LockRequest::gone).toArray(CompletableFuture[]::new));
     }
 
     /** Nothing is held any more, and nothing can be taken. */
@@ -218,7 +218,7 @@ public final class LeaseQueues implements AutoCloseable {
     // --- for claims -------------------------------------------------------------------------------------------------
 
     /** The line of that name, with one claim more. */
-    private Line enter(String name) {
+    private LocalQueue enter(String name) {
         return Objects.requireNonNull(lines.compute(
                         name, (same, counted) -> counted == null ? new Counted(open(name), 1) : counted.and(1)))
                 .line();
@@ -233,11 +233,11 @@ public final class LeaseQueues implements AutoCloseable {
         return new ServiceClosedException("closed; " + describe(name) + " was not touched");
     }
 
-    private Line open(String name) {
+    private LocalQueue open(String name) {
         if (closed) {
             throw refusal(name);
         }
-        return new Line(this, name, settings.service().map(settings.topic(name)));
+        return new LocalQueue(this, name, settings.service().map(settings.topic(name)));
     }
 
     /** The line has one claim less. */
@@ -264,8 +264,8 @@ public final class LeaseQueues implements AutoCloseable {
     }
 
     /** The limits of a call that begins now and waits for other holders for so long. */
-    Patience patience(Duration wait) {
-        return Patience.of(wait, settings.service().timeout(), now());
+    Deadlines patience(Duration wait) {
+        return Deadlines.of(wait, settings.service().timeout(), now());
     }
 
     Scheduler.Cancellable later(Duration delay, Runnable task) {

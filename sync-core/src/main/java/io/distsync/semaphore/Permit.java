@@ -3,7 +3,7 @@ package io.distsync.semaphore;
 import io.distsync.lease.LossReason;
 import io.distsync.lease.Release;
 import io.distsync.log.Text;
-import io.distsync.queue.Held;
+import io.distsync.queue.HoldHandle;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
@@ -14,9 +14,9 @@ import java.util.function.Consumer;
  */
 public final class Permit implements AutoCloseable {
 
-    private final Held held;
+    private final HoldHandle held;
 
-    Permit(Held held) {
+    Permit(HoldHandle held) {
         this.held = held;
     }
 

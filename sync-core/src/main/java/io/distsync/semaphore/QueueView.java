@@ -4,9 +4,9 @@ import io.distsync.MapChange;
 import io.distsync.MapEntry;
 import io.distsync.MapListener;
 import io.distsync.backend.Subscription;
-import io.distsync.queue.Claim;
+import io.distsync.queue.LockRequest;
 import io.distsync.queue.Contender;
-import io.distsync.queue.Place;
+import io.distsync.queue.QueueEntry;
 import io.distsync.version.Version;
 import java.util.HashMap;
 import java.util.List;
@@ -35,7 +35,7 @@ final class QueueView {
         this.semaphore = semaphore;
     }
 
-    private record Waiter(PermitClaim claim, Place place) {
+    private record Waiter(PermitWaiter claim, QueueEntry place) {
 
         void look() {
             claim.look(place);
@@ -43,7 +43,7 @@ final class QueueView {
     }
 
     /** Lets the claim look when it is its turn, until that is closed. */
-    Subscription await(PermitClaim claim, Place place) {
+    Subscription await(PermitWaiter claim, QueueEntry place) {
         Waiter waiter = new Waiter(claim, place);
         Feed opened = null;
         synchronized (this) {
@@ -81,7 +81,7 @@ final class QueueView {
     }
 
     /** Whether that is known here already. */
-    synchronized boolean awaits(Place place) {
+    synchronized boolean awaits(QueueEntry place) {
         Waiter waiter = waiting.get(place.key());
         return waiter != null && waiter.place == place;
     }
@@ -160,7 +160,7 @@ final class QueueView {
         private void set(String key, Contender contender) {
             if (key.equals(SyncSemaphore.CAPACITY)) {
                 capacity = contender.permits();
-            } else if (key.startsWith(Claim.QUEUE)) {
+            } else if (key.startsWith(LockRequest.QUEUE)) {
                 queue.put(key, contender.permits());
             }
         }

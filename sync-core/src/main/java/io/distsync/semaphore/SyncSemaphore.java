@@ -11,11 +11,11 @@ import io.distsync.backend.Selection.Range;
 import io.distsync.backend.Subscription;
 import io.distsync.lease.HeldAction;
 import io.distsync.lease.HeldCall;
-import io.distsync.queue.Claim;
+import io.distsync.queue.LockRequest;
 import io.distsync.queue.Contender;
 import io.distsync.queue.LeaseQueues;
-import io.distsync.queue.Place;
-import io.distsync.queue.Terms;
+import io.distsync.queue.QueueEntry;
+import io.distsync.queue.HoldOptions;
 import io.distsync.version.Limits;
 import io.distsync.version.Version;
 import java.time.Duration;
@@ -49,12 +49,12 @@ public final class SyncSemaphore {
     private final String name;
     private final String owner;
     private final int initialPermits;
-    private final Terms terms;
+    private final HoldOptions terms;
     private final QueueView view = new QueueView(this);
     private volatile int lastCapacity;
 
     SyncSemaphore(
-            LeaseQueues queues, SyncMap<Contender> map, String name, String owner, int initialPermits, Terms terms) {
+            LeaseQueues queues, SyncMap<Contender> map, String name, String owner, int initialPermits, HoldOptions terms) {
         this.queues = queues;
         this.map = map;
         this.name = name;
@@ -134,9 +134,9 @@ public final class SyncSemaphore {
         return new NoPermitException(queues.holders(name, wait));
     }
 
-    private Claim claim(int permits, Duration wait) {
+    private LockRequest claim(int permits, Duration wait) {
         SyncSemaphores.requirePermits(permits, 1);
-        return queues.claim(name, wait, line -> new PermitClaim(this, line, owner, permits, terms, wait));
+        return queues.claim(name, wait, line -> new PermitWaiter(this, line, owner, permits, terms, wait));
     }
 
     /**
@@ -162,7 +162,7 @@ public final class SyncSemaphore {
         String after = null;
         MapPage<Contender> page;
         do {
-            page = map.read(new Range(Claim.QUEUE, after, Limits.MAX_PAGE, Order.ASCENDING));
+            page = map.read(new Range(LockRequest.QUEUE, after, Limits.MAX_PAGE, Order.ASCENDING));
             for (MapEntry<Contender> entry : page.entries()) {
                 wanted += entry.value().permits();
                 after = entry.key();
@@ -196,7 +196,7 @@ public final class SyncSemaphore {
     }
 
     /** The same without the place. */
-    Selection selectionBefore(Place place) {
+    Selection selectionBefore(QueueEntry place) {
         return new Range(EVERYTHING, place.key(), lastCapacity + 1, Order.DESCENDING);
     }
 

@@ -7,7 +7,7 @@ import io.distsync.lease.HoldStatus;
 import io.distsync.lease.LeaseKeeper;
 import io.distsync.queue.Contender;
 import io.distsync.queue.LeaseQueues;
-import io.distsync.queue.Terms;
+import io.distsync.queue.HoldOptions;
 import io.distsync.time.Scheduler;
 import io.distsync.time.TimeSource;
 import java.time.Duration;
@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
 public final class SyncSemaphores implements AutoCloseable {
 
     /*
-     * Threads. The map of semaphores is concurrent; everything else is in LeaseQueues and Claim.
+     * Threads. The map of semaphores is concurrent; everything else is in LeaseQueues and LockRequest.
      */
 
     /** As many permits as a semaphore can have: who takes one reads all that are held. */
@@ -38,7 +38,7 @@ public final class SyncSemaphores implements AutoCloseable {
     private final LeaseQueues queues;
     private final LeaseQueues.Settings settings;
     private final String owner;
-    private final Terms terms;
+    private final HoldOptions terms;
     private final ConcurrentHashMap<String, SyncSemaphore> semaphores = new ConcurrentHashMap<>();
 
     private SyncSemaphores(Builder builder) {
@@ -46,7 +46,7 @@ public final class SyncSemaphores implements AutoCloseable {
                 builder.service, "semaphore", builder.prefix, null, builder.time, builder.scheduler);
         queues = new LeaseQueues(settings, builder.metrics);
         owner = builder.owner;
-        terms = new Terms(builder.lease, null);
+        terms = new HoldOptions(builder.lease, null);
     }
 
     /** Semaphores of a service, with defaults. The service stays the caller's to close, after the semaphores. */

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Timeout;
 
 /** What one node tells the store of its contenders, while answers are held back. */
 @Timeout(60)
-class LockCommitsTest extends BetweenLocksAndStore<LockCommitsTest.SlowStore> {
+class LockCommitsTest extends InterceptedLocks<LockCommitsTest.SlowStore> {
 
     private static final LockOptions OPTIONS = LockOptions.defaults();
 

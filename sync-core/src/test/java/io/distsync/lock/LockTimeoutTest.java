@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Timeout;
 
 /** Calls that end before the store has answered. */
 @Timeout(60)
-class LockTimeoutTest extends BetweenLocksAndStore<LockCommitsTest.SlowStore> {
+class LockTimeoutTest extends InterceptedLocks<LockCommitsTest.SlowStore> {
 
     LockTimeoutTest() {
         super(LockCommitsTest.SlowStore::new, Duration.ofMillis(500));

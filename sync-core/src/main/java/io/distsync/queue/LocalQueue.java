@@ -7,7 +7,7 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /** What this node has to do with one queue: the places of its own contenders, by their keys. */
-public final class Line {
+public final class LocalQueue {
 
     /*
      * Threads. The monitor guards the places, and what each claim says it does. How many claims there are is counted by whoever
@@ -17,14 +17,14 @@ public final class Line {
     private final LeaseQueues queues;
     private final String name;
     private final SyncMap<Contender> map;
-    private final LineCommits commits;
-    private final Map<String, Place> places = new HashMap<>();
+    private final QueueCommitBatcher commits;
+    private final Map<String, QueueEntry> places = new HashMap<>();
 
-    Line(LeaseQueues queues, String name, SyncMap<Contender> map) {
+    LocalQueue(LeaseQueues queues, String name, SyncMap<Contender> map) {
         this.queues = queues;
         this.name = name;
         this.map = map;
-        this.commits = new LineCommits(queues, map);
+        this.commits = new QueueCommitBatcher(queues, map);
     }
 
     public String name() {
@@ -39,7 +39,7 @@ public final class Line {
         return queues;
     }
 
-    LineCommits commits() {
+    QueueCommitBatcher commits() {
         return commits;
     }
 
@@ -53,16 +53,16 @@ public final class Line {
         queues.leave(name);
     }
 
-    synchronized void add(Place place) {
+    synchronized void add(QueueEntry place) {
         places.put(place.key(), place);
     }
 
-    synchronized void remove(Place place) {
+    synchronized void remove(QueueEntry place) {
         places.remove(place.key(), place);
     }
 
     /** The place of this node under that key; {@code null} if it is of another node, or was given up. */
-    public synchronized @Nullable Place place(String key) {
+    public synchronized @Nullable QueueEntry place(String key) {
         return places.get(key);
     }
 
@@ -72,8 +72,8 @@ public final class Line {
      *
      * @return {@code null} if it is not of this node
      */
-    public synchronized @Nullable Subscription onEnd(String key, Place.Successor successor) {
-        Place place = places.get(key);
+    public synchronized @Nullable Subscription onEnd(String key, QueueEntry.Successor successor) {
+        QueueEntry place = places.get(key);
         if (place == null) {
             return null;
         }

@@ -10,11 +10,11 @@ import java.time.Duration;
  * @param othersUntil when it stops to wait for other holders, in nanoseconds of the monotonic clock
  * @param storeUntil when it stops to wait for an answer of the store
  */
-record Patience(Duration limit, long othersUntil, long storeUntil) {
+record Deadlines(Duration limit, long othersUntil, long storeUntil) {
 
-    static Patience of(Duration wait, Duration timeout, long now) {
+    static Deadlines of(Duration wait, Duration timeout, long now) {
         Duration limit = wait.compareTo(timeout) > 0 ? wait : timeout;
-        return new Patience(limit, now + wait.toNanos(), now + limit.toNanos());
+        return new Deadlines(limit, now + wait.toNanos(), now + limit.toNanos());
     }
 
     /** For how long it still waits for other holders, in nanoseconds; zero if no longer. */

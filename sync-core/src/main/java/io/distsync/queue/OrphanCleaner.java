@@ -5,7 +5,7 @@ import io.distsync.MapEntry;
 import io.distsync.SyncMap;
 import io.distsync.backend.Selection;
 import io.distsync.error.ServiceClosedException;
-import io.distsync.queue.LineCommits.Join;
+import io.distsync.queue.QueueCommitBatcher.Join;
 import io.distsync.version.Limits;
 import java.time.Duration;
 import java.util.HashMap;
@@ -18,7 +18,7 @@ import java.util.concurrent.CompletableFuture;
  * Joins of one queue whose answer never came. The store may have given them places that no claim knows of. As soon as the store
  * answers again, such places are given up: a lock would otherwise stay taken for a whole lease, though nobody has it.
  */
-final class LostJoins {
+final class OrphanCleaner {
 
     /*
      * Threads. Whichever brings an answer, and the scheduler. The monitor guards the joins and whether a search is under way; the
@@ -29,16 +29,16 @@ final class LostJoins {
 
     private final LeaseQueues queues;
     private final SyncMap<Contender> map;
-    private final LineCommits commits;
+    private final QueueCommitBatcher commits;
 
     /** By the id of the lease that their places would have. */
     private final Map<String, Lost> joins = new HashMap<>();
 
     private boolean searching;
 
-    private record Lost(Claim claim, long leaseUntil) {}
+    private record Lost(LockRequest claim, long leaseUntil) {}
 
-    LostJoins(LeaseQueues queues, SyncMap<Contender> map, LineCommits commits) {
+    OrphanCleaner(LeaseQueues queues, SyncMap<Contender> map, QueueCommitBatcher commits) {
         this.queues = queues;
         this.map = map;
         this.commits = commits;
@@ -49,7 +49,7 @@ final class LostJoins {
         long now = queues.now();
         synchronized (this) {
             for (Join join : lost) {
-                Claim claim = join.claim();
+                LockRequest claim = join.claim();
                 joins.put(join.leaseId(), new Lost(claim, now + claim.lease().toNanos()));
             }
             if (searching) {
@@ -68,7 +68,7 @@ final class LostJoins {
         CompletableFuture<CommitOutcome<Contender>> read;
         try {
             // not a read, which might overtake the lost commit
-            read = map.commitAsync(commit -> commit.select(Selection.last(Claim.QUEUE, Limits.MAX_PAGE)));
+            read = map.commitAsync(commit -> commit.select(Selection.last(LockRequest.QUEUE, Limits.MAX_PAGE)));
         } catch (ServiceClosedException e) {
             read = CompletableFuture.failedFuture(e);
         }
@@ -84,17 +84,17 @@ final class LostJoins {
     }
 
     private void found(List<String> sought, List<MapEntry<Contender>> entries) {
-        Map<String, Place> places = new HashMap<>();
+        Map<String, QueueEntry> places = new HashMap<>();
         for (MapEntry<Contender> entry : entries) {
             if (entry.leaseId() != null) {
                 places.put(
                         entry.leaseId(),
-                        new Place(entry.key(), entry.versioned().version()));
+                        new QueueEntry(entry.key(), entry.versioned().version()));
             }
         }
         for (String leaseId : sought) {
-            Claim claim = remove(leaseId).claim();
-            Place place = places.get(leaseId);
+            LockRequest claim = remove(leaseId).claim();
+            QueueEntry place = places.get(leaseId);
             if (place == null) {
                 claim.goneForGood();
             } else {

@@ -9,7 +9,7 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** A place in a queue. */
-public final class Place {
+public final class QueueEntry {
 
     /*
      * Threads. The monitor of the line guards what is not final.
@@ -39,7 +39,7 @@ public final class Place {
         boolean turn(boolean first);
     }
 
-    Place(String key, Version version) {
+    QueueEntry(String key, Version version) {
         this.key = key;
         this.version = version;
     }

@@ -33,28 +33,28 @@ import org.slf4j.LoggerFactory;
  *
  * <p>(Group commit: DeWitt et al., "Implementation techniques for main memory database systems", 1984.)
  */
-final class LineCommits {
+final class QueueCommitBatcher {
 
     /*
      * Threads. Whoever comes first sends; whoever brings the answer passes it on and sends what has gathered. The monitor guards
      * what has gathered, and whether a commit is under way; neither the store nor a claim is called under it.
      */
 
-    private static final Logger log = LoggerFactory.getLogger(LineCommits.class);
+    private static final Logger log = LoggerFactory.getLogger(QueueCommitBatcher.class);
 
     /** Few enough for a common read of the store to have all of them and those before. */
     private static final int TOGETHER = 48;
 
     private final LeaseQueues queues;
     private final SyncMap<Contender> map;
-    private final LostJoins lost;
+    private final OrphanCleaner lost;
     private final Deque<Step> gathered = new ArrayDeque<>();
     private boolean underWay;
 
-    LineCommits(LeaseQueues queues, SyncMap<Contender> map) {
+    QueueCommitBatcher(LeaseQueues queues, SyncMap<Contender> map) {
         this.queues = queues;
         this.map = map;
-        this.lost = new LostJoins(queues, map, this);
+        this.lost = new OrphanCleaner(queues, map, this);
     }
 
     private sealed interface Step permits Join, Leave {
@@ -65,10 +65,10 @@ final class LineCommits {
     }
 
     /** A claim wants a place. */
-    record Join(Claim claim, String leaseId, @Nullable Executor here) implements Step {}
+    record Join(LockRequest claim, String leaseId, @Nullable Executor here) implements Step {}
 
     /** @param told gets whether the place was there; {@code null} if the store did not say */
-    private record Leave(Place place, @Nullable Executor here, Consumer<@Nullable Boolean> told) implements Step {}
+    private record Leave(QueueEntry place, @Nullable Executor here, Consumer<@Nullable Boolean> told) implements Step {}
 
     void join(Join join) {
         submit(join);
@@ -78,7 +78,7 @@ final class LineCommits {
      * Gives up a place. Only this very entry is deleted: in a history that was lost and begun anew, somebody else may have the
      * same key.
      */
-    void leave(Place place, @Nullable Executor here, Consumer<@Nullable Boolean> told) {
+    void leave(QueueEntry place, @Nullable Executor here, Consumer<@Nullable Boolean> told) {
         submit(new Leave(place, here, told));
     }
 
@@ -193,12 +193,12 @@ final class LineCommits {
 
         void describe(CommitBuilder<Contender> commit) {
             for (Leave leave : leaves) {
-                Place place = leave.place();
+                QueueEntry place = leave.place();
                 commit.expect(place.key(), place.version()).delete(place.key());
             }
             for (Join join : joins) {
-                Claim claim = join.claim();
-                commit.putSequential(Claim.QUEUE, claim.contender(), LeaseOptions.lease(join.leaseId(), claim.lease()));
+                LockRequest claim = join.claim();
+                commit.putSequential(LockRequest.QUEUE, claim.contender(), LeaseOptions.lease(join.leaseId(), claim.lease()));
             }
             commit.select(selection());
         }
@@ -223,7 +223,7 @@ final class LineCommits {
             List<Runnable> next = new ArrayList<>(joins.size());
             for (int i = 0; i < joins.size(); i++) {
                 Join join = joins.get(i);
-                Place place = join.claim().placed(written.get(leaves.size() + i), join.leaseId(), sent);
+                QueueEntry place = join.claim().placed(written.get(leaves.size() + i), join.leaseId(), sent);
                 if (place != null) {
                     next.add(() -> join.claim().joined(place, committed.selected()));
                 }

@@ -12,7 +12,7 @@ import io.distsync.lease.FencingToken;
 import io.distsync.lease.LossReason;
 import io.distsync.lease.Release;
 import io.distsync.log.Text;
-import io.distsync.queue.LineCommits.Join;
+import io.distsync.queue.QueueCommitBatcher.Join;
 import io.distsync.time.Scheduler;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -38,7 +38,7 @@ import org.slf4j.LoggerFactory;
  * <p>(The queue is the lock recipe of ZooKeeper: Hunt, Konar, Junqueira, Reed, "ZooKeeper: Wait-free coordination for
  * Internet-scale systems", 2010, 2.4. Renewal and token are added to it.)
  */
-public abstract class Claim {
+public abstract class LockRequest {
 
     /*
      * Threads. Callers, threads of the service that bring answers and tell of changes, and the scheduler. The monitor of the
@@ -48,7 +48,7 @@ public abstract class Claim {
      * threads: the executor for callbacks completes what they wait for.
      */
 
-    private static final Logger log = LoggerFactory.getLogger(Claim.class);
+    private static final Logger log = LoggerFactory.getLogger(LockRequest.class);
 
     /** What the keys of the places begin with. */
     public static final String QUEUE = "q/";
@@ -66,10 +66,10 @@ public abstract class Claim {
     }
 
     private final LeaseQueues queues;
-    private final Line line;
+    private final LocalQueue line;
     private final Contender contender;
-    private final Terms terms;
-    private final Patience patience;
+    private final HoldOptions terms;
+    private final Deadlines patience;
     private final CompletableFuture<Boolean> granted = new CompletableFuture<>();
 
     /** The thread that waited for the grant; {@code null} if none did. */
@@ -82,7 +82,7 @@ public abstract class Claim {
     private final CompletableFuture<Void> gone = new CompletableFuture<>();
 
     private State state = State.ASKING;
-    private volatile @Nullable Place place;
+    private volatile @Nullable QueueEntry place;
 
     /** Of who waits for the grant. */
     private volatile @Nullable Executor errands;
@@ -112,7 +112,7 @@ public abstract class Claim {
     private List<Consumer<LossReason>> callbacks = new ArrayList<>(0);
 
     /** @param wait for how long to wait for other holders */
-    protected Claim(Line line, Contender contender, Terms terms, Duration wait) {
+    protected LockRequest(LocalQueue line, Contender contender, HoldOptions terms, Duration wait) {
         this.queues = line.queues();
         this.line = line;
         this.contender = contender;
@@ -126,10 +126,10 @@ public abstract class Claim {
     protected abstract Selection.Range selectionOfJoin();
 
     /** It has joined, and this is what it wanted to know, or more. Then it takes, or waits. */
-    protected abstract void joined(Place mine, MapPage<Contender> selected);
+    protected abstract void joined(QueueEntry mine, MapPage<Contender> selected);
 
     /** Looks whether it is its turn; called from time to time while it waits. */
-    protected abstract void look(Place mine);
+    protected abstract void look(QueueEntry mine);
 
     // --- what a grant asks ------------------------------------------------------------------------------------------
 
@@ -175,7 +175,7 @@ public abstract class Claim {
     /** Ends the hold after this time from now, instead of the time in the terms; false if it is not held any more. */
     boolean limitHold(Duration most) {
         synchronized (line) {
-            Place mine = place;
+            QueueEntry mine = place;
             if (state != State.HELD || mine == null) {
                 return false;
             }
@@ -254,8 +254,8 @@ public abstract class Claim {
 
     /** It has a place; {@code null} if it does not want one any more. */
     @Nullable
-    Place placed(CommitOutcome.Written<Contender> written, String leaseId, long sent) {
-        Place mine = new Place(written.key(), written.versioned().version());
+    QueueEntry placed(CommitOutcome.Written<Contender> written, String leaseId, long sent) {
+        QueueEntry mine = new QueueEntry(written.key(), written.versioned().version());
         synchronized (line) {
             if (state == State.ASKING) {
                 state = State.WAITING;
@@ -275,7 +275,7 @@ public abstract class Claim {
     }
 
     /** It is its turn; says whether it takes it. */
-    protected final boolean take(Place mine) {
+    protected final boolean take(QueueEntry mine) {
         boolean valid = mine.lease().isValid(); // if not, the keeper tells, and it joins again
         boolean taken;
         Subscription watched;
@@ -302,12 +302,12 @@ public abstract class Claim {
 
     // --- waiting ----------------------------------------------------------------------------------------------------
 
-    protected final Line line() {
+    protected final LocalQueue line() {
         return line;
     }
 
     /** Under the monitor of the line. */
-    protected final boolean isWaitingAt(Place mine) {
+    protected final boolean isWaitingAt(QueueEntry mine) {
         return state == State.WAITING && place == mine;
     }
 
@@ -337,7 +337,7 @@ public abstract class Claim {
     }
 
     /** Keeps a watch until it looks the next time, unless it has done so since. */
-    protected final void watchBy(Place mine, Subscription opened, int begun) {
+    protected final void watchBy(QueueEntry mine, Subscription opened, int begun) {
         boolean wanted;
         synchronized (line) {
             wanted = isWaitingAt(mine) && watch == null && looks == begun;
@@ -351,7 +351,7 @@ public abstract class Claim {
     }
 
     /** Ends the watch, if it waits at all. */
-    protected final boolean beginLook(Place mine) {
+    protected final boolean beginLook(QueueEntry mine) {
         Subscription watched;
         synchronized (line) {
             if (!isWaitingAt(mine)) {
@@ -366,7 +366,7 @@ public abstract class Claim {
     }
 
     /** Renews the place, and tells what is in the queue if it is still there. If the store does not answer, it looks again. */
-    protected final void lookAt(Place mine, Selection selection, Consumer<MapPage<Contender>> seen) {
+    protected final void lookAt(QueueEntry mine, Selection selection, Consumer<MapPage<Contender>> seen) {
         int question = question();
         try {
             var unused = queues.keeper()
@@ -393,7 +393,7 @@ public abstract class Claim {
     }
 
     /** Takes the answer to something that the store has to say before it can be decided whose turn it is. */
-    protected final <V> void hear(Place mine, CompletableFuture<V> asked, Consumer<V> heard) {
+    protected final <V> void hear(QueueEntry mine, CompletableFuture<V> asked, Consumer<V> heard) {
         int question = question();
         var unused = asked.whenComplete((answer, failure) -> {
             if (failure != null) {
@@ -422,7 +422,7 @@ public abstract class Claim {
     }
 
     /** Looks again soon: the store has not answered. */
-    private void lookAgain(Place mine, Throwable failure) {
+    private void lookAgain(QueueEntry mine, Throwable failure) {
         log.debug("{}: the queue could not be read, trying again", this, failure);
         synchronized (line) {
             if (isWaitingAt(mine)) {
@@ -436,7 +436,7 @@ public abstract class Claim {
 
     /** Its time is over. The result is what the store has said last. */
     private void leave() {
-        Place mine = drop(State.WAITING) ? place : null;
+        QueueEntry mine = drop(State.WAITING) ? place : null;
         if (mine == null) {
             return;
         }
@@ -526,7 +526,7 @@ public abstract class Claim {
 
     /** Does not wait any more, because of this. */
     protected final void end(Throwable failure) {
-        Place mine = drop(State.WAITING) ? place : null;
+        QueueEntry mine = drop(State.WAITING) ? place : null;
         if (mine != null) {
             var unused = withdraw(mine, true);
             granted.completeExceptionally(failure);
@@ -539,7 +539,7 @@ public abstract class Claim {
      * @param here see {@link #begin}
      */
     CompletableFuture<Release> release(@Nullable Executor here) {
-        Place mine;
+        QueueEntry mine;
         boolean last;
         synchronized (line) {
             mine = place;
@@ -567,24 +567,24 @@ public abstract class Claim {
      * Lets whoever comes right after it take its turn, if that is of this node: the store has the places in that order
      * already, and what is after both of them goes on waiting. Says whether one did.
      */
-    private boolean handOver(Place mine) {
+    private boolean handOver(QueueEntry mine) {
         if (contender.shared()) {
             return false;
         }
-        Collection<Place.Successor> successors;
+        Collection<QueueEntry.Successor> successors;
         synchronized (line) {
             mine.open();
             successors = mine.takeSuccessors();
         }
         boolean taken = false;
-        for (Place.Successor successor : successors) {
+        for (QueueEntry.Successor successor : successors) {
             taken |= successor.turn(true);
         }
         return taken;
     }
 
     /** What the keeper found out. */
-    private void lost(Place mine, LossReason why) {
+    private void lost(QueueEntry mine, LossReason why) {
         State before;
         List<Consumer<LossReason>> told;
         Subscription watched;
@@ -643,16 +643,16 @@ public abstract class Claim {
         }
     }
 
-    private CompletableFuture<Release> withdraw(Place mine, boolean forGood) {
+    private CompletableFuture<Release> withdraw(QueueEntry mine, boolean forGood) {
         return withdraw(mine, forGood, null);
     }
 
     /** Leaves the queue in the store, and tells those of this node who wait for that. Once for each place. */
-    private CompletableFuture<Release> withdraw(Place mine, boolean forGood, @Nullable Executor here) {
+    private CompletableFuture<Release> withdraw(QueueEntry mine, boolean forGood, @Nullable Executor here) {
         boolean unused = mine.lease().letGo();
         CompletableFuture<Release> released = new CompletableFuture<>();
         line.commits().leave(mine, here, there -> {
-            Collection<Place.Successor> successors;
+            Collection<QueueEntry.Successor> successors;
             synchronized (line) {
                 line.remove(mine);
                 successors = mine.takeSuccessors();
@@ -690,7 +690,7 @@ public abstract class Claim {
         long now = queues.now();
         boolean patient = patience.forOthers(now) > 0;
         boolean asking;
-        Place mine;
+        QueueEntry mine;
         synchronized (line) {
             timer = null;
             mine = place;

@@ -3,24 +3,24 @@ package io.distsync.semaphore;
 import io.distsync.MapEntry;
 import io.distsync.MapPage;
 import io.distsync.backend.Selection;
-import io.distsync.queue.Claim;
+import io.distsync.queue.LockRequest;
 import io.distsync.queue.Contender;
-import io.distsync.queue.Line;
-import io.distsync.queue.Place;
-import io.distsync.queue.Terms;
+import io.distsync.queue.LocalQueue;
+import io.distsync.queue.QueueEntry;
+import io.distsync.queue.HoldOptions;
 import java.time.Duration;
 
 /** A contender for permits. While it waits, the view its node has of the queue tells it when to look. */
-final class PermitClaim extends Claim {
+final class PermitWaiter extends LockRequest {
 
     /*
-     * Threads. Nothing is kept here; see Claim.
+     * Threads. Nothing is kept here; see LockRequest.
      */
 
     private final SyncSemaphore semaphore;
     private final int permits;
 
-    PermitClaim(SyncSemaphore semaphore, Line line, String owner, int permits, Terms terms, Duration patience) {
+    PermitWaiter(SyncSemaphore semaphore, LocalQueue line, String owner, int permits, HoldOptions terms, Duration patience) {
         super(line, new Contender(owner, permits, false), terms, patience);
         this.semaphore = semaphore;
         this.permits = permits;
@@ -32,13 +32,13 @@ final class PermitClaim extends Claim {
     }
 
     @Override
-    protected void joined(Place mine, MapPage<Contender> page) {
+    protected void joined(QueueEntry mine, MapPage<Contender> page) {
         decide(mine, page);
     }
 
     /** Looks at those before this place and at the number of permits, as they are at one moment. */
     @Override
-    protected void look(Place mine) {
+    protected void look(QueueEntry mine) {
         synchronized (line()) {
             if (!isWaitingAt(mine)) {
                 return;
@@ -48,7 +48,7 @@ final class PermitClaim extends Claim {
     }
 
     /** The page has the number of permits if it reaches down to the first place. */
-    private void decide(Place mine, MapPage<Contender> page) {
+    private void decide(QueueEntry mine, MapPage<Contender> page) {
         Integer capacity = null;
         long before = 0;
         for (MapEntry<Contender> entry : page.entries()) {
@@ -72,7 +72,7 @@ final class PermitClaim extends Claim {
     }
 
     /** The store has no number yet, or there are more places before this one than the page has. */
-    private void askForCapacity(Place mine, long before) {
+    private void askForCapacity(QueueEntry mine, long before) {
         hear(mine, semaphore.askForCapacity(), capacity -> {
             if (before + permits > capacity) {
                 await(mine);
@@ -82,7 +82,7 @@ final class PermitClaim extends Claim {
         });
     }
 
-    private void await(Place mine) {
+    private void await(QueueEntry mine) {
         if (!stays() || semaphore.view().awaits(mine)) {
             return;
         }

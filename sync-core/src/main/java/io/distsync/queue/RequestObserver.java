@@ -16,7 +16,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /** Sees claims come and go from outside: for metrics, and for whoever asks what is held. */
-final class ClaimObserver {
+final class RequestObserver {
 
     /*
      * Threads. Whichever complete the futures of claims; the map is shared.
@@ -24,15 +24,15 @@ final class ClaimObserver {
 
     private final TimeSource time;
     private final HoldMetrics metrics;
-    private final Map<Claim, Instant> heldSince = new ConcurrentHashMap<>();
+    private final Map<LockRequest, Instant> heldSince = new ConcurrentHashMap<>();
 
-    ClaimObserver(TimeSource time, HoldMetrics metrics) {
+    RequestObserver(TimeSource time, HoldMetrics metrics) {
         this.time = time;
         this.metrics = metrics;
     }
 
     /** To be called before the claim begins. */
-    void observe(Claim claim) {
+    void observe(LockRequest claim) {
         long asked = time.nanos();
         var unused = claim.granted().whenComplete((granted, failure) -> {
             Outcome outcome = outcome(granted);
@@ -43,7 +43,7 @@ final class ClaimObserver {
         });
     }
 
-    private void granted(Claim claim) {
+    private void granted(LockRequest claim) {
         long granted = time.nanos();
         heldSince.put(claim, time.instant());
         if (metrics != HoldMetrics.NONE) {
@@ -67,8 +67,8 @@ final class ClaimObserver {
     }
 
     /** What the claims are at, by name. */
-    List<HoldStatus> status(Collection<Claim> claims) {
-        Map<String, List<Claim>> byName = new TreeMap<>();
+    List<HoldStatus> status(Collection<LockRequest> claims) {
+        Map<String, List<LockRequest>> byName = new TreeMap<>();
         claims.forEach(claim ->
                 byName.computeIfAbsent(claim.name(), name -> new ArrayList<>()).add(claim));
         return byName.entrySet().stream()
@@ -77,7 +77,7 @@ final class ClaimObserver {
                 .toList();
     }
 
-    private HoldStatus status(String name, List<Claim> claims) {
+    private HoldStatus status(String name, List<LockRequest> claims) {
         List<HoldStatus.Grant> grants = claims.stream()
                 .filter(claim -> isGranted(claim) && claim.isHeld())
                 .map(claim -> new HoldStatus.Grant(
@@ -89,7 +89,7 @@ final class ClaimObserver {
         return new HoldStatus(name, grants, Math.toIntExact(waiting));
     }
 
-    private static boolean isGranted(Claim claim) {
+    private static boolean isGranted(LockRequest claim) {
         return claim.granted().isDone()
                 && !claim.granted().isCompletedExceptionally()
                 && claim.granted().join();

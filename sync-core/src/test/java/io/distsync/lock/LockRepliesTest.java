@@ -29,9 +29,9 @@ import org.junit.jupiter.api.Timeout;
 
 /** Answers of the store that come late, twice, or not at all, and what users do in what depends on them. */
 @Timeout(60)
-class LockAnswersTest extends BetweenLocksAndStore<LockAnswersTest.LosingReplies> {
+class LockRepliesTest extends InterceptedLocks<LockRepliesTest.LosingReplies> {
 
-    LockAnswersTest() {
+    LockRepliesTest() {
         super(LosingReplies::new);
     }
 

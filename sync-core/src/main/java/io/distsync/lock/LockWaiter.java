@@ -8,11 +8,11 @@ import io.distsync.backend.Scope;
 import io.distsync.backend.Selection.Order;
 import io.distsync.backend.Selection.Range;
 import io.distsync.backend.Subscription;
-import io.distsync.queue.Claim;
+import io.distsync.queue.LockRequest;
 import io.distsync.queue.Contender;
-import io.distsync.queue.Line;
-import io.distsync.queue.Place;
-import io.distsync.queue.Terms;
+import io.distsync.queue.LocalQueue;
+import io.distsync.queue.QueueEntry;
+import io.distsync.queue.HoldOptions;
 import io.distsync.version.Version;
 import java.time.Duration;
 import java.util.List;
@@ -23,10 +23,10 @@ import java.util.Set;
  * A contender for a lock. It watches the last one before it that is in its way, and no other: for an exclusive claim that is
  * the one before it, for a shared one the last exclusive one. When that has gone, it looks whether there is still another.
  */
-final class LockClaim extends Claim {
+final class LockWaiter extends LockRequest {
 
     /*
-     * Threads. Nothing is kept here; see Claim.
+     * Threads. Nothing is kept here; see LockRequest.
      */
 
     /** As many as are read at once by a claim that others before it may share the lock with. */
@@ -34,7 +34,7 @@ final class LockClaim extends Claim {
 
     private final boolean shared;
 
-    LockClaim(Line line, String owner, boolean shared, Terms terms, Duration patience) {
+    LockWaiter(LocalQueue line, String owner, boolean shared, HoldOptions terms, Duration patience) {
         super(line, new Contender(owner, 1, shared), terms, patience);
         this.shared = shared;
     }
@@ -46,7 +46,7 @@ final class LockClaim extends Claim {
 
     /** The answer may be that to a repeated question, with many behind this place by now. Then it has to be looked up. */
     @Override
-    protected void joined(Place mine, MapPage<Contender> last) {
+    protected void joined(QueueEntry mine, MapPage<Contender> last) {
         List<MapEntry<Contender>> entries = last.entries();
         int at = 0;
         while (at < entries.size() && !mine.isOf(entries.get(at))) {
@@ -71,10 +71,10 @@ final class LockClaim extends Claim {
     }
 
     /** Waits for the end of that entry, unless who had it has gone already. */
-    private void waitFor(Place mine, String obstacle) {
+    private void waitFor(QueueEntry mine, String obstacle) {
         boolean open;
         synchronized (line()) {
-            Place near = line().place(obstacle);
+            QueueEntry near = line().place(obstacle);
             open = near != null && near.isOpen();
         }
         if (open) {
@@ -85,7 +85,7 @@ final class LockClaim extends Claim {
     }
 
     /** If the entry is of this node, without the store. */
-    private void watch(Place mine, String obstacle) {
+    private void watch(QueueEntry mine, String obstacle) {
         int begun;
         Subscription opened;
         synchronized (line()) {
@@ -107,7 +107,7 @@ final class LockClaim extends Claim {
     }
 
     /** The one of this node that it waited for has gone. */
-    private boolean turn(Place mine, boolean first) {
+    private boolean turn(QueueEntry mine, boolean first) {
         if (first) {
             return take(mine);
         }
@@ -116,19 +116,19 @@ final class LockClaim extends Claim {
     }
 
     @Override
-    protected void look(Place mine) {
+    protected void look(QueueEntry mine) {
         if (beginLook(mine)) {
             look(mine, mine.key());
         }
     }
 
     /** Looks at those before that key. */
-    private void look(Place mine, String before) {
+    private void look(QueueEntry mine, String before) {
         int limit = shared ? SHARED_PAGE : 1;
         lookAt(mine, new Range(QUEUE, before, limit, Order.DESCENDING), page -> looked(mine, before, page));
     }
 
-    private void looked(Place mine, String before, MapPage<Contender> page) {
+    private void looked(QueueEntry mine, String before, MapPage<Contender> page) {
         List<MapEntry<Contender>> entries = page.entries();
         Optional<String> obstacle = obstacle(entries);
         if (obstacle.isPresent()) {
@@ -145,9 +145,9 @@ final class LockClaim extends Claim {
     /** Tells of the end of an entry. */
     private final class Watch implements MapListener<Contender> {
 
-        private final Place mine;
+        private final QueueEntry mine;
 
-        Watch(Place mine) {
+        Watch(QueueEntry mine) {
             this.mine = mine;
         }
 

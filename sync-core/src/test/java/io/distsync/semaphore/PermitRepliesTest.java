@@ -21,7 +21,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** A store that falls silent between two of its answers. */
 @Timeout(60)
-class PermitAnswersTest {
+class PermitRepliesTest {
 
     private static final Duration LEASE = Duration.ofDays(1);
 

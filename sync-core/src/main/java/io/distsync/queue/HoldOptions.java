@@ -12,9 +12,9 @@ import org.jspecify.annotations.Nullable;
  * @param lease how long it stays with a holder who is not heard of
  * @param maximumHold after which it is lost though its holder lives; {@code null} for no such time
  */
-public record Terms(Duration lease, @Nullable Duration maximumHold) {
+public record HoldOptions(Duration lease, @Nullable Duration maximumHold) {
 
-    public Terms {
+    public HoldOptions {
         LeaseKeeper.checkLease("the lease", lease);
         if (maximumHold != null) {
             checkMaximumHold(maximumHold);

@@ -11,12 +11,12 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** A claim that was granted, until it is given back. What the grants of all recipes do. */
-public final class Held {
+public final class HoldHandle {
 
-    private final Claim claim;
+    private final LockRequest claim;
     private final AtomicReference<@Nullable CompletableFuture<Release>> released = new AtomicReference<>();
 
-    Held(Claim claim) {
+    HoldHandle(LockRequest claim) {
         this.claim = claim;
     }
 
@@ -42,7 +42,7 @@ public final class Held {
      * @throws IllegalStateException if it is not valid any more
      */
     public void limitHold(Duration most) {
-        Duration checked = Terms.checkMaximumHold(most);
+        Duration checked = HoldOptions.checkMaximumHold(most);
         if (!isValid() || !claim.limitHold(checked)) {
             throw new IllegalStateException(claim + " is not held any more");
         }
@@ -57,11 +57,11 @@ public final class Held {
      *
      * @throws IllegalStateException if it is not valid any more
      */
-    public Held again() {
+    public HoldHandle again() {
         if (!isValid() || !claim.retain()) {
             throw new IllegalStateException(claim + " is not held any more");
         }
-        return new Held(claim);
+        return new HoldHandle(claim);
     }
 
     /** Waits until the store has been told, for five seconds at most. */
@@ -77,7 +77,7 @@ public final class Held {
         return told;
     }
 
-    /** @param errands see {@link Claim#begin} */
+    /** @param errands see {@link LockRequest#begin} */
     private CompletableFuture<Release> begin(@Nullable Executor errands) {
         CompletableFuture<Release> mine = new CompletableFuture<>();
         CompletableFuture<Release> before = released.compareAndExchange(null, mine);

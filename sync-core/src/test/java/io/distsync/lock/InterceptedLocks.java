@@ -9,7 +9,7 @@ import io.distsync.Topic;
 import io.distsync.backend.Selection;
 import io.distsync.backend.SyncBackend;
 import io.distsync.backend.local.LocalSyncBackend;
-import io.distsync.queue.Claim;
+import io.distsync.queue.LockRequest;
 import io.distsync.queue.Contender;
 import java.time.Duration;
 import java.util.List;
@@ -19,7 +19,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** The locks of two nodes on one store; between those of the first node and the store is what a test wants to be there. */
-abstract class BetweenLocksAndStore<B extends SyncBackend> {
+abstract class InterceptedLocks<B extends SyncBackend> {
 
     static final Duration LONG = Duration.ofSeconds(20);
     static final Topic<Contender> QUEUE = Topic.of("lock:x", Contender.class).withIdleExpiry(SyncLocks.IDLE);
@@ -34,12 +34,12 @@ abstract class BetweenLocksAndStore<B extends SyncBackend> {
     final SyncLocks locks;
     final SyncLocks otherLocks = SyncLocks.using(others);
 
-    BetweenLocksAndStore(Function<SyncBackend, B> between) {
+    InterceptedLocks(Function<SyncBackend, B> between) {
         this(between, Duration.ofSeconds(5));
     }
 
     /** @param timeout of the service of the first node */
-    BetweenLocksAndStore(Function<SyncBackend, B> between, Duration timeout) {
+    InterceptedLocks(Function<SyncBackend, B> between, Duration timeout) {
         this.between = between.apply(store);
         service = SyncService.builder(this.between).timeout(timeout).build();
         locks = SyncLocks.using(service);
@@ -60,7 +60,7 @@ abstract class BetweenLocksAndStore<B extends SyncBackend> {
 
     /** The keys of all places, first one first. */
     List<String> queue() {
-        return others.map(QUEUE).read(Selection.first(Claim.QUEUE, 100)).entries().stream()
+        return others.map(QUEUE).read(Selection.first(LockRequest.QUEUE, 100)).entries().stream()
                 .map(MapEntry::key)
                 .toList();
     }
