@@ -9,86 +9,93 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
 /**
- * A lock that was granted. It belongs to whoever has this object, not to a thread: any thread may use and close it.
+ * An acquired lock. A grant is not bound to a thread: any thread may use and close it.
  *
- * <p>While {@link #isValid()}, nobody else is granted the lock, as long as the store keeps what it was told and its clock
- * does not jump. Where that is not enough, and whatever takes effect outside of this process needs more, the {@link
- * #token()} is to be checked by what is protected.
+ * <p>While {@link #isValid()} returns {@code true}, the store grants no conflicting request, provided that the store
+ * loses no data and its clock does not jump. This guarantee does not cover effects outside this process. The protected
+ * resource must check the {@linkplain #token() fencing token}.
  */
 public final class LockGrant implements AutoCloseable {
 
-    private final HoldHandle held;
+    private final HoldHandle handle;
 
-    LockGrant(HoldHandle held) {
-        this.held = held;
+    LockGrant(HoldHandle handle) {
+        this.handle = handle;
     }
 
-    /** The lock. */
+    /** Returns the name of the lock. */
     public String name() {
-        return held.name();
-    }
-
-    /** Larger than that of every holder before; the same for all grants that came of {@link #reenter()}. */
-    public FencingToken token() {
-        return held.token();
+        return handle.name();
     }
 
     /**
-     * Whether the lock is held for certain, by the monotonic clock of this process: false before the store may grant it to
-     * somebody else, and for ever then. Does not wait for anything.
+     * Returns the fencing token, which is greater than the token of every earlier holder. Grants from {@link
+     * #reenter()} share one token.
+     */
+    public FencingToken token() {
+        return handle.token();
+    }
+
+    /**
+     * Returns whether the lock is certainly still held, according to the monotonic clock of this process. The result
+     * becomes {@code false} before the store can grant the lock again, and then stays {@code false}. This method does
+     * not block.
      */
     public boolean isValid() {
-        return held.isValid();
-    }
-
-    /** For how long it is valid if it is not renewed; zero if it is not valid. Renewal goes on by itself. */
-    public Duration remaining() {
-        return held.remaining();
+        return handle.isValid();
     }
 
     /**
-     * Calls back once if the lock is lost, at once if it is lost already; not if it is given back. On a thread made for it:
-     * a slow callback delays no other.
+     * Returns how long the grant stays valid without another renewal, or zero if it is invalid. Renewal is automatic.
+     */
+    public Duration remaining() {
+        return handle.remaining();
+    }
+
+    /**
+     * Registers a callback that runs once if the lock is lost, or immediately if it is already lost. A release does not
+     * trigger the callback. Each callback runs on a callback thread, so a slow callback delays no other.
      */
     public void onLost(Consumer<LossReason> callback) {
-        held.onLost(callback);
+        handle.onLost(callback);
     }
 
     /**
-     * Sets a new maximum hold, which begins now: the lock is lost after this time, whatever {@link LockOptions#withMaximumHold}
-     * said. Applies to all grants that came of {@link #reenter()}. Does not wait for anything.
+     * Sets a new maximum hold, counted from this call. It replaces the value of {@link LockOptions#withMaximumHold} and
+     * also applies to all grants from {@link #reenter()}. This method does not block.
      *
-     * @throws IllegalArgumentException if the time is not positive, or longer than a year
-     * @throws IllegalStateException if this grant is not valid any more
+     * @throws IllegalArgumentException if the duration is not positive or is longer than a year
+     * @throws IllegalStateException if this grant is no longer valid
      */
     public void limitHold(Duration maximum) {
-        held.limitHold(maximum);
+        handle.limitHold(maximum);
     }
 
     /**
-     * Another grant of the same lock, with the same token, for a callee that closes its own: the lock is given back with
-     * the last of them.
+     * Returns another grant of the same lock with the same token, for a callee that closes its own grant. The lock is
+     * released when the last grant is closed.
      *
-     * @throws IllegalStateException if this one is not valid any more
+     * @throws IllegalStateException if this grant is no longer valid
      */
     public LockGrant reenter() {
-        return new LockGrant(held.again());
+        return new LockGrant(handle.again());
     }
 
     /**
-     * Gives it back and waits until the store has been told, for five seconds at most; not if a waiter of this node takes it
-     * over, or if another grant of it is still open. Never throws; a second call gets the first one's answer.
+     * Releases the grant and waits up to five seconds for the store to confirm. Returns immediately if the lock is
+     * handed off to a waiter on this node, or if a reentered grant is still open. This method never throws. A second
+     * call returns the result of the first.
      */
     public Release release() {
-        return held.release();
+        return handle.release();
     }
 
-    /** The same without waiting; the future never fails, and what depends on it runs on threads made for it. */
+    /** Releases the grant without blocking. The future completes on a callback thread and never fails. */
     public CompletableFuture<Release> releaseAsync() {
-        return held.releaseAsync();
+        return handle.releaseAsync();
     }
 
-    /** {@link #release()}, for those who do not care about the answer. */
+    /** Calls {@link #release()} and ignores the result. */
     @Override
     public void close() {
         Release unused = release();
@@ -96,6 +103,6 @@ public final class LockGrant implements AutoCloseable {
 
     @Override
     public String toString() {
-        return held.toString();
+        return handle.toString();
     }
 }

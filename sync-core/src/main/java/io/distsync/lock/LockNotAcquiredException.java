@@ -2,7 +2,7 @@ package io.distsync.lock;
 
 import io.distsync.error.NotAppliedException;
 
-/** Others held the lock for as long as was to be waited; what was to be done with it was not begun. */
+/** Thrown when a lock stayed busy for the whole wait time. The action did not run. */
 public final class LockNotAcquiredException extends NotAppliedException {
 
     private static final long serialVersionUID = 1L;

@@ -3,56 +3,58 @@ package io.distsync.lock;
 import io.distsync.queue.HoldOptions;
 import java.time.Duration;
 
-/** How a lock is held. */
+/** The lease length, maximum hold and mode (exclusive or shared) of a lock. Instances are immutable. */
 public final class LockOptions {
 
     private static final LockOptions DEFAULTS = new LockOptions(new HoldOptions(Duration.ofSeconds(30), null), false);
 
-    private final HoldOptions terms;
+    private final HoldOptions holdOptions;
     private final boolean shared;
 
-    private LockOptions(HoldOptions terms, boolean shared) {
-        this.terms = terms;
+    private LockOptions(HoldOptions holdOptions, boolean shared) {
+        this.holdOptions = holdOptions;
         this.shared = shared;
     }
 
-    /** A lease of 30 seconds that is renewed for as long as the lock is held. */
+    /** Returns the options of an exclusive lock with a lease of 30 seconds and no maximum hold. */
     public static LockOptions defaults() {
         return DEFAULTS;
     }
 
     /**
-     * The same with another lease: how long a lock stays with a holder who has crashed, or cannot reach the store.
+     * Returns a copy with the given lease length. The lease determines how long the lock stays taken after its holder
+     * crashes or loses contact with the store. A live holder renews the lease automatically, at an interval that is
+     * proportional to its length.
      *
-     * @throws IllegalArgumentException if it is shorter than 100 ms or longer than a year
+     * @throws IllegalArgumentException if the lease is shorter than 100 ms or longer than a year
      */
     public LockOptions withLease(Duration value) {
-        return new LockOptions(new HoldOptions(value, terms.maximumHold()), shared);
+        return new LockOptions(new HoldOptions(value, holdOptions.maximumHold()), shared);
     }
 
     /**
-     * The same, but the lock is lost after this time though its holder lives ({@link
-     * io.distsync.lease.LossReason#MAXIMUM_HOLD}).
+     * Returns a copy with a maximum hold. After this time, renewal stops and even a live holder loses the lock, with
+     * {@link io.distsync.lease.LossReason#MAXIMUM_HOLD}.
      *
-     * @throws IllegalArgumentException if it is not positive, or longer than a year
+     * @throws IllegalArgumentException if the duration is not positive or is longer than a year
      */
     public LockOptions withMaximumHold(Duration value) {
-        return new LockOptions(new HoldOptions(terms.lease(), value), shared);
+        return new LockOptions(new HoldOptions(holdOptions.lease(), value), shared);
     }
 
     /**
-     * The same, but the lock is shared with whoever asks for it in the same way, as readers do; an exclusive holder is alone.
-     * Nobody overtakes: who asks after a waiting exclusive claim waits behind it.
+     * Returns a copy in shared mode, which works like a read lock. Shared holders can hold the lock together, but never
+     * with an exclusive holder. A shared request does not overtake an earlier exclusive request.
      */
     public LockOptions shared() {
-        return new LockOptions(terms, true);
+        return new LockOptions(holdOptions, true);
     }
 
     boolean isShared() {
         return shared;
     }
 
-    HoldOptions terms() {
-        return terms;
+    HoldOptions holdOptions() {
+        return holdOptions;
     }
 }

@@ -20,30 +20,31 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Locks that hold in a whole cluster: at most one holder of a name at a time, first come, first served. A holder that
- * crashes loses its lock when the lease is over; one that lives renews it. Safe to share between threads.
+ * Fair, cluster-wide locks. Each name has at most one exclusive holder at a time, and requests are granted in arrival
+ * order. A live holder renews its lease. A crashed holder loses the lock when the lease expires. This class is
+ * thread-safe.
  *
  * <pre>{@code
  * locks.withLock("order:42", Duration.ofSeconds(5), grant -> orders.ship(42, grant.token()));
  * }</pre>
  *
- * <p><b>What is promised.</b> By the clock of the store there is one holder at most, and a holder knows by its own
- * monotonic clock when it is not one any more, before the store grants the lock again ({@link LockGrant#isValid()}). Neither
- * holds if the store loses what it was told, or its clock jumps; and nothing here keeps a process that was paused from
- * going on where it was. What takes effect elsewhere has to check {@link LockGrant#token()}.
+ * <p><b>Guarantees.</b> Mutual exclusion holds by the clock of the store. A holder detects expiry with its own
+ * monotonic clock before the store grants the lock again (see {@link LockGrant#isValid()}). Both guarantees require
+ * that the store loses no data and that its clock does not jump. A paused process can still resume its work after it
+ * has lost the lock, so external resources must check {@link LockGrant#token()}.
  *
- * <p>Any text but the empty one is a name, and there may be any number of them: a free lock costs the store next to nothing some
- * minutes later, and this process nothing when the garbage collector has run.
+ * <p>Any non-empty string is a valid name, and the number of names is unlimited. A free lock takes almost no space in
+ * the store after a few minutes, and no memory in this process after garbage collection.
  */
 public final class SyncLocks implements AutoCloseable {
 
     /*
-     * Threads. Nothing is kept here; see LeaseQueues and LockRequest.
+     * Threads. This class has no mutable state. LeaseQueues manages the requests and their threads.
      */
 
     /**
-     * After which the store may drop the topic of a free lock. Short, because there may be a lock for each order, and a topic takes
-     * some kilobytes. Tokens keep growing when it returns.
+     * The idle time after which the store may drop the topic of a free lock. It is short because an application may use
+     * one lock per order, and each topic takes several kilobytes. Tokens keep growing when the topic is created again.
      */
     static final Duration IDLE = Duration.ofMinutes(1);
 
@@ -60,79 +61,77 @@ public final class SyncLocks implements AutoCloseable {
         defaults = builder.defaults;
     }
 
-    /** Locks of a service, with defaults. The service stays the caller's to close, after the locks. */
+    /** Creates locks with default settings. The caller closes the locks first and then the service. */
     public static SyncLocks using(SyncService service) {
         return builder(service).build();
     }
 
-    /** Locks of a service, with settings. */
+    /** Returns a builder for locks on the given service. */
     public static Builder builder(SyncService service) {
         return new Builder(Objects.requireNonNull(service, "service"));
     }
 
-    /**
-     * Waits for the lock; {@link #tryLock(String, Duration, LockOptions)} with the defaults.
-     */
+    /** Calls {@link #tryLock(String, Duration, LockOptions)} with the default options. */
     public Optional<LockGrant> tryLock(String name, Duration wait) {
         return tryLock(name, wait, defaults);
     }
 
     /**
-     * Waits for the lock.
+     * Acquires the lock, blocking while it is busy.
      *
-     * @param wait for how long to wait for other holders; zero to take the lock only if it is free. The answer of the store is
-     *     waited for within the {@linkplain SyncService#timeout() timeout} of the service, however short this is
-     * @return the grant, to be closed; empty if others had it for all that time, as far as was known
-     * @throws NotAppliedException if the store could not be asked in time, or the waiting thread was interrupted, whose flag
-     *     stays set then; the lock is not held
-     * @throws io.distsync.error.OutcomeUnknownException if the store did not answer; the lock is not held, but others may find
-     *     it taken until the lease is over
+     * @param wait how long to wait for other holders, or zero to acquire only a free lock. Even with a shorter wait,
+     *     the store has the full {@linkplain SyncService#timeout() timeout} of the service to reply
+     * @return the grant, which the caller must close, or empty if the lock was last known to be busy when the wait
+     *     ended
+     * @throws NotAppliedException if the store was not reached in time or the thread was interrupted. The lock is not
+     *     held, and the interrupt flag is preserved
+     * @throws io.distsync.error.OutcomeUnknownException if the store did not reply. The lock is not held, but it may
+     *     appear busy until the lease expires
      * @throws IllegalArgumentException if the name is empty, or the wait is negative or longer than a year
      */
     public Optional<LockGrant> tryLock(String name, Duration wait, LockOptions options) {
         return queues.await(claim(name, wait, options), LockGrant::new);
     }
 
-    /** {@link #tryLockAsync(String, Duration, LockOptions)} with the defaults. */
+    /** Calls {@link #tryLockAsync(String, Duration, LockOptions)} with the default options. */
     public CompletableFuture<Optional<LockGrant>> tryLockAsync(String name, Duration wait) {
         return tryLockAsync(name, wait, defaults);
     }
 
     /**
-     * {@link #tryLock(String, Duration, LockOptions)} without waiting. What depends on the future runs on threads made for it.
-     * Whoever completes it otherwise, by cancelling or by a timeout, does not get the lock.
+     * Acquires the lock like {@link #tryLock(String, Duration, LockOptions)}, but without blocking. The future
+     * completes on a callback thread. Cancelling or completing the future, for example with a timeout, cancels the
+     * request.
      */
     public CompletableFuture<Optional<LockGrant>> tryLockAsync(String name, Duration wait, LockOptions options) {
         return queues.whenGranted(claim(name, wait, options), LockGrant::new);
     }
 
     /**
-     * Does something while holding the lock, and gives it back. {@link #callWithLock} is for code that throws a checked exception,
-     * and {@link #runWithLock} for code that returns nothing.
+     * Acquires the lock, runs the action and releases the lock. Use {@link #callWithLock} for an action that throws a
+     * checked exception, and {@link #runWithLock} for an action without a result.
      *
-     * @return what the action returns
-     * @throws LockNotAcquiredException if others had the lock for as long as {@code wait}; the action was not called
-     * @throws io.distsync.error.SyncException as {@link #tryLock(String, Duration)}; the action was not called
+     * @return the result of the action
+     * @throws LockNotAcquiredException if the lock stayed busy for the whole wait. The action did not run
+     * @throws io.distsync.error.SyncException if {@link #tryLock(String, Duration)} fails. The action did not run
      */
     public <R> R withLock(String name, Duration wait, Function<? super LockGrant, ? extends R> action) {
         return withLock(name, wait, defaults, action);
     }
 
-    /** {@link #withLock(String, Duration, Function)} with options. */
+    /** Variant of {@link #withLock(String, Duration, Function)} with explicit options. */
     public <R> R withLock(
             String name, Duration wait, LockOptions options, Function<? super LockGrant, ? extends R> action) {
         return this.<R, RuntimeException>callWithLock(name, wait, options, action::apply);
     }
 
-    /**
-     * {@link #withLock(String, Duration, Function)} for code that may throw a checked exception, which reaches the caller as it is.
-     */
+    /** Variant of {@link #withLock(String, Duration, Function)} that propagates a checked exception unchanged. */
     public <R, E extends Exception> R callWithLock(
             String name, Duration wait, HeldCall<? super LockGrant, ? extends R, E> call) throws E {
         return callWithLock(name, wait, defaults, call);
     }
 
-    /** {@link #callWithLock(String, Duration, HeldCall)} with options. */
+    /** Variant of {@link #callWithLock(String, Duration, HeldCall)} with explicit options. */
     public <R, E extends Exception> R callWithLock(
             String name, Duration wait, LockOptions options, HeldCall<? super LockGrant, ? extends R, E> call)
             throws E {
@@ -142,8 +141,8 @@ public final class SyncLocks implements AutoCloseable {
     }
 
     /**
-     * {@link #withLock(String, Duration, Function)} for code that returns nothing. It may throw a checked exception, which reaches
-     * the caller as it is.
+     * Variant of {@link #withLock(String, Duration, Function)} for an action without a result. A checked exception
+     * propagates unchanged.
      *
      * <pre>{@code
      * locks.runWithLock("nightly report", Duration.ofSeconds(5), grant -> Files.writeString(report, text));
@@ -154,7 +153,7 @@ public final class SyncLocks implements AutoCloseable {
         runWithLock(name, wait, defaults, action);
     }
 
-    /** {@link #runWithLock(String, Duration, HeldAction)} with options. */
+    /** Variant of {@link #runWithLock(String, Duration, HeldAction)} with explicit options. */
     public <E extends Exception> void runWithLock(
             String name, Duration wait, LockOptions options, HeldAction<? super LockGrant, E> action) throws E {
         try (LockGrant grant = tryLock(name, wait, options).orElseThrow(() -> busy(name, wait))) {
@@ -168,24 +167,28 @@ public final class SyncLocks implements AutoCloseable {
 
     private LockRequest claim(String name, Duration wait, LockOptions options) {
         Objects.requireNonNull(options, "options");
-        return queues.claim(name, wait, line -> new LockWaiter(line, owner, options.isShared(), options.terms(), wait));
+        return queues.claim(name, wait, line -> new LockWaiter(line, owner, options.isShared(), options.holdOptions(), wait));
     }
 
-    /** What is held here and waited for at this moment, by name; without a question to the store. */
+    /**
+     * Returns the current holders and waiters of this instance, sorted by lock name. This method does not contact the
+     * store.
+     */
     public List<HoldStatus> status() {
         return queues.status();
     }
 
     /**
-     * Ends all waits for locks, which fail, and waits for the store to know, for five seconds at most. A grant that is still in use
-     * stays valid: it is renewed until it is closed, or until the service is. Then it expires, of which {@link LockGrant#onLost} tells.
+     * Fails all waiting requests and waits up to five seconds for the store to remove their entries. An open grant
+     * stays valid and is renewed until it is closed. If the service is closed first, the grant expires and its {@link
+     * LockGrant#onLost} callbacks run.
      */
     @Override
     public void close() {
         queues.close();
     }
 
-    /** Settings of locks. */
+    /** A builder for {@link SyncLocks}. */
     public static final class Builder {
 
         private final SyncService service;
@@ -200,37 +203,43 @@ public final class SyncLocks implements AutoCloseable {
             this.service = service;
         }
 
-        /** Put before the name of a lock to get that of its topic; {@code lock:} if it is not set. */
+        /** Sets the prefix that turns a lock name into a topic name. The default is {@code lock:}. */
         public Builder prefix(String value) {
             prefix = Objects.requireNonNull(value, "prefix");
             return this;
         }
 
-        /** What others see of a holder: the host and the process, for example. At most 1,000 characters. */
+        /**
+         * Sets the process name that is stored with each request, such as host and process id. The limit is 1,000
+         * characters.
+         */
         public Builder owner(String value) {
             owner = Contender.checkOwner(value);
             return this;
         }
 
-        /** How locks are held that are asked for without saying so. */
+        /** Sets the options for calls that pass none. The default is {@link LockOptions#defaults()}. */
         public Builder defaults(LockOptions value) {
             defaults = Objects.requireNonNull(value, "defaults");
             return this;
         }
 
-        /** The clock that leases are judged by. */
+        /** Sets the clock that measures leases. The default is the system clock. */
         public Builder time(TimeSource value) {
             time = Objects.requireNonNull(value, "time");
             return this;
         }
 
-        /** Receives measurements. */
+        /** Sets the receiver of metrics. By default, no metrics are recorded. */
         public Builder metrics(HoldMetrics value) {
             metrics = Objects.requireNonNull(value, "metrics");
             return this;
         }
 
-        /** What keeps the time; stays the caller's to close. If not set, there is a thread for it. */
+        /**
+         * Sets the scheduler for renewals and timeouts. The caller must close it. By default, the locks use their own
+         * thread.
+         */
         public Builder scheduler(Scheduler value) {
             scheduler = Objects.requireNonNull(value, "scheduler");
             return this;

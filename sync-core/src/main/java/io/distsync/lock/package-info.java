@@ -1,4 +1,4 @@
-/** Locks of a whole cluster, held on leases, with fencing tokens. */
+/** Cluster-wide locks with leases and fencing tokens. */
 @NullMarked
 package io.distsync.lock;
 

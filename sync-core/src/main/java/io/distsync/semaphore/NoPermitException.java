@@ -2,7 +2,7 @@ package io.distsync.semaphore;
 
 import io.distsync.error.NotAppliedException;
 
-/** Others held the permits for as long as was to be waited; what was to be done with one was not begun. */
+/** Thrown when no permit became available within the wait time. The action did not run. */
 public final class NoPermitException extends NotAppliedException {
 
     private static final long serialVersionUID = 1L;

@@ -9,54 +9,61 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
 /**
- * Permits of a semaphore, one or as many as were asked for at once. They belong to whoever has this object, not to a thread:
- * any thread may use and close it.
+ * One or more permits that were acquired together. Permits are not bound to a thread: any thread may use and close this
+ * object.
  */
 public final class Permit implements AutoCloseable {
 
-    private final HoldHandle held;
+    private final HoldHandle handle;
 
-    Permit(HoldHandle held) {
-        this.held = held;
+    Permit(HoldHandle handle) {
+        this.handle = handle;
     }
 
-    /** The semaphore. */
+    /** Returns the name of the semaphore. */
     public String name() {
-        return held.name();
+        return handle.name();
     }
 
     /**
-     * Whether they are held for certain, by the monotonic clock of this process: false before the store may give them to
-     * somebody else, and for ever then. Does not wait for anything.
+     * Returns whether the permits are certainly still held, according to the monotonic clock of this process. The
+     * result becomes {@code false} before the store can grant them again, and then stays {@code false}. This method
+     * does not block.
      */
     public boolean isValid() {
-        return held.isValid();
-    }
-
-    /** For how long they are valid if they are not renewed; zero if they are not valid. Renewal goes on by itself. */
-    public Duration remaining() {
-        return held.remaining();
-    }
-
-    /** Calls back once if they are lost, at once if they are lost already; not if they are given back. On a thread made for it. */
-    public void onLost(Consumer<LossReason> callback) {
-        held.onLost(callback);
+        return handle.isValid();
     }
 
     /**
-     * Gives them back and waits until the store has been told, for five seconds at most. Never throws; a second call gets
-     * the first one's answer, and gives nothing back.
+     * Returns how long the permits stay valid without another renewal, or zero if they are invalid. Renewal is
+     * automatic.
+     */
+    public Duration remaining() {
+        return handle.remaining();
+    }
+
+    /**
+     * Registers a callback that runs once if the permits are lost, or immediately if they are already lost. A release
+     * does not trigger the callback. The callback runs on a callback thread.
+     */
+    public void onLost(Consumer<LossReason> callback) {
+        handle.onLost(callback);
+    }
+
+    /**
+     * Releases the permits and waits up to five seconds for the store to confirm. This method never throws. A second
+     * call releases nothing and returns the result of the first.
      */
     public Release release() {
-        return held.release();
+        return handle.release();
     }
 
-    /** The same without waiting; the future never fails, and what depends on it runs on threads made for it. */
+    /** Releases the permits without blocking. The future completes on a callback thread and never fails. */
     public CompletableFuture<Release> releaseAsync() {
-        return held.releaseAsync();
+        return handle.releaseAsync();
     }
 
-    /** {@link #release()}, for those who do not care about the answer. */
+    /** Calls {@link #release()} and ignores the result. */
     @Override
     public void close() {
         Release unused = release();

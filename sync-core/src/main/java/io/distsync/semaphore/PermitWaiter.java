@@ -60,9 +60,9 @@ final class PermitWaiter extends LockRequest {
             }
         }
         if (capacity == null) {
-            askForCapacity(mine, before);
+            loadCapacity(mine, before);
         } else {
-            semaphore.heard(capacity);
+            semaphore.rememberCapacity(capacity);
             if (before + permits <= capacity) {
                 take(mine);
             } else {
@@ -72,8 +72,8 @@ final class PermitWaiter extends LockRequest {
     }
 
     /** The store has no number yet, or there are more places before this one than the page has. */
-    private void askForCapacity(QueueEntry mine, long before) {
-        hear(mine, semaphore.askForCapacity(), capacity -> {
+    private void loadCapacity(QueueEntry mine, long before) {
+        hear(mine, semaphore.loadCapacity(), capacity -> {
             if (before + permits > capacity) {
                 await(mine);
             } else {

@@ -24,43 +24,46 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
 /**
- * So many permits in a whole cluster, first come, first served. A holder that crashes gives back its permits when their lease is
- * over; one that lives renews them. Safe to share between threads.
+ * A fair, cluster-wide counting semaphore. A live holder renews the lease of its permits. The permits of a crashed
+ * holder become available when the lease expires. This class is thread-safe.
  *
- * <p>As a limit of concurrency: {@code semaphore.withPermit(wait, permit -> …)} around the calls. A permit costs two round trips,
- * one to take and one to give back, and the first reads as many entries as permits are held: made for tens or hundreds of
- * permits around work of milliseconds and more.
+ * <p>To limit concurrency, wrap each call in {@code semaphore.withPermit(wait, permit -> …)}. Acquiring and releasing
+ * cost one round trip each, and acquiring reads one entry per holder. The semaphore therefore suits tens or hundreds of
+ * permits, and work that takes milliseconds or longer.
  */
 public final class SyncSemaphore {
 
     /*
-     * Threads. The only thing kept is the number of permits last heard of. It says how much to read, and is asked for anew
-     * when that was too little.
+     * Threads. The only mutable field is the last known capacity, which is volatile. It only sizes reads, so a stale
+     * value costs an additional read at worst.
      */
 
-    /** What the keys of the capacity and of the places begin with. */
-    private static final String EVERYTHING = "q";
+    /** The common prefix of the capacity key and the keys of the queue entries. */
+    private static final String COMMON_PREFIX = "q";
 
-    /** Before all places in the order of keys: a page that reaches down to the first one has it, too. */
-    static final String CAPACITY = EVERYTHING;
+    /**
+     * The key of the capacity. It sorts before all queue entries, so a descending read reaches it right after the first
+     * entry.
+     */
+    static final String CAPACITY = COMMON_PREFIX;
 
     private final LeaseQueues queues;
     private final SyncMap<Contender> map;
     private final String name;
     private final String owner;
     private final int initialPermits;
-    private final HoldOptions terms;
+    private final HoldOptions holdOptions;
     private final QueueView view = new QueueView(this);
     private volatile int lastCapacity;
 
     SyncSemaphore(
-            LeaseQueues queues, SyncMap<Contender> map, String name, String owner, int initialPermits, HoldOptions terms) {
+            LeaseQueues queues, SyncMap<Contender> map, String name, String owner, int initialPermits, HoldOptions holdOptions) {
         this.queues = queues;
         this.map = map;
         this.name = name;
         this.owner = owner;
         this.initialPermits = initialPermits;
-        this.terms = terms;
+        this.holdOptions = holdOptions;
         this.lastCapacity = initialPermits;
     }
 
@@ -68,54 +71,57 @@ public final class SyncSemaphore {
         return name;
     }
 
-    /** Waits for one permit; see {@link #tryAcquire(int, Duration)}. */
+    /** Acquires one permit. See {@link #tryAcquire(int, Duration)}. */
     public Optional<Permit> tryAcquire(Duration wait) {
         return tryAcquire(1, wait);
     }
 
     /**
-     * Waits for permits. All of them or none; nobody who asks for fewer overtakes.
+     * Acquires all requested permits or none, blocking while too few are available. A smaller request does not overtake
+     * an earlier, larger request.
      *
-     * @param permits from 1 to {@link SyncSemaphores#MAX_PERMITS}; more than there are may be waited for, until there are
-     * @param wait for how long to wait for other holders; zero to take permits only if they are free. The answer of the store
-     *     is waited for within the {@linkplain io.distsync.SyncService#timeout() timeout} of the service, however short this is
-     * @return the permits, to be closed; empty if others had them for all that time, as far as was known
-     * @throws io.distsync.error.NotAppliedException if the store could not be asked in time, or the waiting thread was
-     *     interrupted, whose flag stays set then; nothing is held
-     * @throws io.distsync.error.OutcomeUnknownException if the store did not answer; nothing is held, but others may find the
-     *     permits taken until the lease is over
+     * @param permits from 1 to {@link SyncSemaphores#MAX_PERMITS}. A request above the capacity waits for a {@link
+     *     #resize}
+     * @param wait how long to wait for other holders, or zero to acquire only free permits. Even with a shorter wait,
+     *     the store has the full {@linkplain io.distsync.SyncService#timeout() timeout} of the service to reply
+     * @return the permits, which the caller must close, or empty if they were last known to be taken when the wait
+     *     ended
+     * @throws io.distsync.error.NotAppliedException if the store was not reached in time or the thread was interrupted.
+     *     No permit is held, and the interrupt flag is preserved
+     * @throws io.distsync.error.OutcomeUnknownException if the store did not reply. No permit is held, but the permits
+     *     may appear taken until the lease expires
      * @throws IllegalArgumentException if the number is out of range, or the wait is negative or longer than a year
      */
     public Optional<Permit> tryAcquire(int permits, Duration wait) {
         return queues.await(claim(permits, wait), Permit::new);
     }
 
-    /** Waits for one permit; see {@link #tryAcquireAsync(int, Duration)}. */
+    /** Acquires one permit. See {@link #tryAcquireAsync(int, Duration)}. */
     public CompletableFuture<Optional<Permit>> tryAcquireAsync(Duration wait) {
         return tryAcquireAsync(1, wait);
     }
 
     /**
-     * {@link #tryAcquire(int, Duration)} without waiting. What depends on the future runs on threads made for it. Whoever
-     * completes it otherwise, by cancelling or by a timeout, does not get the permits.
+     * Acquires permits like {@link #tryAcquire(int, Duration)}, but without blocking. The future completes on a
+     * callback thread. Cancelling or completing the future, for example with a timeout, cancels the request.
      */
     public CompletableFuture<Optional<Permit>> tryAcquireAsync(int permits, Duration wait) {
         return queues.whenGranted(claim(permits, wait), Permit::new);
     }
 
     /**
-     * Does something while holding a permit, and gives it back. {@link #callWithPermit} is for code that throws a checked exception,
-     * and {@link #runWithPermit} for code that returns nothing.
+     * Acquires a permit, runs the action and releases the permit. Use {@link #callWithPermit} for an action that throws
+     * a checked exception, and {@link #runWithPermit} for an action without a result.
      *
-     * @return what the action returns
-     * @throws NoPermitException if others had them all for as long as {@code wait}; the action was not called
-     * @throws io.distsync.error.SyncException as {@link #tryAcquire(int, Duration)}; the action was not called
+     * @return the result of the action
+     * @throws NoPermitException if no permit became available within the wait. The action did not run
+     * @throws io.distsync.error.SyncException if {@link #tryAcquire(int, Duration)} fails. The action did not run
      */
     public <R> R withPermit(Duration wait, Function<? super Permit, ? extends R> action) {
         return this.<R, RuntimeException>callWithPermit(wait, action::apply);
     }
 
-    /** {@link #withPermit} for code that may throw a checked exception, which reaches the caller as it is. */
+    /** Variant of {@link #withPermit} that propagates a checked exception unchanged. */
     public <R, E extends Exception> R callWithPermit(Duration wait, HeldCall<? super Permit, ? extends R, E> call)
             throws E {
         try (Permit permit = tryAcquire(wait).orElseThrow(() -> busy(wait))) {
@@ -123,7 +129,7 @@ public final class SyncSemaphore {
         }
     }
 
-    /** {@link #withPermit} for code that returns nothing. It may throw a checked exception, which reaches the caller as it is. */
+    /** Variant of {@link #withPermit} for an action without a result. A checked exception propagates unchanged. */
     public <E extends Exception> void runWithPermit(Duration wait, HeldAction<? super Permit, E> action) throws E {
         try (Permit permit = tryAcquire(wait).orElseThrow(() -> busy(wait))) {
             action.run(permit);
@@ -136,14 +142,14 @@ public final class SyncSemaphore {
 
     private LockRequest claim(int permits, Duration wait) {
         SyncSemaphores.requirePermits(permits, 1);
-        return queues.claim(name, wait, line -> new PermitWaiter(this, line, owner, permits, terms, wait));
+        return queues.claim(name, wait, line -> new PermitWaiter(this, line, owner, permits, holdOptions, wait));
     }
 
     /**
-     * Changes the number of permits for the whole cluster, and waits for the store. What is held stays held: if it is more
-     * than that, nobody gets any until it is less.
+     * Sets the total number of permits for the whole cluster and waits for the store to confirm. Holders keep their
+     * permits. If they hold more than the new total, requests wait until enough permits are released.
      *
-     * @param permits from 0, which lets nobody in, to {@link SyncSemaphores#MAX_PERMITS}
+     * @param permits from 0, which blocks all requests, to {@link SyncSemaphores#MAX_PERMITS}
      */
     public void resize(int permits) {
         SyncSemaphores.requirePermits(permits, 0);
@@ -151,31 +157,34 @@ public final class SyncSemaphore {
         lastCapacity = permits;
     }
 
-    /** How many permits there are, as the store says. */
+    /** Reads the total number of permits from the store. */
     public int permits() {
         return map.get(CAPACITY).map(entry -> entry.value().permits()).orElse(initialPermits);
     }
 
-    /** How many of them nobody holds or waits for, as the store says; others may have taken them since. */
+    /**
+     * Reads from the store how many permits are neither held nor requested. The result can be stale when it is
+     * returned.
+     */
     public int availablePermits() {
-        long wanted = 0;
+        long requested = 0;
         String after = null;
         MapPage<Contender> page;
         do {
             page = map.read(new Range(LockRequest.QUEUE, after, Limits.MAX_PAGE, Order.ASCENDING));
             for (MapEntry<Contender> entry : page.entries()) {
-                wanted += entry.value().permits();
+                requested += entry.value().permits();
                 after = entry.key();
             }
         } while (page.more());
-        return (int) Math.max(0, permits() - wanted);
+        return (int) Math.max(0, permits() - requested);
     }
 
     void close() {
         map.close();
     }
 
-    // --- for claims -------------------------------------------------------------------------------------------------
+    // --- for waiters ------------------------------------------------------------------------------------------------
 
     QueueView view() {
         return view;
@@ -185,34 +194,34 @@ public final class SyncSemaphore {
         return initialPermits;
     }
 
-    /** Tells of everything, until it is closed. */
+    /** Subscribes to the capacity and all queue entries. */
     Subscription follow(MapListener<Contender> listener) {
         return map.follow(Scope.entries(), Version.ABSENT, listener);
     }
 
-    /** The place itself, all that may hold before it, and the number of permits. */
+    /** Selects the new entry, as many earlier entries as can hold permits, and the capacity. */
     Range selectionOfJoin() {
-        return new Range(EVERYTHING, null, lastCapacity + 2, Order.DESCENDING);
+        return new Range(COMMON_PREFIX, null, lastCapacity + 2, Order.DESCENDING);
     }
 
-    /** The same without the place. */
+    /** Selects as many entries before the key as can hold permits, and the capacity. */
     Selection selectionBefore(QueueEntry place) {
-        return new Range(EVERYTHING, place.key(), lastCapacity + 1, Order.DESCENDING);
+        return new Range(COMMON_PREFIX, place.key(), lastCapacity + 1, Order.DESCENDING);
     }
 
     int lastCapacity() {
         return lastCapacity;
     }
 
-    void heard(int capacity) {
+    void rememberCapacity(int capacity) {
         lastCapacity = capacity;
     }
 
-    /** What the store has; the first who asks says it. */
-    CompletableFuture<Integer> askForCapacity() {
+    /** Reads the capacity from the store. If the store has none, this call writes the initial number of permits. */
+    CompletableFuture<Integer> loadCapacity() {
         return map.compareAndSetAsync(CAPACITY, Version.ABSENT, capacity(initialPermits))
                 .thenApply(result -> {
-                    heard(result.current().value().permits());
+                    rememberCapacity(result.current().value().permits());
                     return lastCapacity;
                 });
     }

@@ -6,8 +6,8 @@ import io.distsync.lease.HoldMetrics;
 import io.distsync.lease.HoldStatus;
 import io.distsync.lease.LeaseKeeper;
 import io.distsync.queue.Contender;
-import io.distsync.queue.LeaseQueues;
 import io.distsync.queue.HoldOptions;
+import io.distsync.queue.LeaseQueues;
 import io.distsync.time.Scheduler;
 import io.distsync.time.TimeSource;
 import java.time.Duration;
@@ -17,28 +17,32 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Semaphores that hold in a whole cluster.
+ * A factory for cluster-wide semaphores. This class is thread-safe.
  *
  * <pre>{@code
  * SyncSemaphore exports = semaphores.semaphore("exports", 4);
  * exports.withPermit(Duration.ofSeconds(10), permit -> export(order));
  * }</pre>
  *
- * <p>Any text but the empty one is a name. The store keeps a semaphore, with its number of permits, until its topic is deleted.
+ * <p>Any non-empty string is a valid name. The store keeps a semaphore and its number of permits until the topic is
+ * deleted.
  */
 public final class SyncSemaphores implements AutoCloseable {
 
     /*
-     * Threads. The map of semaphores is concurrent; everything else is in LeaseQueues and LockRequest.
+     * Threads. The map of semaphores is concurrent. LeaseQueues manages the requests and their threads.
      */
 
-    /** As many permits as a semaphore can have: who takes one reads all that are held. */
+    /**
+     * The maximum number of permits of a semaphore. The limit exists because each request reads the entries of all
+     * holders.
+     */
     public static final int MAX_PERMITS = 500;
 
     private final LeaseQueues queues;
     private final LeaseQueues.Settings settings;
     private final String owner;
-    private final HoldOptions terms;
+    private final HoldOptions holdOptions;
     private final ConcurrentHashMap<String, SyncSemaphore> semaphores = new ConcurrentHashMap<>();
 
     private SyncSemaphores(Builder builder) {
@@ -46,31 +50,31 @@ public final class SyncSemaphores implements AutoCloseable {
                 builder.service, "semaphore", builder.prefix, null, builder.time, builder.scheduler);
         queues = new LeaseQueues(settings, builder.metrics);
         owner = builder.owner;
-        terms = new HoldOptions(builder.lease, null);
+        holdOptions = new HoldOptions(builder.lease, null);
     }
 
-    /** Semaphores of a service, with defaults. The service stays the caller's to close, after the semaphores. */
+    /** Creates semaphores with default settings. The caller closes the semaphores first and then the service. */
     public static SyncSemaphores using(SyncService service) {
         return builder(service).build();
     }
 
-    /** Semaphores of a service, with settings. */
+    /** Returns a builder for semaphores on the given service. */
     public static Builder builder(SyncService service) {
         return new Builder(Objects.requireNonNull(service, "service"));
     }
 
     /**
-     * The semaphore of that name. Does not touch the store.
+     * Returns the semaphore with the given name. This method does not contact the store.
      *
-     * @param permits how many it has from its first use on, until it is resized; from 1 to {@link #MAX_PERMITS}. What the
-     *     store has already counts, not this
-     * @throws IllegalArgumentException if the name is empty, or the number out of range
+     * @param permits the initial number of permits, from 1 to {@link #MAX_PERMITS}. It is ignored if the store already
+     *     has a number for this semaphore
+     * @throws IllegalArgumentException if the name is empty or the number is out of range
      */
     public SyncSemaphore semaphore(String name, int permits) {
         requirePermits(permits, 1);
         return semaphores.computeIfAbsent(name, same -> {
             SyncMap<Contender> map = settings.service().map(settings.topic(name));
-            return new SyncSemaphore(queues, map, name, owner, permits, terms);
+            return new SyncSemaphore(queues, map, name, owner, permits, holdOptions);
         });
     }
 
@@ -81,15 +85,18 @@ public final class SyncSemaphores implements AutoCloseable {
         }
     }
 
-    /** What is held here and waited for at this moment, by name; without a question to the store. */
+    /**
+     * Returns the current holders and waiters of this instance, sorted by semaphore name. This method does not contact
+     * the store.
+     */
     public List<HoldStatus> status() {
         return queues.status();
     }
 
     /**
-     * Ends all waits for permits, which fail, and waits for the store to know, for five seconds at most. Permits that are still in
-     * use stay valid: they are renewed until they are closed, or until the service is. Then they expire, of which {@link
-     * Permit#onLost} tells.
+     * Fails all waiting requests and waits up to five seconds for the store to remove their entries. Open permits stay
+     * valid and are renewed until they are closed. If the service is closed first, they expire and their {@link
+     * Permit#onLost} callbacks run.
      */
     @Override
     public void close() {
@@ -97,7 +104,7 @@ public final class SyncSemaphores implements AutoCloseable {
         semaphores.values().forEach(SyncSemaphore::close);
     }
 
-    /** Settings of semaphores. */
+    /** A builder for {@link SyncSemaphores}. */
     public static final class Builder {
 
         private final SyncService service;
@@ -112,41 +119,48 @@ public final class SyncSemaphores implements AutoCloseable {
             this.service = service;
         }
 
-        /** Put before the name of a semaphore to get that of its topic; {@code semaphore:} if it is not set. */
+        /** Sets the prefix that turns a semaphore name into a topic name. The default is {@code semaphore:}. */
         public Builder prefix(String value) {
             prefix = Objects.requireNonNull(value, "prefix");
             return this;
         }
 
-        /** What others see of a holder: the host and the process, for example. At most 1,000 characters. */
+        /**
+         * Sets the process name that is stored with each request, such as host and process id. The limit is 1,000
+         * characters.
+         */
         public Builder owner(String value) {
             owner = Contender.checkOwner(value);
             return this;
         }
 
         /**
-         * How long permits stay with a holder who has crashed, or cannot reach the store; 30 seconds if it is not set.
+         * Sets how long permits stay taken after their holder crashes or loses contact with the store. The default is
+         * 30 seconds.
          *
-         * @throws IllegalArgumentException if it is shorter than 100 ms or longer than a year
+         * @throws IllegalArgumentException if the lease is shorter than 100 ms or longer than a year
          */
         public Builder lease(Duration value) {
             lease = LeaseKeeper.checkLease("the lease", value);
             return this;
         }
 
-        /** The clock that leases are judged by. */
+        /** Sets the clock that measures leases. The default is the system clock. */
         public Builder time(TimeSource value) {
             time = Objects.requireNonNull(value, "time");
             return this;
         }
 
-        /** Receives measurements. */
+        /** Sets the receiver of metrics. By default, no metrics are recorded. */
         public Builder metrics(HoldMetrics value) {
             metrics = Objects.requireNonNull(value, "metrics");
             return this;
         }
 
-        /** What keeps the time; stays the caller's to close. If not set, there is a thread for it. */
+        /**
+         * Sets the scheduler for renewals and timeouts. The caller must close it. By default, the semaphores use their
+         * own thread.
+         */
         public Builder scheduler(Scheduler value) {
             scheduler = Objects.requireNonNull(value, "scheduler");
             return this;

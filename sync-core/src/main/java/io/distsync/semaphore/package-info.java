@@ -1,4 +1,4 @@
-/** Semaphores that hold in a whole cluster. */
+/** Cluster-wide counting semaphores with leased permits. */
 @NullMarked
 package io.distsync.semaphore;
 
