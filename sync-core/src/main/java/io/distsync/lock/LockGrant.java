@@ -78,7 +78,7 @@ public final class LockGrant implements AutoCloseable {
      * @throws IllegalStateException if this grant is no longer valid
      */
     public LockGrant reenter() {
-        return new LockGrant(handle.again());
+        return new LockGrant(handle.reenter());
     }
 
     /**

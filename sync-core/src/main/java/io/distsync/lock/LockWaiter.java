@@ -8,160 +8,95 @@ import io.distsync.backend.Scope;
 import io.distsync.backend.Selection.Order;
 import io.distsync.backend.Selection.Range;
 import io.distsync.backend.Subscription;
-import io.distsync.queue.LockRequest;
 import io.distsync.queue.Contender;
-import io.distsync.queue.LocalQueue;
+import io.distsync.queue.LockRequest;
 import io.distsync.queue.QueueEntry;
-import io.distsync.queue.HoldOptions;
+import io.distsync.queue.QueueRule;
+import io.distsync.queue.Waiter;
 import io.distsync.version.Version;
-import java.time.Duration;
 import java.util.List;
-import java.util.Optional;
 import java.util.Set;
 
 /**
- * A contender for a lock. It watches the last one before it that is in its way, and no other: for an exclusive claim that is
- * the one before it, for a shared one the last exclusive one. When that has gone, it looks whether there is still another.
+ * A waiter for a lock. It watches only the nearest conflicting entry, so a release does not wake the whole queue. If that
+ * entry belongs to this node, the watch needs no subscription to the store.
  */
-final class LockWaiter extends LockRequest {
+final class LockWaiter extends Waiter {
 
     /*
-     * Threads. Nothing is kept here; see LockRequest.
+     * Threads. This class has no mutable state. The watches run on any thread and post to the mailbox of the request.
      */
 
-    /** As many as are read at once by a claim that others before it may share the lock with. */
-    private static final int SHARED_PAGE = 32;
+    /** The page size of a shared waiter, which must skip the shared entries before it. */
+    private static final int SHARED_PAGE_SIZE = 32;
 
     private final boolean shared;
 
-    LockWaiter(LocalQueue line, String owner, boolean shared, HoldOptions terms, Duration patience) {
-        super(line, new Contender(owner, 1, shared), terms, patience);
-        this.shared = shared;
+    LockWaiter(LockRequest request) {
+        super(request);
+        this.shared = request.contender().shared();
     }
 
     @Override
     protected Range selectionOfJoin() {
-        return new Range(QUEUE, null, shared ? SHARED_PAGE : 2, Order.DESCENDING);
+        return new Range(QueueEntry.KEY_PREFIX, null, shared ? SHARED_PAGE_SIZE : 2, Order.DESCENDING);
     }
 
-    /** The answer may be that to a repeated question, with many behind this place by now. Then it has to be looked up. */
     @Override
-    protected void joined(QueueEntry mine, MapPage<Contender> last) {
-        List<MapEntry<Contender>> entries = last.entries();
-        int at = 0;
-        while (at < entries.size() && !mine.isOf(entries.get(at))) {
-            at++;
-        }
-        Optional<String> obstacle = obstacle(entries.subList(Math.min(at + 1, entries.size()), entries.size()));
-        if (obstacle.isPresent()) {
-            waitFor(mine, obstacle.get());
-        } else if (at == entries.size() || last.more()) {
-            look(mine);
-        } else {
-            take(mine);
-        }
+    protected Range selectionBefore(String key) {
+        return new Range(QueueEntry.KEY_PREFIX, key, shared ? SHARED_PAGE_SIZE : 1, Order.DESCENDING);
     }
 
-    /** The first of these that has to go before this one has its turn. */
-    private Optional<String> obstacle(List<MapEntry<Contender>> before) {
-        return before.stream()
-                .filter(entry -> !shared || !entry.value().shared())
-                .map(MapEntry::key)
-                .findFirst();
+    @Override
+    protected void onJoined(MapPage<Contender> tail) {
+        proceed(QueueRule.forLockAfterJoin(position(), tail, queue()::isHandedOff));
     }
 
-    /** Waits for the end of that entry, unless who had it has gone already. */
-    private void waitFor(QueueEntry mine, String obstacle) {
-        boolean open;
-        synchronized (line()) {
-            QueueEntry near = line().place(obstacle);
-            open = near != null && near.isOpen();
-        }
-        if (open) {
-            take(mine);
-        } else if (stays()) {
-            watch(mine, obstacle);
-        }
+    @Override
+    protected void onRead(String before, MapPage<Contender> page) {
+        proceed(QueueRule.forLock(position(), before, page, queue()::isHandedOff));
     }
 
-    /** If the entry is of this node, without the store. */
-    private void watch(QueueEntry mine, String obstacle) {
-        int begun;
-        Subscription opened;
-        synchronized (line()) {
-            if (!isWaitingAt(mine)) {
-                return;
-            }
-            begun = looks();
-            opened = line().onEnd(obstacle, first -> turn(mine, first));
-        }
-        if (opened == null) {
-            try {
-                opened = line().map().follow(Scope.keys(Set.of(obstacle)), Version.ABSENT, new Watch(mine));
-            } catch (RuntimeException e) {
-                end(e);
-                return;
-            }
-        }
-        watchBy(mine, opened, begun);
+    @Override
+    protected Subscription watch(List<MapEntry<Contender>> blockers) {
+        MapEntry<Contender> blocker = blockers.get(0);
+        QueueEntry local = queue().find(blocker);
+        return local != null
+                ? local.addSuccessor(new LocalWatch())
+                : queue().map().follow(Scope.keys(Set.of(blocker.key())), Version.ABSENT, new RemoteWatch());
     }
 
-    /** The one of this node that it waited for has gone. */
-    private boolean turn(QueueEntry mine, boolean first) {
-        if (first) {
-            return take(mine);
-        }
-        look(mine);
+    @Override
+    protected boolean watchesWholeQueue() {
         return false;
     }
 
-    @Override
-    protected void look(QueueEntry mine) {
-        if (beginLook(mine)) {
-            look(mine, mine.key());
+    private final class LocalWatch implements QueueEntry.Successor {
+
+        @Override
+        public void onHandOff(Runnable accepted) {
+            acceptHandOff(accepted);
+        }
+
+        @Override
+        public void onRemoved() {
+            wake();
         }
     }
 
-    /** Looks at those before that key. */
-    private void look(QueueEntry mine, String before) {
-        int limit = shared ? SHARED_PAGE : 1;
-        lookAt(mine, new Range(QUEUE, before, limit, Order.DESCENDING), page -> looked(mine, before, page));
-    }
-
-    private void looked(QueueEntry mine, String before, MapPage<Contender> page) {
-        List<MapEntry<Contender>> entries = page.entries();
-        Optional<String> obstacle = obstacle(entries);
-        if (obstacle.isPresent()) {
-            waitFor(mine, obstacle.get());
-        } else if (page.more()) { // others who share it, or so many that have just expired
-            look(
-                    mine,
-                    entries.isEmpty() ? before : entries.get(entries.size() - 1).key());
-        } else {
-            take(mine);
-        }
-    }
-
-    /** Tells of the end of an entry. */
-    private final class Watch implements MapListener<Contender> {
-
-        private final QueueEntry mine;
-
-        Watch(QueueEntry mine) {
-            this.mine = mine;
-        }
+    private final class RemoteWatch implements MapListener<Contender> {
 
         @Override
         public void onSnapshot(List<MapEntry<Contender>> entries, Version head) {
             if (entries.isEmpty()) {
-                look(mine);
+                wake();
             }
         }
 
         @Override
         public void onChanges(List<MapChange<Contender>> changes) {
             if (changes.stream().anyMatch(change -> !change.versioned().present())) {
-                look(mine);
+                wake();
             }
         }
     }

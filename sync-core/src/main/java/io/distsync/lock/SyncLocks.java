@@ -6,9 +6,9 @@ import io.distsync.lease.HeldAction;
 import io.distsync.lease.HeldCall;
 import io.distsync.lease.HoldMetrics;
 import io.distsync.lease.HoldStatus;
-import io.distsync.queue.LockRequest;
 import io.distsync.queue.Contender;
 import io.distsync.queue.LeaseQueues;
+import io.distsync.queue.LockRequest;
 import io.distsync.time.Scheduler;
 import io.distsync.time.TimeSource;
 import java.time.Duration;
@@ -90,7 +90,7 @@ public final class SyncLocks implements AutoCloseable {
      * @throws IllegalArgumentException if the name is empty, or the wait is negative or longer than a year
      */
     public Optional<LockGrant> tryLock(String name, Duration wait, LockOptions options) {
-        return queues.await(claim(name, wait, options), LockGrant::new);
+        return queues.acquire(request(name, wait, options), LockGrant::new);
     }
 
     /** Calls {@link #tryLockAsync(String, Duration, LockOptions)} with the default options. */
@@ -104,7 +104,7 @@ public final class SyncLocks implements AutoCloseable {
      * request.
      */
     public CompletableFuture<Optional<LockGrant>> tryLockAsync(String name, Duration wait, LockOptions options) {
-        return queues.whenGranted(claim(name, wait, options), LockGrant::new);
+        return queues.acquireAsync(request(name, wait, options), LockGrant::new);
     }
 
     /**
@@ -162,12 +162,13 @@ public final class SyncLocks implements AutoCloseable {
     }
 
     private LockNotAcquiredException busy(String name, Duration wait) {
-        return new LockNotAcquiredException(queues.holders(name, wait));
+        return new LockNotAcquiredException(queues.busyMessage(name, wait));
     }
 
-    private LockRequest claim(String name, Duration wait, LockOptions options) {
+    private LockRequest request(String name, Duration wait, LockOptions options) {
         Objects.requireNonNull(options, "options");
-        return queues.claim(name, wait, line -> new LockWaiter(line, owner, options.isShared(), options.holdOptions(), wait));
+        Contender contender = new Contender(owner, 1, options.isShared());
+        return queues.request(name, contender, options.holdOptions(), wait, LockWaiter::new);
     }
 
     /**

@@ -3,27 +3,30 @@ package io.distsync.queue;
 import java.time.Duration;
 
 /**
- * The limits of one call: it waits for other holders as long as its caller wants, and for the store as long as the service
- * does, or longer if the caller waits longer.
+ * The two deadlines of a request, in nanoseconds of the monotonic clock.
  *
- * @param limit the larger of the two
- * @param othersUntil when it stops to wait for other holders, in nanoseconds of the monotonic clock
- * @param storeUntil when it stops to wait for an answer of the store
+ * @param replyTimeout the wait time of the caller or the timeout of the service, whichever is longer
+ * @param waitUntil when the request stops waiting for other holders
+ * @param replyUntil when the request stops waiting for replies from the store
  */
-record Deadlines(Duration limit, long othersUntil, long storeUntil) {
+record Deadlines(Duration replyTimeout, long waitUntil, long replyUntil) {
 
-    static Deadlines of(Duration wait, Duration timeout, long now) {
-        Duration limit = wait.compareTo(timeout) > 0 ? wait : timeout;
-        return new Deadlines(limit, now + wait.toNanos(), now + limit.toNanos());
+    static Deadlines of(Duration wait, Duration serviceTimeout, long now) {
+        Duration replyTimeout = wait.compareTo(serviceTimeout) > 0 ? wait : serviceTimeout;
+        return new Deadlines(replyTimeout, now + wait.toNanos(), now + replyTimeout.toNanos());
     }
 
-    /** For how long it still waits for other holders, in nanoseconds; zero if no longer. */
-    long forOthers(long now) {
-        return Math.max(0, othersUntil - now);
+    long waitNanosLeft(long now) {
+        return Math.max(0, waitUntil - now);
     }
 
-    /** The same for the store. */
-    long forStore(long now) {
-        return Math.max(0, storeUntil - now);
+    long replyNanosLeft(long now) {
+        return Math.max(0, replyUntil - now);
+    }
+
+    /** Returns the time until the next poll or the next deadline. Polling ends with the wait time. */
+    Duration nextTimer(long now, Duration pollInterval) {
+        long waitNanos = waitNanosLeft(now);
+        return Duration.ofNanos(waitNanos > 0 ? Math.min(waitNanos, pollInterval.toNanos()) : replyNanosLeft(now));
     }
 }

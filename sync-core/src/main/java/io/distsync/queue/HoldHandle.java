@@ -1,5 +1,7 @@
 package io.distsync.queue;
 
+import io.distsync.concurrent.HelpingWaiter;
+import io.distsync.lease.CloseAwaiter;
 import io.distsync.lease.FencingToken;
 import io.distsync.lease.LossReason;
 import io.distsync.lease.Release;
@@ -10,86 +12,90 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** A claim that was granted, until it is given back. What the grants of all recipes do. */
+/** One reference to a hold, which can be released once. Lock grants and permits delegate to this class. */
 public final class HoldHandle {
 
-    private final LockRequest claim;
+    private final Hold hold;
     private final AtomicReference<@Nullable CompletableFuture<Release>> released = new AtomicReference<>();
 
-    HoldHandle(LockRequest claim) {
-        this.claim = claim;
+    HoldHandle(Hold hold) {
+        this.hold = hold;
     }
 
     public String name() {
-        return claim.name();
+        return hold.queue().name();
     }
 
     public FencingToken token() {
-        return claim.token();
+        return hold.token();
     }
 
     public boolean isValid() {
-        return released.get() == null && claim.isHeld();
+        return released.get() == null && hold.isValid();
     }
 
     public Duration remaining() {
-        return released.get() == null ? claim.remaining() : Duration.ZERO;
+        return released.get() == null ? hold.remaining() : Duration.ZERO;
     }
 
     /**
-     * Sets a new maximum hold, which begins now.
+     * Sets a new maximum hold, counted from this call.
      *
-     * @throws IllegalStateException if it is not valid any more
+     * @throws IllegalStateException if this handle is no longer valid
      */
-    public void limitHold(Duration most) {
-        Duration checked = HoldOptions.checkMaximumHold(most);
-        if (!isValid() || !claim.limitHold(checked)) {
-            throw new IllegalStateException(claim + " is not held any more");
+    public void limitHold(Duration maximumHold) {
+        HoldOptions.checkMaximumHold(maximumHold);
+        if (!isValid() || !hold.limit(maximumHold)) {
+            throw notHeld();
         }
     }
 
     public void onLost(Consumer<LossReason> callback) {
-        claim.onLost(callback);
+        hold.onLost(callback);
     }
 
     /**
-     * Another one of the same claim, which is given back with the last of them.
+     * Returns another handle of the same hold.
      *
-     * @throws IllegalStateException if it is not valid any more
+     * @throws IllegalStateException if this handle is no longer valid
      */
-    public HoldHandle again() {
-        if (!isValid() || !claim.retain()) {
-            throw new IllegalStateException(claim + " is not held any more");
+    public HoldHandle reenter() {
+        if (!isValid() || !hold.retain()) {
+            throw notHeld();
         }
-        return new HoldHandle(claim);
+        return new HoldHandle(hold);
     }
 
-    /** Waits until the store has been told, for five seconds at most. */
+    /** Releases this handle and waits up to five seconds for the result. */
     public Release release() {
-        Attendant here = claim.attendant();
-        return LeaseQueues.await(here, begin(here));
-    }
-
-    /** What depends on the future runs on threads made for it. */
-    public CompletableFuture<Release> releaseAsync() {
-        CompletableFuture<Release> told = new CompletableFuture<>();
-        var unused = begin(null).thenAccept(answer -> claim.call(() -> told.complete(answer)));
-        return told;
-    }
-
-    /** @param errands see {@link LockRequest#begin} */
-    private CompletableFuture<Release> begin(@Nullable Executor errands) {
-        CompletableFuture<Release> mine = new CompletableFuture<>();
-        CompletableFuture<Release> before = released.compareAndExchange(null, mine);
-        if (before != null) {
-            return before;
+        try (HelpingWaiter caller = hold.queue().context().blockingCaller()) {
+            CompletableFuture<Release> outcome = releaseOnce(caller);
+            return CloseAwaiter.await(outcome, caller::await) ? outcome.join() : Release.RELEASED;
         }
-        var unused = claim.release(errands).thenAccept(mine::complete);
-        return mine;
+    }
+
+    /** Releases this handle without blocking. The future completes on a callback thread. */
+    public CompletableFuture<Release> releaseAsync() {
+        return releaseOnce(null)
+                .thenApplyAsync(outcome -> outcome, hold.queue().context().callbacks()::run);
+    }
+
+    private CompletableFuture<Release> releaseOnce(@Nullable Executor caller) {
+        CompletableFuture<Release> outcome = new CompletableFuture<>();
+        CompletableFuture<Release> earlier = released.compareAndExchange(null, outcome);
+        if (earlier != null) {
+            return earlier;
+        }
+        var unused = hold.release(caller).thenAccept(outcome::complete);
+        return outcome;
+    }
+
+    private IllegalStateException notHeld() {
+        return new IllegalStateException(hold.queue() + " is not held any more");
     }
 
     @Override
     public String toString() {
-        return "grant of " + claim + ", token " + token();
+        return "grant of " + hold.queue() + ", token " + token();
     }
 }

@@ -21,11 +21,10 @@ public record HoldOptions(Duration lease, @Nullable Duration maximumHold) {
         }
     }
 
-    static Duration checkMaximumHold(Duration value) {
+    static void checkMaximumHold(Duration value) {
         if (value.isNegative() || value.isZero() || value.compareTo(Limits.MAX_LEASE) > 0) {
             throw new IllegalArgumentException("the maximum hold must be positive and at most "
                     + Text.of(Limits.MAX_LEASE) + ", but is " + Text.of(value));
         }
-        return value;
     }
 }

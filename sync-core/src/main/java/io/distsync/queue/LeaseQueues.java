@@ -2,15 +2,12 @@ package io.distsync.queue;
 
 import io.distsync.SyncService;
 import io.distsync.Topic;
+import io.distsync.concurrent.HelpingWaiter;
 import io.distsync.error.NotAppliedException;
 import io.distsync.error.ServiceClosedException;
-import io.distsync.lease.Callbacks;
+import io.distsync.lease.CloseAwaiter;
 import io.distsync.lease.HoldMetrics;
 import io.distsync.lease.HoldStatus;
-import io.distsync.lease.CloseAwaiter;
-import io.distsync.lease.LeaseKeeper;
-import io.distsync.lease.LossReason;
-import io.distsync.lease.Release;
 import io.distsync.log.Text;
 import io.distsync.time.Scheduler;
 import io.distsync.time.TimeSource;
@@ -23,279 +20,212 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.Consumer;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** The queues of one recipe on this node, each a topic of its own, with the claims that are in them. */
+/** The queues of one recipe on this node. Each queue is a topic, which stays open while it has unfinished local requests. */
 public final class LeaseQueues implements AutoCloseable {
 
     /*
-     * Threads. A scheduler's thread keeps the time; callbacks of users run on threads made for them; everything else happens
-     * on callers' and the service's threads. How many claims each line has is counted within the map's compute.
+     * Threads. Timers run on the scheduler, and application code runs on callback threads. Everything else runs on callers and
+     * on threads of the service. The request count of a queue changes only inside the compute methods of the map.
      */
 
-    private static final Duration LONGEST_WAIT = Duration.ofDays(365);
+    private static final Duration MAX_WAIT = Duration.ofDays(365);
 
     private final Settings settings;
-    private final TimeSource time;
-    private final Scheduler scheduler;
-    private final LeaseKeeper keeper;
-    private final Callbacks callbacks;
+    private final QueueContext context;
     private final RequestObserver observer;
-    private final ConcurrentHashMap<String, Counted> lines = new ConcurrentHashMap<>();
-    private final Set<LockRequest> claims = ConcurrentHashMap.newKeySet();
-    private volatile boolean closed;
+    private final ConcurrentHashMap<String, OpenQueue> queues = new ConcurrentHashMap<>();
+    private final Set<LockRequest> requests = ConcurrentHashMap.newKeySet();
+    private final AtomicBoolean closed = new AtomicBoolean();
 
     /**
-     * What the queues stand on.
+     * The settings of the queues.
      *
-     * @param service stays the caller's to close, after the queues
-     * @param kind for people, and for threads: {@code lock}, {@code semaphore}
-     * @param prefix put before a name to get that of the topic
-     * @param idle after which a queue nobody uses is forgotten; {@code null} for never
-     * @param scheduler stays the caller's to close; {@code null} for one of their own
+     * @param service the service, which the caller closes after the queues
+     * @param kind {@code lock} or {@code semaphore}, for messages and thread names
+     * @param prefix the prefix that turns a queue name into a topic name
+     * @param idleExpiry the time after which the store may drop an unused queue, or {@code null} to keep it
+     * @param scheduler a scheduler that the caller closes, or {@code null} to start a thread
      */
     public record Settings(
             SyncService service,
             String kind,
             String prefix,
-            @Nullable Duration idle,
+            @Nullable Duration idleExpiry,
             TimeSource time,
             @Nullable Scheduler scheduler) {
 
         /**
-         * Of the queue with that name.
+         * Returns the topic of the named queue.
          *
          * @throws IllegalArgumentException if the name is empty
          */
         public Topic<Contender> topic(String name) {
             Topic<Contender> topic = Topic.of(TopicName.of(prefix, name), Contender.class);
-            return idle == null ? topic : topic.withIdleExpiry(idle);
+            return idleExpiry == null ? topic : topic.withIdleExpiry(idleExpiry);
         }
     }
 
-    private record Counted(LocalQueue line, int claims) {
+    private record OpenQueue(LocalQueue queue, int requestCount) {
 
-        Counted and(int more) {
-            return new Counted(line, claims + more);
+        OpenQueue plus(int delta) {
+            return new OpenQueue(queue, requestCount + delta);
         }
     }
 
     public LeaseQueues(Settings settings, HoldMetrics metrics) {
         this.settings = settings;
-        time = settings.time();
-        scheduler = Scheduler.givenOrThreaded(settings.scheduler(), "distsync-" + settings.kind() + "s");
-        keeper = new LeaseKeeper(time, scheduler);
-        callbacks = new Callbacks("distsync-" + settings.kind() + "s-callback");
-        observer = new RequestObserver(time, metrics);
+        this.context = QueueContext.create(settings);
+        this.observer = new RequestObserver(settings.time(), metrics);
     }
 
     /**
-     * Makes a claim, which begins when it is waited for.
+     * Creates a request. The caller must pass it to {@link #acquire} or {@link #acquireAsync}.
      *
-     * @param claim makes it, for the line of that name
+     * @param wait how long the request waits for other holders
      * @throws IllegalArgumentException if the name is empty, or the wait is negative or longer than a year
      * @throws ServiceClosedException if the queues are closed
      */
-    public LockRequest claim(String name, Duration wait, Function<LocalQueue, ? extends LockRequest> claim) {
-        if (wait.isNegative() || wait.compareTo(LONGEST_WAIT) > 0) {
+    public LockRequest request(
+            String name,
+            Contender contender,
+            HoldOptions options,
+            Duration wait,
+            Function<LockRequest, Waiter> waiterFactory) {
+        if (wait.isNegative() || wait.compareTo(MAX_WAIT) > 0) {
             throw new IllegalArgumentException(
-                    "wait must be from 0 to " + Text.of(LONGEST_WAIT) + ", but is " + Text.of(wait));
+                    "wait must be from 0 to " + Text.of(MAX_WAIT) + ", but is " + Text.of(wait));
         }
-        LockRequest made = claim.apply(enter(name));
-        claims.add(made);
-        observer.observe(made);
-        var unused = made.gone().thenRun(() -> claims.remove(made));
-        if (closed) { // or close() sees the claim
-            made.notBegun();
-            throw refusal(name);
+        LocalQueue queue = retainQueue(name);
+        Deadlines deadlines = Deadlines.of(wait, settings.service().timeout(), queue.now());
+        LockRequest request = new LockRequest(queue, contender, options, deadlines, waiterFactory);
+        observer.observe(request);
+        requests.add(request);
+        var unused = request.finished().thenRun(() -> {
+            releaseQueue(name);
+            requests.remove(request);
+        });
+        // Either this check sees the flag, or close() sees the request.
+        if (closed.get()) {
+            request.cancel();
+            throw closedException(name);
         }
-        return made;
+        return request;
     }
 
-    /** Begins a claim, and waits until it is granted or over. */
-    public <G> Optional<G> await(LockRequest claim, Function<HoldHandle, G> grant) {
-        Attendant here = attendant();
-        try {
-            claim.begin(here);
-            here.await(claim.granted());
+    /** Starts the request and blocks until it has a result. The calling thread processes the replies of the store. */
+    public <G> Optional<G> acquire(LockRequest request, Function<HoldHandle, G> grantFactory) {
+        try (HelpingWaiter caller = context.blockingCaller()) {
+            request.start(caller);
+            caller.await(request.result());
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            claim.giveUp();
-            var unused = claim.granted().thenAccept(granted -> abandon(claim, granted));
-            throw new NotAppliedException("interrupted while waiting for " + claim, e);
-        } finally {
-            here.leave();
+            request.cancel();
+            var unused = request.result().thenAccept(LeaseQueues::releaseUnwanted);
+            throw new NotAppliedException("interrupted while waiting for " + request, e);
         }
-        try {
-            if (!claim.granted().join()) {
-                return Optional.empty();
-            }
-            claim.takenBy(Thread.currentThread());
-            return Optional.of(grant.apply(new HoldHandle(claim)));
-        } catch (CompletionException e) {
-            throw raise(claim, Objects.requireNonNull(e.getCause()));
-        }
+        Optional<Hold> result = resultOf(request);
+        result.ifPresent(hold -> hold.setAcquirer(Thread.currentThread()));
+        return result.map(HoldHandle::new).map(grantFactory);
     }
 
-    /** Begins a claim; completes on a thread made for it when it is granted or over. Gives it up if it is completed otherwise. */
-    public <G> CompletableFuture<Optional<G>> whenGranted(LockRequest claim, Function<HoldHandle, G> grant) {
-        claim.begin(null);
-        CompletableFuture<Optional<G>> asked = new CompletableFuture<>();
-        var unused = claim.granted()
-                .whenComplete((granted, failure) -> call(() -> {
+    /** Starts the request. The future completes on a callback thread. Completing it from outside cancels the request. */
+    public <G> CompletableFuture<Optional<G>> acquireAsync(LockRequest request, Function<HoldHandle, G> grantFactory) {
+        request.start(null);
+        CompletableFuture<Optional<G>> future = new CompletableFuture<>();
+        var unused = request.result()
+                .whenComplete((result, failure) -> context.callbacks().run(() -> {
                     if (failure != null) {
-                        asked.completeExceptionally(failure);
-                    } else if (!asked.complete(
-                            granted ? Optional.of(grant.apply(new HoldHandle(claim))) : Optional.empty())) {
-                        abandon(claim, granted);
+                        future.completeExceptionally(failure);
+                    } else if (!future.complete(result.map(HoldHandle::new).map(grantFactory))) {
+                        releaseUnwanted(result);
                     }
                 }));
-        var unusedToo = asked.whenComplete((grantedOrNot, failure) -> claim.giveUp());
-        return asked;
+        var unusedToo = future.whenComplete((grant, failure) -> request.cancel());
+        return future;
     }
 
-    private static void abandon(LockRequest claim, boolean granted) {
-        if (granted) {
-            var unused = claim.release(null);
+    private static void releaseUnwanted(Optional<Hold> result) {
+        if (result.isPresent()) {
+            var unused = result.get().release(null);
         }
     }
 
-    private static RuntimeException raise(LockRequest claim, Throwable failure) {
-        return failure instanceof RuntimeException unchecked
-                ? unchecked
-                : new NotAppliedException(claim + " was not acquired", failure);
+    private static Optional<Hold> resultOf(LockRequest request) {
+        try {
+            return request.result().join();
+        } catch (CompletionException e) {
+            Throwable cause = Objects.requireNonNull(e.getCause());
+            if (cause instanceof Error error) {
+                throw error;
+            }
+            throw cause instanceof RuntimeException unchecked
+                    ? unchecked
+                    : new NotAppliedException(request + " was not acquired", cause);
+        }
     }
 
-    /**
-     * The message for a wait that ended without a grant. It names the holder: others, or the calling thread itself.
-     *
-     * @param wait how long it was
-     */
-    public String holders(String name, Duration wait) {
+    /** Returns the message for a wait that ended without a grant. The message says whether the caller waited for itself. */
+    public String busyMessage(String name, Duration wait) {
         Thread caller = Thread.currentThread();
-        boolean own = claims.stream().anyMatch(claim -> claim.name().equals(name) && claim.isHeldBy(caller));
-        return describe(name) + " was held by " + (own ? "the calling thread itself" : "others")
+        boolean heldByCaller = requests.stream()
+                .filter(request -> request.queue().name().equals(name))
+                .map(LockRequest::hold)
+                .anyMatch(hold -> hold != null && hold.isHeldBy(caller));
+        return context.describe(name) + " was held by " + (heldByCaller ? "the calling thread itself" : "others")
                 + " for the whole wait of " + Text.of(wait);
     }
 
-    /** What is held here and waited for at this moment, by name; without a question to the store. */
+    /** Returns the local holders and waiters of each queue. This method does not contact the store. */
     public List<HoldStatus> status() {
-        return observer.status(claims);
+        return RequestObserver.status(requests);
     }
 
     /**
-     * Ends all waits, and waits for the store to know, for five seconds at most. A grant that is in use is renewed until it is
-     * released or the service is closed, and then expires.
+     * Fails all pending requests and waits up to five seconds for the store to remove their entries. A hold is renewed until it
+     * is released or the service is closed. The threads stop after the last hold has ended.
      */
     @Override
     public void close() {
-        synchronized (this) {
-            if (closed) {
-                return;
-            }
-            closed = true;
+        if (closed.getAndSet(true)) {
+            return;
         }
-        Set<LockRequest> last = Set.copyOf(claims);
-        last.forEach(LockRequest::stopWaiting);
-        boolean unused = awaitQuietly(attendant(), allGone(last.stream().filter(claim -> !claim.isInUse())));
-        var unusedToo = allGone(last.stream()).thenRun(this::end);
+        List<LockRequest> unfinished = List.copyOf(requests);
+        boolean unused = CloseAwaiter.await(allOf(unfinished.stream().map(LockRequest::close)));
+        var unusedToo = allOf(unfinished.stream().map(LockRequest::finished)).thenRun(context::close);
     }
 
-    private static CompletableFuture<Void> allGone(Stream<LockRequest> claims) {
-        return CompletableFuture.allOf(claims.map(LockRequest::gone).toArray(CompletableFuture[]::new));
+    private static CompletableFuture<Void> allOf(Stream<CompletableFuture<Void>> futures) {
+        return CompletableFuture.allOf(futures.toArray(CompletableFuture[]::new));
     }
 
-    /** Nothing is held any more, and nothing can be taken. */
-    private void end() {
-        keeper.close();
-        scheduler.close();
-        callbacks.close();
+    private LocalQueue retainQueue(String name) {
+        OpenQueue retained = queues.compute(name, (key, open) -> open == null ? openQueue(name) : open.plus(1));
+        return Objects.requireNonNull(retained).queue();
     }
 
-    // --- for claims -------------------------------------------------------------------------------------------------
-
-    /** The line of that name, with one claim more. */
-    private LocalQueue enter(String name) {
-        return Objects.requireNonNull(lines.compute(
-                        name, (same, counted) -> counted == null ? new Counted(open(name), 1) : counted.and(1)))
-                .line();
-    }
-
-    /** A line that has claims has one more. */
-    void stay(String name) {
-        lines.computeIfPresent(name, (same, counted) -> counted.and(1));
-    }
-
-    private ServiceClosedException refusal(String name) {
-        return new ServiceClosedException("closed; " + describe(name) + " was not touched");
-    }
-
-    private LocalQueue open(String name) {
-        if (closed) {
-            throw refusal(name);
+    private OpenQueue openQueue(String name) {
+        if (closed.get()) {
+            throw closedException(name);
         }
-        return new LocalQueue(this, name, settings.service().map(settings.topic(name)));
+        return new OpenQueue(new LocalQueue(context, name, settings.service().map(settings.topic(name))), 1);
     }
 
-    /** The line has one claim less. */
-    void leave(String name) {
-        lines.computeIfPresent(name, (same, counted) -> {
-            if (counted.claims() > 1) {
-                return counted.and(-1);
+    private void releaseQueue(String name) {
+        queues.computeIfPresent(name, (key, open) -> {
+            if (open.requestCount() > 1) {
+                return open.plus(-1);
             }
-            counted.line().map().close();
+            open.queue().map().close();
             return null;
         });
     }
 
-    String describe(String name) {
-        return settings.kind() + " '" + Text.printable(name) + "'";
-    }
-
-    LeaseKeeper keeper() {
-        return keeper;
-    }
-
-    long now() {
-        return time.nanos();
-    }
-
-    /** The limits of a call that begins now and waits for other holders for so long. */
-    Deadlines patience(Duration wait) {
-        return Deadlines.of(wait, settings.service().timeout(), now());
-    }
-
-    Scheduler.Cancellable later(Duration delay, Runnable task) {
-        return scheduler.schedule(task, delay);
-    }
-
-    void tell(Consumer<LossReason> callback, LossReason why) {
-        call(() -> callback.accept(why));
-    }
-
-    /** Runs what may run code of users: never on a thread that others depend on, unless there is no other any more. */
-    void call(Runnable task) {
-        callbacks.run(task);
-    }
-
-    /** This thread, which is going to wait. */
-    Attendant attendant() {
-        return new Attendant(this::call);
-    }
-
-    /** Waits for an answer that comes, at the latest when the service gives up. */
-    static Release await(Attendant here, CompletableFuture<Release> release) {
-        return awaitQuietly(here, release) ? release.join() : Release.RELEASED;
-    }
-
-    private static boolean awaitQuietly(Attendant here, CompletableFuture<?> future) {
-        try {
-            return CloseAwaiter.await(future, here::await);
-        } finally {
-            here.leave();
-        }
+    private ServiceClosedException closedException(String name) {
+        return new ServiceClosedException("closed; " + context.describe(name) + " was not requested");
     }
 }

@@ -1,87 +1,88 @@
 package io.distsync.queue;
 
+import io.distsync.MapEntry;
 import io.distsync.SyncMap;
-import io.distsync.backend.Subscription;
-import java.util.HashMap;
+import io.distsync.log.LogEvent;
 import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
-/** What this node has to do with one queue: the places of its own contenders, by their keys. */
+/** The part of one queue that belongs to this node: the entries of the local requests and the batcher that commits them. */
 public final class LocalQueue {
 
     /*
-     * Threads. The monitor guards the places, and what each claim says it does. How many claims there are is counted by whoever
-     * keeps the lines.
+     * Threads. The batcher adds and removes entries. Any thread may look them up.
      */
 
-    private final LeaseQueues queues;
+    private static final Logger log = LoggerFactory.getLogger(LocalQueue.class);
+
+    private final QueueContext context;
     private final String name;
     private final SyncMap<Contender> map;
-    private final QueueCommitBatcher commits;
-    private final Map<String, QueueEntry> places = new HashMap<>();
+    private final QueueCommitBatcher batcher;
+    private final Map<String, QueueEntry> entriesByKey = new ConcurrentHashMap<>();
 
-    LocalQueue(LeaseQueues queues, String name, SyncMap<Contender> map) {
-        this.queues = queues;
+    LocalQueue(QueueContext context, String name, SyncMap<Contender> map) {
+        this.context = context;
         this.name = name;
         this.map = map;
-        this.commits = new QueueCommitBatcher(queues, map);
-    }
-
-    public String name() {
-        return name;
+        this.batcher = new QueueCommitBatcher(this);
     }
 
     public SyncMap<Contender> map() {
         return map;
     }
 
-    LeaseQueues queues() {
-        return queues;
-    }
-
-    QueueCommitBatcher commits() {
-        return commits;
-    }
-
-    /** A claim that is here already stays for longer. */
-    void enter() {
-        queues.stay(name);
-    }
-
-    /** A claim has nothing to do with the store any more. */
-    void leave() {
-        queues.leave(name);
-    }
-
-    synchronized void add(QueueEntry place) {
-        places.put(place.key(), place);
-    }
-
-    synchronized void remove(QueueEntry place) {
-        places.remove(place.key(), place);
-    }
-
-    /** The place of this node under that key; {@code null} if it is of another node, or was given up. */
-    public synchronized @Nullable QueueEntry place(String key) {
-        return places.get(key);
-    }
-
     /**
-     * Tells the successor when the place under that key is given up, if it is one of this node, until what is returned is
-     * closed.
-     *
-     * @return {@code null} if it is not of this node
+     * Returns the local entry for a stored entry, or {@code null} if there is none. The versions must match, because a store
+     * that has lost its data assigns the same keys again.
      */
-    public synchronized @Nullable Subscription onEnd(String key, QueueEntry.Successor successor) {
-        QueueEntry place = places.get(key);
-        if (place == null) {
-            return null;
-        }
-        place.add(successor);
-        return () -> {
-            synchronized (this) {
-                place.remove(successor);
-            }
-        };
+    public @Nullable QueueEntry find(MapEntry<Contender> stored) {
+        QueueEntry entry = entriesByKey.get(stored.key());
+        return entry != null
+                        && entry.leased().version().equals(stored.versioned().version())
+                ? entry
+                : null;
+    }
+
+    /** Returns whether an exclusive holder on this node has released the entry and its delete is still pending. */
+    public boolean isHandedOff(MapEntry<Contender> stored) {
+        QueueEntry entry = find(stored);
+        return entry != null && entry.isHandedOff();
+    }
+
+    void add(QueueEntry entry) {
+        entriesByKey.put(entry.leased().key(), entry);
+    }
+
+    void remove(QueueEntry entry) {
+        entriesByKey.remove(entry.leased().key(), entry);
+    }
+
+    String name() {
+        return name;
+    }
+
+    QueueContext context() {
+        return context;
+    }
+
+    QueueCommitBatcher batcher() {
+        return batcher;
+    }
+
+    long now() {
+        return context.time().nanos();
+    }
+
+    void logUnexpected(Throwable failure) {
+        LogEvent.QUEUE_ANSWER_LOST.on(log).setCause(failure).log("Failed to process a queue event of {}", this);
+    }
+
+    @Override
+    public String toString() {
+        return context.describe(name);
     }
 }

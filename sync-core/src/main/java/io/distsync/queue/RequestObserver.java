@@ -5,93 +5,77 @@ import io.distsync.lease.HoldMetrics.Outcome;
 import io.distsync.lease.HoldStatus;
 import io.distsync.time.TimeSource;
 import java.time.Duration;
-import java.time.Instant;
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
-import java.util.concurrent.ConcurrentHashMap;
-import org.jspecify.annotations.Nullable;
+import java.util.stream.Collectors;
 
-/** Sees claims come and go from outside: for metrics, and for whoever asks what is held. */
+/** Derives metrics and status reports from requests. */
 final class RequestObserver {
 
     /*
-     * Threads. Whichever complete the futures of claims; the map is shared.
+     * Threads. This class has no mutable state. The thread that completes a request or ends a hold records the metric, and a
+     * callback thread records a loss.
      */
 
     private final TimeSource time;
     private final HoldMetrics metrics;
-    private final Map<LockRequest, Instant> heldSince = new ConcurrentHashMap<>();
 
     RequestObserver(TimeSource time, HoldMetrics metrics) {
         this.time = time;
         this.metrics = metrics;
     }
 
-    /** To be called before the claim begins. */
-    void observe(LockRequest claim) {
-        long asked = time.nanos();
-        var unused = claim.granted().whenComplete((granted, failure) -> {
-            Outcome outcome = outcome(granted);
-            metrics.acquired(outcome, since(asked));
-            if (outcome == Outcome.GRANTED) {
-                granted(claim);
+    /** Records the metrics of a request that has not started yet. */
+    void observe(LockRequest request) {
+        if (metrics == HoldMetrics.NONE) {
+            return;
+        }
+        long startNanos = time.nanos();
+        var unused = request.result().whenComplete((hold, failure) -> {
+            if (failure != null) {
+                metrics.acquired(Outcome.FAILED, since(startNanos));
+            } else {
+                metrics.acquired(hold.isPresent() ? Outcome.GRANTED : Outcome.BUSY, since(startNanos));
+                hold.ifPresent(this::observeHold);
             }
         });
     }
 
-    private void granted(LockRequest claim) {
-        long granted = time.nanos();
-        heldSince.put(claim, time.instant());
-        if (metrics != HoldMetrics.NONE) {
-            claim.onLost(metrics::lost);
-        }
-        var unused = claim.over().thenRun(() -> {
-            heldSince.remove(claim);
-            metrics.held(since(granted));
-        });
+    private void observeHold(Hold hold) {
+        long startNanos = time.nanos();
+        hold.onLost(metrics::lost);
+        var unused = hold.ended().thenRun(() -> metrics.held(since(startNanos)));
     }
 
-    private static Outcome outcome(@Nullable Boolean granted) {
-        if (granted == null) {
-            return Outcome.FAILED;
-        }
-        return granted ? Outcome.GRANTED : Outcome.BUSY;
+    private Duration since(long startNanos) {
+        return Duration.ofNanos(time.nanos() - startNanos);
     }
 
-    private Duration since(long nanos) {
-        return Duration.ofNanos(time.nanos() - nanos);
-    }
-
-    /** What the claims are at, by name. */
-    List<HoldStatus> status(Collection<LockRequest> claims) {
-        Map<String, List<LockRequest>> byName = new TreeMap<>();
-        claims.forEach(claim ->
-                byName.computeIfAbsent(claim.name(), name -> new ArrayList<>()).add(claim));
+    /** Returns the holders and the number of waiters of each queue, sorted by name. */
+    static List<HoldStatus> status(Collection<LockRequest> requests) {
+        Map<String, List<LockRequest>> byName = requests.stream()
+                .collect(Collectors.groupingBy(request -> request.queue().name(), TreeMap::new, Collectors.toList()));
         return byName.entrySet().stream()
                 .map(named -> status(named.getKey(), named.getValue()))
                 .filter(status -> !status.grants().isEmpty() || status.waiting() > 0)
                 .toList();
     }
 
-    private HoldStatus status(String name, List<LockRequest> claims) {
-        List<HoldStatus.Grant> grants = claims.stream()
-                .filter(claim -> isGranted(claim) && claim.isHeld())
-                .map(claim -> new HoldStatus.Grant(
-                        claim.token(), claim.remaining(), heldSince.getOrDefault(claim, time.instant())))
+    private static HoldStatus status(String name, List<LockRequest> requests) {
+        List<HoldStatus.Grant> grants = requests.stream()
+                .map(LockRequest::hold)
+                .filter(Objects::nonNull)
+                .filter(Hold::isValid)
+                .map(hold -> new HoldStatus.Grant(hold.token(), hold.remaining(), hold.since()))
                 .sorted(Comparator.comparing(HoldStatus.Grant::token))
                 .toList();
-        long waiting =
-                claims.stream().filter(claim -> !claim.granted().isDone()).count();
+        long waiting = requests.stream()
+                .filter(request -> request.hold() == null && !request.result().isDone())
+                .count();
         return new HoldStatus(name, grants, Math.toIntExact(waiting));
-    }
-
-    private static boolean isGranted(LockRequest claim) {
-        return claim.granted().isDone()
-                && !claim.granted().isCompletedExceptionally()
-                && claim.granted().join();
     }
 }

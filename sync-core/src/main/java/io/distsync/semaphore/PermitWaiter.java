@@ -3,27 +3,25 @@ package io.distsync.semaphore;
 import io.distsync.MapEntry;
 import io.distsync.MapPage;
 import io.distsync.backend.Selection;
-import io.distsync.queue.LockRequest;
+import io.distsync.backend.Subscription;
 import io.distsync.queue.Contender;
-import io.distsync.queue.LocalQueue;
-import io.distsync.queue.QueueEntry;
-import io.distsync.queue.HoldOptions;
-import java.time.Duration;
+import io.distsync.queue.LockRequest;
+import io.distsync.queue.QueueRule;
+import io.distsync.queue.Waiter;
+import java.util.List;
 
-/** A contender for permits. While it waits, the view its node has of the queue tells it when to look. */
-final class PermitWaiter extends LockRequest {
+/** A waiter for permits. Any holder may release next, so the waiters of a node share one {@link QueueView} of the whole queue. */
+final class PermitWaiter extends Waiter {
 
     /*
-     * Threads. Nothing is kept here; see LockRequest.
+     * Threads. This class has no mutable state. Its methods run in the mailbox of the request.
      */
 
     private final SyncSemaphore semaphore;
-    private final int permits;
 
-    PermitWaiter(SyncSemaphore semaphore, LocalQueue line, String owner, int permits, HoldOptions terms, Duration patience) {
-        super(line, new Contender(owner, permits, false), terms, patience);
+    PermitWaiter(LockRequest request, SyncSemaphore semaphore) {
+        super(request);
         this.semaphore = semaphore;
-        this.permits = permits;
     }
 
     @Override
@@ -32,68 +30,42 @@ final class PermitWaiter extends LockRequest {
     }
 
     @Override
-    protected void joined(QueueEntry mine, MapPage<Contender> page) {
-        decide(mine, page);
+    protected Selection selectionBefore(String key) {
+        return semaphore.selectionBefore(key);
     }
 
-    /** Looks at those before this place and at the number of permits, as they are at one moment. */
     @Override
-    protected void look(QueueEntry mine) {
-        synchronized (line()) {
-            if (!isWaitingAt(mine)) {
+    protected void onJoined(MapPage<Contender> tail) {
+        evaluate(tail);
+    }
+
+    @Override
+    protected void onRead(String before, MapPage<Contender> page) {
+        evaluate(page);
+    }
+
+    private void evaluate(MapPage<Contender> page) {
+        for (MapEntry<Contender> entry : page.entries()) {
+            if (entry.key().equals(SyncSemaphore.CAPACITY)) {
+                int capacity = entry.value().permits();
+                semaphore.rememberCapacity(capacity);
+                proceed(QueueRule.forPermits(position(), page, capacity));
                 return;
             }
         }
-        lookAt(mine, semaphore.selectionBefore(mine), before -> decide(mine, before));
+        // Either the store has no capacity yet, or the page ends before the start of the queue.
+        whenReplied(
+                semaphore.loadCapacity(),
+                capacity -> proceed(QueueRule.forPermitsOnPartialPage(position(), page, capacity)));
     }
 
-    /** The page has the number of permits if it reaches down to the first place. */
-    private void decide(QueueEntry mine, MapPage<Contender> page) {
-        Integer capacity = null;
-        long before = 0;
-        for (MapEntry<Contender> entry : page.entries()) {
-            int number = entry.value().permits();
-            if (entry.key().equals(SyncSemaphore.CAPACITY)) {
-                capacity = number;
-            } else if (entry.key().startsWith(QUEUE) && entry.key().compareTo(mine.key()) < 0) {
-                before += number;
-            }
-        }
-        if (capacity == null) {
-            loadCapacity(mine, before);
-        } else {
-            semaphore.rememberCapacity(capacity);
-            if (before + permits <= capacity) {
-                take(mine);
-            } else {
-                await(mine);
-            }
-        }
+    @Override
+    protected Subscription watch(List<MapEntry<Contender>> blockers) {
+        return semaphore.view().watch(position().key(), this);
     }
 
-    /** The store has no number yet, or there are more places before this one than the page has. */
-    private void loadCapacity(QueueEntry mine, long before) {
-        hear(mine, semaphore.loadCapacity(), capacity -> {
-            if (before + permits > capacity) {
-                await(mine);
-            } else {
-                look(mine);
-            }
-        });
-    }
-
-    private void await(QueueEntry mine) {
-        if (!stays() || semaphore.view().awaits(mine)) {
-            return;
-        }
-        int begun;
-        synchronized (line()) {
-            begun = looks();
-        }
-        try {
-            watchBy(mine, semaphore.view().await(this, mine), begun);
-        } catch (RuntimeException e) {
-            end(e);
-        }
+    @Override
+    protected boolean watchesWholeQueue() {
+        return true;
     }
 }

@@ -4,9 +4,9 @@ import io.distsync.MapChange;
 import io.distsync.MapEntry;
 import io.distsync.MapListener;
 import io.distsync.backend.Subscription;
-import io.distsync.queue.LockRequest;
 import io.distsync.queue.Contender;
 import io.distsync.queue.QueueEntry;
+import io.distsync.queue.Waiter;
 import io.distsync.version.Version;
 import java.util.HashMap;
 import java.util.List;
@@ -35,19 +35,11 @@ final class QueueView {
         this.semaphore = semaphore;
     }
 
-    private record Waiter(PermitWaiter claim, QueueEntry place) {
-
-        void look() {
-            claim.look(place);
-        }
-    }
-
-    /** Lets the claim look when it is its turn, until that is closed. */
-    Subscription await(PermitWaiter claim, QueueEntry place) {
-        Waiter waiter = new Waiter(claim, place);
+    /** Wakes the waiter whenever its entry appears to fit into the capacity, until the subscription is closed. */
+    Subscription watch(String key, Waiter waiter) {
         Feed opened = null;
         synchronized (this) {
-            waiting.put(place.key(), waiter);
+            waiting.put(key, waiter);
             if (feed == null) {
                 opened = new Feed();
                 feed = opened;
@@ -57,19 +49,19 @@ final class QueueView {
             try {
                 opened.open();
             } catch (RuntimeException e) {
-                forget(waiter);
+                unwatch(key, waiter);
                 throw e;
             }
         } else {
             lookNow();
         }
-        return () -> forget(waiter);
+        return () -> unwatch(key, waiter);
     }
 
-    private void forget(Waiter waiter) {
+    private void unwatch(String key, Waiter waiter) {
         Feed last = null;
         synchronized (this) {
-            waiting.remove(waiter.place.key(), waiter); // another history may have given its key to another
+            waiting.remove(key, waiter); // another history may have given its key to another
             if (waiting.isEmpty()) {
                 last = feed;
                 feed = null;
@@ -80,18 +72,12 @@ final class QueueView {
         }
     }
 
-    /** Whether that is known here already. */
-    synchronized boolean awaits(QueueEntry place) {
-        Waiter waiter = waiting.get(place.key());
-        return waiter != null && waiter.place == place;
-    }
-
     private void lookNow() {
         List<Waiter> next;
         synchronized (this) {
             next = feed == null ? List.of() : List.copyOf(feed.nextTurns().values());
         }
-        next.forEach(Waiter::look);
+        next.forEach(Waiter::wake);
     }
 
     /** The queue as it is told. */
@@ -160,7 +146,7 @@ final class QueueView {
         private void set(String key, Contender contender) {
             if (key.equals(SyncSemaphore.CAPACITY)) {
                 capacity = contender.permits();
-            } else if (key.startsWith(LockRequest.QUEUE)) {
+            } else if (key.startsWith(QueueEntry.KEY_PREFIX)) {
                 queue.put(key, contender.permits());
             }
         }

@@ -11,11 +11,11 @@ import io.distsync.backend.Selection.Range;
 import io.distsync.backend.Subscription;
 import io.distsync.lease.HeldAction;
 import io.distsync.lease.HeldCall;
-import io.distsync.queue.LockRequest;
 import io.distsync.queue.Contender;
-import io.distsync.queue.LeaseQueues;
-import io.distsync.queue.QueueEntry;
 import io.distsync.queue.HoldOptions;
+import io.distsync.queue.LeaseQueues;
+import io.distsync.queue.LockRequest;
+import io.distsync.queue.QueueEntry;
 import io.distsync.version.Limits;
 import io.distsync.version.Version;
 import java.time.Duration;
@@ -57,7 +57,12 @@ public final class SyncSemaphore {
     private volatile int lastCapacity;
 
     SyncSemaphore(
-            LeaseQueues queues, SyncMap<Contender> map, String name, String owner, int initialPermits, HoldOptions holdOptions) {
+            LeaseQueues queues,
+            SyncMap<Contender> map,
+            String name,
+            String owner,
+            int initialPermits,
+            HoldOptions holdOptions) {
         this.queues = queues;
         this.map = map;
         this.name = name;
@@ -93,7 +98,7 @@ public final class SyncSemaphore {
      * @throws IllegalArgumentException if the number is out of range, or the wait is negative or longer than a year
      */
     public Optional<Permit> tryAcquire(int permits, Duration wait) {
-        return queues.await(claim(permits, wait), Permit::new);
+        return queues.acquire(request(permits, wait), Permit::new);
     }
 
     /** Acquires one permit. See {@link #tryAcquireAsync(int, Duration)}. */
@@ -106,7 +111,7 @@ public final class SyncSemaphore {
      * callback thread. Cancelling or completing the future, for example with a timeout, cancels the request.
      */
     public CompletableFuture<Optional<Permit>> tryAcquireAsync(int permits, Duration wait) {
-        return queues.whenGranted(claim(permits, wait), Permit::new);
+        return queues.acquireAsync(request(permits, wait), Permit::new);
     }
 
     /**
@@ -137,12 +142,17 @@ public final class SyncSemaphore {
     }
 
     private NoPermitException busy(Duration wait) {
-        return new NoPermitException(queues.holders(name, wait));
+        return new NoPermitException(queues.busyMessage(name, wait));
     }
 
-    private LockRequest claim(int permits, Duration wait) {
+    private LockRequest request(int permits, Duration wait) {
         SyncSemaphores.requirePermits(permits, 1);
-        return queues.claim(name, wait, line -> new PermitWaiter(this, line, owner, permits, holdOptions, wait));
+        return queues.request(
+                name,
+                new Contender(owner, permits, false),
+                holdOptions,
+                wait,
+                request -> new PermitWaiter(request, this));
     }
 
     /**
@@ -171,7 +181,7 @@ public final class SyncSemaphore {
         String after = null;
         MapPage<Contender> page;
         do {
-            page = map.read(new Range(LockRequest.QUEUE, after, Limits.MAX_PAGE, Order.ASCENDING));
+            page = map.read(new Range(QueueEntry.KEY_PREFIX, after, Limits.MAX_PAGE, Order.ASCENDING));
             for (MapEntry<Contender> entry : page.entries()) {
                 requested += entry.value().permits();
                 after = entry.key();
@@ -205,12 +215,8 @@ public final class SyncSemaphore {
     }
 
     /** Selects as many entries before the key as can hold permits, and the capacity. */
-    Selection selectionBefore(QueueEntry place) {
-        return new Range(COMMON_PREFIX, place.key(), lastCapacity + 1, Order.DESCENDING);
-    }
-
-    int lastCapacity() {
-        return lastCapacity;
+    Selection selectionBefore(String key) {
+        return new Range(COMMON_PREFIX, key, lastCapacity + 1, Order.DESCENDING);
     }
 
     void rememberCapacity(int capacity) {

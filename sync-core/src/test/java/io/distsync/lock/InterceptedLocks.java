@@ -9,7 +9,7 @@ import io.distsync.Topic;
 import io.distsync.backend.Selection;
 import io.distsync.backend.SyncBackend;
 import io.distsync.backend.local.LocalSyncBackend;
-import io.distsync.queue.LockRequest;
+import io.distsync.queue.QueueEntry;
 import io.distsync.queue.Contender;
 import java.time.Duration;
 import java.util.List;
@@ -60,7 +60,7 @@ abstract class InterceptedLocks<B extends SyncBackend> {
 
     /** The keys of all places, first one first. */
     List<String> queue() {
-        return others.map(QUEUE).read(Selection.first(LockRequest.QUEUE, 100)).entries().stream()
+        return others.map(QUEUE).read(Selection.first(QueueEntry.KEY_PREFIX, 100)).entries().stream()
                 .map(MapEntry::key)
                 .toList();
     }

@@ -18,7 +18,7 @@ import io.distsync.lease.HoldStatus;
 import io.distsync.lease.LossReason;
 import io.distsync.lease.Release;
 import io.distsync.log.Text;
-import io.distsync.queue.LockRequest;
+import io.distsync.queue.QueueEntry;
 import io.distsync.queue.Contender;
 import java.io.IOException;
 import java.time.Duration;
@@ -726,7 +726,7 @@ public abstract class LockConformance extends RecipeConformance {
 
     private String lastPlace(Node by, String lock) {
         return stored(by, lock)
-                .read(Selection.last(LockRequest.QUEUE, 1))
+                .read(Selection.last(QueueEntry.KEY_PREFIX, 1))
                 .entries()
                 .get(0)
                 .key();
@@ -734,13 +734,13 @@ public abstract class LockConformance extends RecipeConformance {
 
     private int queue(Node by, String lock) {
         return stored(by, lock)
-                .read(Selection.first(LockRequest.QUEUE, 1_000))
+                .read(Selection.first(QueueEntry.KEY_PREFIX, 1_000))
                 .entries()
                 .size();
     }
 
     private void clear(Node by, String lock) {
         SyncMap<Contender> stored = stored(by, lock);
-        stored.read(Selection.first(LockRequest.QUEUE, 1_000)).entries().forEach(entry -> stored.remove(entry.key()));
+        stored.read(Selection.first(QueueEntry.KEY_PREFIX, 1_000)).entries().forEach(entry -> stored.remove(entry.key()));
     }
 }

@@ -15,7 +15,7 @@ import io.distsync.error.SyncException;
 import io.distsync.lease.HoldStatus;
 import io.distsync.lease.LossReason;
 import io.distsync.lease.Release;
-import io.distsync.queue.LockRequest;
+import io.distsync.queue.QueueEntry;
 import io.distsync.queue.Contender;
 import java.io.IOException;
 import java.time.Duration;
@@ -80,7 +80,7 @@ public abstract class SemaphoreConformance extends RecipeConformance {
         }
 
         int queue() {
-            return stored().read(Selection.first(LockRequest.QUEUE, 1_000)).entries().size();
+            return stored().read(Selection.first(QueueEntry.KEY_PREFIX, 1_000)).entries().size();
         }
 
         @Override
@@ -360,7 +360,7 @@ public abstract class SemaphoreConformance extends RecipeConformance {
         eventually().until(() -> a.queue() == 2);
         a.stored()
                 .remove(a.stored()
-                        .read(Selection.last(LockRequest.QUEUE, 1))
+                        .read(Selection.last(QueueEntry.KEY_PREFIX, 1))
                         .entries()
                         .get(0)
                         .key());
