@@ -1,21 +1,22 @@
 package io.distsync.queue;
 
 /**
- * What the store has of somebody who holds something or waits for it.
+ * The stored value of a queue entry. It describes a holder or a waiter. The component names are part of the stored
+ * format.
  *
- * @param owner for people: the process it is in
- * @param permits how many it wants, of a semaphore; 1 for a lock
- * @param shared whether it shares a lock with others who do
+ * @param owner the name of the requesting process, for diagnostics
+ * @param permits the number of requested permits, or 1 for a lock
+ * @param shared whether the request is for a shared lock
  */
 public record Contender(String owner, int permits, boolean shared) {
 
-    /** In characters: those of many contenders travel together. */
+    /** The limit keeps commits small, because one commit can contain many contenders. */
     private static final int MAX_OWNER_LENGTH = 1_000;
 
     /**
-     * The owner, if it can be one.
+     * Validates and returns an owner name.
      *
-     * @throws IllegalArgumentException if it is too long
+     * @throws IllegalArgumentException if the name is too long
      */
     public static String checkOwner(String owner) {
         if (owner.length() > MAX_OWNER_LENGTH) {

@@ -7,10 +7,10 @@ import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How something is held.
+ * The time limits of a hold.
  *
- * @param lease how long it stays with a holder who is not heard of
- * @param maximumHold after which it is lost though its holder lives; {@code null} for no such time
+ * @param lease how long the entry survives without a renewal
+ * @param maximumHold the time after which even a live holder loses the hold, or {@code null} for no limit
  */
 public record HoldOptions(Duration lease, @Nullable Duration maximumHold) {
 

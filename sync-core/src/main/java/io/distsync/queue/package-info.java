@@ -1,4 +1,9 @@
-/** A queue in which each place is a leased entry: what locks and semaphores have in common. For recipes, not for applications. */
+/**
+ * The queue of leased entries on which locks and semaphores are built. This package is internal.
+ *
+ * <p>{@link io.distsync.queue.QueueRule} contains the algorithm, and {@link io.distsync.queue.LockRequest} describes
+ * the life cycle of a request.
+ */
 @NullMarked
 package io.distsync.queue;
 

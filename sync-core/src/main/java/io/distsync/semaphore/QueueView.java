@@ -15,21 +15,21 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What this node knows of one queue while some of its claims wait in it. It only tells them when to look: whose turn it is says
- * the store.
+ * A local copy of a semaphore's queue, which exists while this node has waiters. The view may be stale, so it only
+ * wakes waiters. Each waiter then reads the store to decide whether it may acquire.
  */
 final class QueueView {
 
     /*
-     * Threads. A thread of the service tells of changes; claims come and go on any. The monitor guards everything. The service
-     * and claims are not called under it.
+     * Threads. A thread of the service delivers changes, and any thread may add or remove a waiter. The monitor guards
+     * all state. Neither the service nor a waiter is called while the monitor is held.
      */
 
     private final SyncSemaphore semaphore;
-    private final Map<String, Waiter> waiting = new HashMap<>();
+    private final Map<String, Waiter> waitersByKey = new HashMap<>();
 
-    /** Set while somebody waits. */
-    private @Nullable Feed feed;
+    /** The current subscription, or {@code null} if there are no waiters. */
+    private @Nullable QueueListener listener;
 
     QueueView(SyncSemaphore semaphore) {
         this.semaphore = semaphore;
@@ -37,12 +37,12 @@ final class QueueView {
 
     /** Wakes the waiter whenever its entry appears to fit into the capacity, until the subscription is closed. */
     Subscription watch(String key, Waiter waiter) {
-        Feed opened = null;
+        QueueListener opened = null;
         synchronized (this) {
-            waiting.put(key, waiter);
-            if (feed == null) {
-                opened = new Feed();
-                feed = opened;
+            waitersByKey.put(key, waiter);
+            if (listener == null) {
+                opened = new QueueListener();
+                listener = opened;
             }
         }
         if (opened != null) {
@@ -53,18 +53,18 @@ final class QueueView {
                 throw e;
             }
         } else {
-            lookNow();
+            wakeEligible();
         }
         return () -> unwatch(key, waiter);
     }
 
     private void unwatch(String key, Waiter waiter) {
-        Feed last = null;
+        QueueListener last = null;
         synchronized (this) {
-            waiting.remove(key, waiter); // another history may have given its key to another
-            if (waiting.isEmpty()) {
-                last = feed;
-                feed = null;
+            waitersByKey.remove(key, waiter); // after data loss, another waiter may have the same key
+            if (waitersByKey.isEmpty()) {
+                last = listener;
+                listener = null;
             }
         }
         if (last != null) {
@@ -72,22 +72,24 @@ final class QueueView {
         }
     }
 
-    private void lookNow() {
-        List<Waiter> next;
+    private void wakeEligible() {
+        List<Waiter> eligible;
         synchronized (this) {
-            next = feed == null ? List.of() : List.copyOf(feed.nextTurns().values());
+            eligible = listener == null
+                    ? List.of()
+                    : List.copyOf(listener.eligibleWaiters().values());
         }
-        next.forEach(Waiter::wake);
+        eligible.forEach(Waiter::wake);
     }
 
-    /** The queue as it is told. */
-    private final class Feed implements MapListener<Contender> {
+    /** One subscription and the queue state that it has delivered. */
+    private final class QueueListener implements MapListener<Contender> {
 
-        /** How many permits each wants, in the order of the queue. */
+        /** The requested permits by key, in queue order. */
         private final TreeMap<String, Integer> queue = new TreeMap<>();
 
         private int capacity;
-        private boolean told;
+        private boolean hasSnapshot;
         private @Nullable Subscription subscription;
         private boolean closed;
 
@@ -116,30 +118,30 @@ final class QueueView {
         @Override
         public void onSnapshot(List<MapEntry<Contender>> entries, Version head) {
             synchronized (QueueView.this) {
-                told = true;
+                hasSnapshot = true;
                 queue.clear();
                 capacity = semaphore.initialPermits();
                 entries.forEach(entry -> set(entry.key(), entry.value()));
             }
-            lookNow();
+            wakeEligible();
         }
 
         @Override
         public void onChanges(List<MapChange<Contender>> changes) {
-            boolean better = false;
+            boolean mayUnblock = false;
             synchronized (QueueView.this) {
                 for (MapChange<Contender> change : changes) {
                     if (change.versioned().present()) {
                         set(change.key(), change.versioned().value());
-                        better |= change.key().equals(SyncSemaphore.CAPACITY);
+                        mayUnblock |= change.key().equals(SyncSemaphore.CAPACITY);
                     } else {
                         queue.remove(change.key());
-                        better = true;
+                        mayUnblock = true;
                     }
                 }
             }
-            if (better) {
-                lookNow();
+            if (mayUnblock) {
+                wakeEligible();
             }
         }
 
@@ -151,11 +153,13 @@ final class QueueView {
             }
         }
 
-        /** Those of this node who may take now: for as many as are there, in the order of the queue. */
-        Map<String, Waiter> nextTurns() {
-            Map<String, Waiter> next = new HashMap<>();
-            if (!told) {
-                return next;
+        /**
+         * Returns the local waiters whose permits fit into the capacity, together with those of all earlier entries.
+         */
+        Map<String, Waiter> eligibleWaiters() {
+            Map<String, Waiter> eligible = new HashMap<>();
+            if (!hasSnapshot) {
+                return eligible;
             }
             long taken = 0;
             for (Map.Entry<String, Integer> entry : queue.entrySet()) {
@@ -163,12 +167,12 @@ final class QueueView {
                 if (taken > capacity) {
                     break;
                 }
-                Waiter waiter = waiting.get(entry.getKey());
+                Waiter waiter = waitersByKey.get(entry.getKey());
                 if (waiter != null) {
-                    next.put(entry.getKey(), waiter);
+                    eligible.put(entry.getKey(), waiter);
                 }
             }
-            return next;
+            return eligible;
         }
     }
 }
