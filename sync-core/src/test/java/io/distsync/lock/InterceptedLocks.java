@@ -9,8 +9,8 @@ import io.distsync.Topic;
 import io.distsync.backend.Selection;
 import io.distsync.backend.SyncBackend;
 import io.distsync.backend.local.LocalSyncBackend;
-import io.distsync.queue.QueueEntry;
 import io.distsync.queue.Contender;
+import io.distsync.queue.QueueEntry;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.Function;
@@ -18,7 +18,7 @@ import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** The locks of two nodes on one store; between those of the first node and the store is what a test wants to be there. */
+/** A fixture with the locks of two nodes on one store. A test backend intercepts the store calls of the first node. */
 abstract class InterceptedLocks<B extends SyncBackend> {
 
     static final Duration LONG = Duration.ofSeconds(20);
@@ -28,20 +28,20 @@ abstract class InterceptedLocks<B extends SyncBackend> {
     final NothingLeftBehind nothingLeftBehind = new NothingLeftBehind();
 
     private final LocalSyncBackend store = LocalSyncBackend.create();
-    final B between;
+    final B interceptor;
     private final SyncService service;
-    final SyncService others = SyncService.using(store);
+    final SyncService otherService = SyncService.using(store);
     final SyncLocks locks;
-    final SyncLocks otherLocks = SyncLocks.using(others);
+    final SyncLocks otherLocks = SyncLocks.using(otherService);
 
-    InterceptedLocks(Function<SyncBackend, B> between) {
-        this(between, Duration.ofSeconds(5));
+    InterceptedLocks(Function<SyncBackend, B> interceptor) {
+        this(interceptor, Duration.ofSeconds(5));
     }
 
-    /** @param timeout of the service of the first node */
-    InterceptedLocks(Function<SyncBackend, B> between, Duration timeout) {
-        this.between = between.apply(store);
-        service = SyncService.builder(this.between).timeout(timeout).build();
+    /** @param timeout the service timeout of the first node */
+    InterceptedLocks(Function<SyncBackend, B> interceptor, Duration timeout) {
+        this.interceptor = interceptor.apply(store);
+        service = SyncService.builder(this.interceptor).timeout(timeout).build();
         locks = SyncLocks.using(service);
     }
 
@@ -50,7 +50,7 @@ abstract class InterceptedLocks<B extends SyncBackend> {
         locks.close();
         otherLocks.close();
         service.close();
-        others.close();
+        otherService.close();
         store.close();
     }
 
@@ -58,9 +58,9 @@ abstract class InterceptedLocks<B extends SyncBackend> {
         return await().atMost(LONG).pollInterval(Duration.ofMillis(2));
     }
 
-    /** The keys of all places, first one first. */
+    /** Returns the keys of all entries, in queue order. */
     List<String> queue() {
-        return others.map(QUEUE).read(Selection.first(QueueEntry.KEY_PREFIX, 100)).entries().stream()
+        return otherService.map(QUEUE).read(Selection.first(QueueEntry.KEY_PREFIX, 100)).entries().stream()
                 .map(MapEntry::key)
                 .toList();
     }

@@ -19,64 +19,64 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** What one node tells the store of its contenders, while answers are held back. */
+/** Tests shared commits and local hand-offs by pausing the commits of one node. */
 @Timeout(60)
-class LockCommitsTest extends InterceptedLocks<LockCommitsTest.SlowStore> {
+class LockCommitsTest extends InterceptedLocks<LockCommitsTest.PausableStore> {
 
     private static final LockOptions OPTIONS = LockOptions.defaults();
 
     LockCommitsTest() {
-        super(SlowStore::new);
+        super(PausableStore::new);
     }
 
     @Override
     @AfterEach
     void close() {
-        between.answer();
+        interceptor.resume();
         super.close();
     }
 
-    private CompletableFuture<Optional<LockGrant>> ask() {
+    private CompletableFuture<Optional<LockGrant>> request() {
         return locks.tryLockAsync("x", LONG, OPTIONS);
     }
 
-    private static LockGrant granted(CompletableFuture<Optional<LockGrant>> asked) {
-        return asked.orTimeout(20, TimeUnit.SECONDS).join().orElseThrow();
+    private static LockGrant granted(CompletableFuture<Optional<LockGrant>> pending) {
+        return pending.orTimeout(20, TimeUnit.SECONDS).join().orElseThrow();
     }
 
     @Test
-    @DisplayName("L2: those who come while an answer is awaited go together, in their order")
-    void thoseWhoComeWhileAnAnswerIsAwaitedGoTogetherInTheirOrder() {
-        between.holdBack();
-        List<CompletableFuture<Optional<LockGrant>>> asked = new ArrayList<>();
+    @DisplayName("L2: requests that arrive during a commit share the next commit and keep their order")
+    void requestsDuringACommitShareTheNextCommitInOrder() {
+        interceptor.pause();
+        List<CompletableFuture<Optional<LockGrant>>> pending = new ArrayList<>();
         for (int i = 0; i < 11; i++) {
-            asked.add(ask());
+            pending.add(request());
         }
-        eventually().until(() -> between.sent().size() == 1);
-        between.answer();
+        eventually().until(() -> interceptor.sent().size() == 1);
+        interceptor.resume();
 
-        LockGrant before = granted(asked.get(0));
-        for (CompletableFuture<Optional<LockGrant>> next : asked.subList(1, 11)) {
+        LockGrant before = granted(pending.get(0));
+        for (CompletableFuture<Optional<LockGrant>> next : pending.subList(1, 11)) {
             before.close();
             LockGrant grant = granted(next);
             assertThat(grant.token()).isGreaterThan(before.token());
             before = grant;
         }
         before.close();
-        assertThat(between.sent().get(0)).as("the first one, by itself").isEqualTo(1);
-        assertThat(between.sent().get(1)).as("the others, together").isEqualTo(10);
+        assertThat(interceptor.sent().get(0)).as("joins in the first commit").isEqualTo(1);
+        assertThat(interceptor.sent().get(1)).as("joins in the second commit").isEqualTo(10);
         assertThat(queue()).isEmpty();
     }
 
     @Test
-    @DisplayName("L17: a lock is handed over within the node without an answer of the store")
-    void lockIsHandedOverWithinTheNodeWithoutAnAnswerOfTheStore() {
-        LockGrant first = granted(ask());
-        CompletableFuture<Optional<LockGrant>> second = ask();
-        CompletableFuture<Optional<LockGrant>> third = ask();
+    @DisplayName("L17: a local hand-off needs no reply from the store")
+    void localHandOffNeedsNoReply() {
+        LockGrant first = granted(request());
+        CompletableFuture<Optional<LockGrant>> second = request();
+        CompletableFuture<Optional<LockGrant>> third = request();
         CompletableFuture<Optional<LockGrant>> elsewhere = otherLocks.tryLockAsync("x", LONG, OPTIONS);
         eventually().until(() -> queue().size() == 4);
-        between.holdBack();
+        interceptor.pause();
 
         assertThat(first.release()).isEqualTo(Release.RELEASED);
         LockGrant grant = granted(second);
@@ -84,9 +84,9 @@ class LockCommitsTest extends InterceptedLocks<LockCommitsTest.SlowStore> {
         assertThat(third).isNotDone();
         assertThat(grant.release()).isEqualTo(Release.RELEASED);
         LockGrant last = granted(third);
-        assertThat(elsewhere).as("comes after them").isNotDone();
+        assertThat(elsewhere).as("the later request of the other node").isNotDone();
 
-        between.answer();
+        interceptor.resume();
         eventually().until(() -> queue().size() == 2);
         assertThat(last.isValid()).isTrue();
         assertThat(elsewhere).isNotDone();
@@ -96,58 +96,57 @@ class LockCommitsTest extends InterceptedLocks<LockCommitsTest.SlowStore> {
         there.close();
     }
 
-    /** It joined behind somebody who had given the lock back, of which the store was told later. */
     @Test
-    @DisplayName("L17: who comes right after one who has gone has its turn")
-    void whoComesRightAfterOneWhoHasGoneHasItsTurn() {
-        LockGrant first = granted(ask());
-        between.holdBack();
-        CompletableFuture<Optional<LockGrant>> second = ask();
-        eventually().until(() -> between.sent().size() == 2);
+    @DisplayName("L17: a request that joins behind a released local entry acquires before the delete")
+    void requestBehindAReleasedEntryAcquiresBeforeTheDelete() {
+        LockGrant first = granted(request());
+        interceptor.pause();
+        CompletableFuture<Optional<LockGrant>> second = request();
+        eventually().until(() -> interceptor.sent().size() == 2);
         CompletableFuture<Release> released = first.releaseAsync();
 
-        between.answerOne();
+        interceptor.forwardOne();
 
         LockGrant grant = granted(second);
-        assertThat(released).as("the store was not told yet").isNotDone();
+        assertThat(released).as("release with a pending delete").isNotDone();
         assertThat(queue()).hasSize(2);
-        between.answer();
+        interceptor.resume();
         assertThat(released).succeedsWithin(LONG).isEqualTo(Release.RELEASED);
         assertThat(grant.isValid()).isTrue();
         grant.close();
     }
 
     @Test
-    @DisplayName("L18: who gives up before the store was asked is not asked for")
-    void whoGivesUpBeforeTheStoreWasAskedIsNotAskedFor() {
-        between.holdBack();
-        CompletableFuture<Optional<LockGrant>> first = ask();
-        eventually().until(() -> between.sent().size() == 1);
-        CompletableFuture<Optional<LockGrant>> cancelled = ask();
+    @DisplayName("L18: a join that is cancelled before it is sent never reaches the store")
+    void cancelledJoinIsNotSent() {
+        interceptor.pause();
+        CompletableFuture<Optional<LockGrant>> first = request();
+        eventually().until(() -> interceptor.sent().size() == 1);
+        CompletableFuture<Optional<LockGrant>> cancelled = request();
         assertThat(cancelled.cancel(true)).isTrue();
 
-        between.answer();
+        interceptor.resume();
         LockGrant grant = granted(first);
         assertThat(queue()).hasSize(1);
         grant.close();
-        assertThat(between.sent()).as("joined, and left").containsExactly(1, 1);
+        assertThat(interceptor.sent()).as("one join and one delete").containsExactly(1, 1);
     }
 
     @Test
-    @DisplayName("L18: who was gone already does not keep others from leaving")
-    void whoWasGoneAlreadyDoesNotKeepOthersFromLeaving() {
+    @DisplayName("L18: a missing entry does not prevent the other deletes of its batch")
+    void missingEntryDoesNotPreventOtherDeletes() {
         LockOptions shared = OPTIONS.shared();
         List<LockGrant> held = new ArrayList<>();
         for (int i = 0; i < 3; i++) {
             held.add(locks.tryLock("x", LONG, shared).orElseThrow());
         }
-        between.holdBack();
-        CompletableFuture<Optional<LockGrant>> behind = ask();
-        eventually().until(() -> between.sent().size() == 4);
+        interceptor.pause();
+        CompletableFuture<Optional<LockGrant>> behind = request();
+        eventually().until(() -> interceptor.sent().size() == 4);
         List<CompletableFuture<Release>> released =
                 held.stream().map(LockGrant::releaseAsync).toList();
-        others.map(QUEUE).remove(queue().get(1));
-        between.answer();
+        otherService.map(QUEUE).remove(queue().get(1));
+        interceptor.resume();
 
         assertThat(released.get(0)).succeedsWithin(LONG).isEqualTo(Release.RELEASED);
         assertThat(released.get(1)).succeedsWithin(LONG).isEqualTo(Release.ALREADY_LOST);
@@ -157,56 +156,56 @@ class LockCommitsTest extends InterceptedLocks<LockCommitsTest.SlowStore> {
     }
 
     @Test
-    @DisplayName("L18: a commit that fails is told to each, and the next one goes on")
-    void commitThatFailsIsToldToEachAndTheNextOneGoesOn() {
-        between.holdBack();
-        CompletableFuture<Optional<LockGrant>> first = ask();
-        eventually().until(() -> between.sent().size() == 1);
-        List<CompletableFuture<Optional<LockGrant>>> together = List.of(ask(), ask(), ask());
-        between.answerOne();
+    @DisplayName("L18: a failed commit fails each of its requests, and the next commit is still sent")
+    void failedCommitFailsOnlyItsOwnRequests() {
+        interceptor.pause();
+        CompletableFuture<Optional<LockGrant>> first = request();
+        eventually().until(() -> interceptor.sent().size() == 1);
+        List<CompletableFuture<Optional<LockGrant>>> together = List.of(request(), request(), request());
+        interceptor.forwardOne();
         CompletableFuture<Release> released = granted(first).releaseAsync();
-        eventually().until(() -> between.sent().size() == 2);
-        between.fail(new RejectedException("not this time"));
+        eventually().until(() -> interceptor.sent().size() == 2);
+        interceptor.fail(new RejectedException("rejected by the test"));
 
-        together.forEach(asked -> assertThat(asked)
+        together.forEach(pending -> assertThat(pending)
                 .failsWithin(LONG)
                 .withThrowableThat()
                 .havingCause()
                 .isInstanceOf(RejectedException.class));
         assertThat(released).succeedsWithin(LONG).isEqualTo(Release.RELEASED);
-        granted(ask()).close();
+        granted(request()).close();
         eventually().until(() -> queue().isEmpty());
     }
 
     @Test
-    @DisplayName("L18: a lock is free although a claim that was sent with its release is refused")
-    void lockIsFreeAlthoughAClaimThatWasSentWithItsReleaseIsRefused() {
-        LockGrant first = granted(ask());
-        between.holdBack();
-        CompletableFuture<Optional<LockGrant>> second = ask();
-        eventually().until(() -> between.sent().size() == 2);
+    @DisplayName("L18: a release succeeds although a join in the same batch is rejected")
+    void releaseSurvivesARejectedJoinInItsBatch() {
+        LockGrant first = granted(request());
+        interceptor.pause();
+        CompletableFuture<Optional<LockGrant>> second = request();
+        eventually().until(() -> interceptor.sent().size() == 2);
         CompletableFuture<Release> released = first.releaseAsync();
-        CompletableFuture<Optional<LockGrant>> refused = ask();
-        between.answerOne();
-        eventually().until(() -> between.sent().size() == 3);
-        assertThat(between.sent().get(2)).as("the release and the claim").isEqualTo(2);
-        between.fail(new RejectedException("not this time"));
+        CompletableFuture<Optional<LockGrant>> rejected = request();
+        interceptor.forwardOne();
+        eventually().until(() -> interceptor.sent().size() == 3);
+        assertThat(interceptor.sent().get(2)).as("the delete and the join").isEqualTo(2);
+        interceptor.fail(new RejectedException("rejected by the test"));
 
-        assertThat(refused).failsWithin(LONG);
+        assertThat(rejected).failsWithin(LONG);
         assertThat(released).succeedsWithin(LONG).isEqualTo(Release.RELEASED);
         granted(second).close();
         eventually().until(() -> queue().isEmpty());
     }
 
-    /** Keeps commits back until it is told to let them through. */
-    static final class SlowStore extends DelegatingBackend {
+    /** Delays commits until the test forwards or fails them. */
+    static final class PausableStore extends DelegatingBackend {
 
         private final List<Integer> sent = new ArrayList<>();
         private final List<Runnable> held = new ArrayList<>();
-        private final List<CompletableFuture<CommitResult>> asked = new ArrayList<>();
-        private boolean holdsBack;
+        private final List<CompletableFuture<CommitResult>> pending = new ArrayList<>();
+        private boolean paused;
 
-        SlowStore(SyncBackend store) {
+        PausableStore(SyncBackend store) {
             super(store);
         }
 
@@ -214,9 +213,9 @@ class LockCommitsTest extends InterceptedLocks<LockCommitsTest.SlowStore> {
         public CompletionStage<CommitResult> commit(Commit commit) {
             synchronized (this) {
                 sent.add(commit.mutations().size());
-                if (holdsBack) {
+                if (paused) {
                     CompletableFuture<CommitResult> result = new CompletableFuture<>();
-                    asked.add(result);
+                    pending.add(result);
                     held.add(() -> super.commit(commit).whenComplete((done, failure) -> {
                         if (failure == null) {
                             result.complete(done);
@@ -230,46 +229,46 @@ class LockCommitsTest extends InterceptedLocks<LockCommitsTest.SlowStore> {
             return super.commit(commit);
         }
 
-        /** How many mutations each commit had. */
+        /** Returns the number of mutations in each commit. */
         synchronized List<Integer> sent() {
             return List.copyOf(sent);
         }
 
-        synchronized void holdBack() {
-            holdsBack = true;
+        synchronized void pause() {
+            paused = true;
         }
 
-        void answerOne() {
+        void forwardOne() {
             Runnable next;
             synchronized (this) {
-                asked.remove(0);
+                pending.remove(0);
                 next = held.remove(0);
             }
             next.run();
         }
 
-        void answer() {
+        void resume() {
             while (true) {
                 synchronized (this) {
                     if (held.isEmpty()) {
-                        holdsBack = false;
+                        paused = false;
                         return;
                     }
                 }
-                answerOne();
+                forwardOne();
             }
         }
 
-        /** Fails what is held back, and lets the rest through. */
-        void fail(RuntimeException why) {
+        /** Fails the delayed commits and forwards all later commits. */
+        void fail(RuntimeException cause) {
             List<CompletableFuture<CommitResult>> failing;
             synchronized (this) {
-                failing = List.copyOf(asked);
-                asked.clear();
+                failing = List.copyOf(pending);
+                pending.clear();
                 held.clear();
-                holdsBack = false;
+                paused = false;
             }
-            failing.forEach(result -> result.completeExceptionally(why));
+            failing.forEach(result -> result.completeExceptionally(cause));
         }
     }
 }

@@ -18,8 +18,8 @@ import io.distsync.lease.HoldStatus;
 import io.distsync.lease.LossReason;
 import io.distsync.lease.Release;
 import io.distsync.log.Text;
-import io.distsync.queue.QueueEntry;
 import io.distsync.queue.Contender;
+import io.distsync.queue.QueueEntry;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -38,7 +38,10 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
-/** What {@link SyncLocks} promises, on every backend. */
+/**
+ * Verifies the guarantees of {@link SyncLocks} on every backend. The class is long because it lists independent cases
+ * for all lock rules, so that a backend runs them with a single subclass.
+ */
 public abstract class LockConformance extends RecipeConformance {
 
     private static final Duration LONG = Duration.ofSeconds(20);
@@ -46,7 +49,7 @@ public abstract class LockConformance extends RecipeConformance {
 
     private static final Duration SHORT = Duration.ofMillis(500);
 
-    /** Long enough for a busy machine to answer in. */
+    /** Leaves a busy machine enough time to reply. */
     private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
     private static final class Node extends RecipeNodes.Node {
@@ -57,7 +60,7 @@ public abstract class LockConformance extends RecipeConformance {
             this(nodes, TIMEOUT);
         }
 
-        /** @param timeout of the service */
+        /** @param timeout the timeout of the service */
         Node(RecipeNodes nodes, Duration timeout) {
             super(nodes, settings -> settings.timeout(timeout));
             locks = SyncLocks.builder(service())
@@ -79,7 +82,7 @@ public abstract class LockConformance extends RecipeConformance {
 
     private final List<LockGrant> taken = new CopyOnWriteArrayList<>();
 
-    /** Grants in use outlive their locks. */
+    /** Closing {@link SyncLocks} does not release open grants. */
     @AfterEach
     void release() {
         taken.forEach(LockGrant::close);
@@ -92,33 +95,31 @@ public abstract class LockConformance extends RecipeConformance {
         return grant.get();
     }
 
-    private LockGrant take(Node node, String name) {
+    private LockGrant acquire(Node node, String name) {
         return held(node.locks().tryLock(name, LONG, options()));
     }
 
-    /** Takes what is free, and not because a lease was over meanwhile. */
-    private LockGrant takeSoon(Node node, String name) {
+    /** Acquires within half a lease, which proves that the previous holder released and did not expire. */
+    private LockGrant acquireBeforeExpiry(Node node, String name) {
         return held(node.locks().tryLock(name, LEASE.dividedBy(2), options()));
     }
 
-    /** Waits for it without a thread. */
-    private static CompletableFuture<Optional<LockGrant>> ask(Node node, String name) {
+    private static CompletableFuture<Optional<LockGrant>> request(Node node, String name) {
         return node.locks().tryLockAsync(name, LONG, options());
     }
 
-    private LockGrant granted(CompletableFuture<Optional<LockGrant>> asked) {
-        assertThat(asked).succeedsWithin(BOUND);
-        return held(asked.join());
+    private LockGrant granted(CompletableFuture<Optional<LockGrant>> pending) {
+        assertThat(pending).succeedsWithin(BOUND);
+        return held(pending.join());
     }
 
-    /** What is told of its loss from now on. */
+    /** Returns a list that records the loss notifications of the grant. */
     private static List<LossReason> losses(LockGrant grant) {
-        List<LossReason> told = new CopyOnWriteArrayList<>();
-        grant.onLost(told::add);
-        return told;
+        List<LossReason> reasons = new CopyOnWriteArrayList<>();
+        grant.onLost(reasons::add);
+        return reasons;
     }
 
-    /** Takes it only if it is free. */
     private static Optional<LockGrant> tryNow(Node node, String name) {
         return node.locks().tryLock(name, Duration.ZERO, options());
     }
@@ -127,10 +128,10 @@ public abstract class LockConformance extends RecipeConformance {
         return LockOptions.defaults().withLease(LEASE);
     }
 
-    // --- taking and giving back -------------------------------------------------------------------------------------
+    // --- acquiring and releasing ------------------------------------------------------------------------------------
 
     @Test
-    @DisplayName("L1: threads of two nodes that take turns count exactly")
+    @DisplayName("L1: threads of two nodes never hold the lock at the same time")
     void exclusion() {
         Node[] both = {new Node(nodes), new Node(nodes)};
         int[] unguarded = {0};
@@ -151,25 +152,25 @@ public abstract class LockConformance extends RecipeConformance {
     }
 
     @Test
-    @DisplayName("L1: a lock that is held is not granted, neither to this node nor to another")
+    @DisplayName("L1: a held lock is not granted again on any node")
     void heldIsNotGranted() {
         Node a = new Node(nodes);
         Node b = new Node(nodes);
-        try (LockGrant grant = take(a, "x")) {
+        try (LockGrant grant = acquire(a, "x")) {
             assertThat(tryNow(a, "x")).isEmpty();
             assertThat(tryNow(b, "x")).isEmpty();
             assertThat(b.locks().tryLock("x", SHORT, options())).isEmpty();
-            assertThat(takeSoon(b, "y").name()).isEqualTo("y");
+            assertThat(acquireBeforeExpiry(b, "y").name()).isEqualTo("y");
             assertThat(grant.isValid()).isTrue();
         }
-        assertThat(take(b, "x").release()).isEqualTo(Release.RELEASED);
+        assertThat(acquire(b, "x").release()).isEqualTo(Release.RELEASED);
     }
 
     @Test
-    @DisplayName("L2: who came first is served first, whatever node it is on")
+    @DisplayName("L2: requests are granted in arrival order across nodes")
     void firstComeFirstServed() {
         Node[] both = {new Node(nodes), new Node(nodes)};
-        LockGrant first = take(both[0], "x");
+        LockGrant first = acquire(both[0], "x");
         List<Integer> order = Collections.synchronizedList(new ArrayList<>());
         List<CompletableFuture<?>> all = new ArrayList<>();
         for (int i = 0; i < 12; i++) {
@@ -179,31 +180,31 @@ public abstract class LockConformance extends RecipeConformance {
                 var unused = grant.orElseThrow().releaseAsync();
             }));
             int waiting = i + 2;
-            eventually().until(() -> queue(both[0], "x") == waiting);
+            eventually().until(() -> queueLength(both[0], "x") == waiting);
         }
         first.close();
         CompletableFuture.allOf(all.toArray(CompletableFuture[]::new))
                 .orTimeout(20, TimeUnit.SECONDS)
                 .join();
         assertThat(order).isEqualTo(IntStream.range(0, 12).boxed().toList());
-        eventually().until(() -> queue(both[0], "x") == 0);
+        eventually().until(() -> queueLength(both[0], "x") == 0);
     }
 
     @Test
-    @DisplayName("L3: the token grows from grant to grant, over release, expiry and deletion")
+    @DisplayName("L3: the token grows with each grant, across release, expiry and deletion")
     void tokenGrows() {
         Node a = new Node(nodes);
         Node b = new Node(nodes);
         List<FencingToken> tokens = new ArrayList<>();
         for (int i = 0; i < 3; i++) {
-            try (LockGrant grant = take(i % 2 == 0 ? a : b, "x")) {
+            try (LockGrant grant = acquire(i % 2 == 0 ? a : b, "x")) {
                 tokens.add(grant.token());
             }
         }
-        LockGrant forgotten = take(a, "x");
+        LockGrant forgotten = acquire(a, "x");
         tokens.add(forgotten.token());
         clear(b, "x");
-        tokens.add(take(b, "x").token());
+        tokens.add(acquire(b, "x").token());
         assertThat(tokens).isSorted().doesNotHaveDuplicates();
         assertThat(tokens.stream().map(FencingToken::toString)).isSorted();
         assertThat(tokens.stream().map(token -> FencingToken.parse(token.toString())))
@@ -211,15 +212,15 @@ public abstract class LockConformance extends RecipeConformance {
     }
 
     @Test
-    @DisplayName("L4: giving back twice is answered as the first time, and hurts nobody")
+    @DisplayName("L4: a second release returns the first result and does not affect the next holder")
     void releaseTwice() {
         Node a = new Node(nodes);
         Node b = new Node(nodes);
-        LockGrant first = take(a, "x");
+        LockGrant first = acquire(a, "x");
         assertThat(first.release()).isEqualTo(Release.RELEASED);
         assertThat(first.isValid()).isFalse();
         assertThat(first.remaining()).isZero();
-        LockGrant second = take(b, "x");
+        LockGrant second = acquire(b, "x");
         assertThat(first.release()).isEqualTo(Release.RELEASED);
         first.close();
         assertThat(second.isValid()).isTrue();
@@ -227,24 +228,24 @@ public abstract class LockConformance extends RecipeConformance {
     }
 
     @Test
-    @DisplayName("L4: what the store has lost is told when it is given back")
-    void releaseOfWhatIsGone() {
+    @DisplayName("L4: a release reports that the store has lost the entry")
+    void releaseReportsALostEntry() {
         Node a = new Node(nodes);
         Node b = new Node(nodes);
-        LockGrant gone = take(a, "x");
+        LockGrant gone = acquire(a, "x");
         clear(b, "x");
-        LockGrant other = take(b, "x");
+        LockGrant other = acquire(b, "x");
         assertThat(gone.release()).isEqualTo(Release.ALREADY_LOST);
         assertThat(other.isValid()).isTrue();
         assertThat(other.release()).isEqualTo(Release.RELEASED);
     }
 
     @Test
-    @DisplayName("L5: a grant that is entered again has the same token, and the lock is free with the last one")
+    @DisplayName("L5: reentered grants share a token, and the last release frees the lock")
     void reentry() {
         Node a = new Node(nodes);
         Node b = new Node(nodes);
-        LockGrant outer = take(a, "x");
+        LockGrant outer = acquire(a, "x");
         LockGrant inner = outer.reenter();
         assertThat(inner.token()).isEqualTo(outer.token());
         assertThat(inner.release()).isEqualTo(Release.RELEASED);
@@ -255,12 +256,12 @@ public abstract class LockConformance extends RecipeConformance {
         assertThat(outer.isValid()).isTrue();
         assertThat(tryNow(b, "x")).isEmpty();
         assertThat(outer.release()).isEqualTo(Release.RELEASED);
-        assertThat(take(b, "x").release()).isEqualTo(Release.RELEASED);
+        assertThat(acquire(b, "x").release()).isEqualTo(Release.RELEASED);
     }
 
     @Test
-    @DisplayName("L6: a wait that ends as the lock becomes free leaves it with one of them, or free")
-    void waitThatEndsInTheGrant() {
+    @DisplayName("L6: a timeout that races with a grant either returns the grant or leaves the lock free")
+    void timeoutRacesWithGrant() {
         Node[] both = {new Node(nodes), new Node(nodes)};
         AtomicInteger granted = new AtomicInteger();
         Together.run(8, thread -> {
@@ -273,15 +274,15 @@ public abstract class LockConformance extends RecipeConformance {
             }
         });
         assertThat(granted).hasPositiveValue();
-        eventually().until(() -> queue(both[0], "raced") == 0);
-        assertThat(take(both[1], "raced").release()).isEqualTo(Release.RELEASED);
+        eventually().until(() -> queueLength(both[0], "raced") == 0);
+        assertThat(acquire(both[1], "raced").release()).isEqualTo(Release.RELEASED);
     }
 
     @Test
-    @DisplayName("L7: an interrupt ends the wait, stays set, and leaves nothing in the queue")
+    @DisplayName("L7: an interrupt ends the wait, keeps the flag set and removes the entry")
     void interrupt() throws Exception {
         Node a = new Node(nodes);
-        try (LockGrant grant = take(a, "x")) {
+        try (LockGrant grant = acquire(a, "x")) {
             AtomicReference<Throwable> failure = new AtomicReference<>();
             AtomicReference<Boolean> flag = new AtomicReference<>();
             Thread waiting = new Thread(() -> {
@@ -293,7 +294,7 @@ public abstract class LockConformance extends RecipeConformance {
                 flag.set(Thread.currentThread().isInterrupted());
             });
             waiting.start();
-            eventually().until(() -> queue(a, "x") == 2);
+            eventually().until(() -> queueLength(a, "x") == 2);
             waiting.interrupt();
             waiting.join(BOUND.toMillis());
             assertThat(failure.get())
@@ -301,36 +302,36 @@ public abstract class LockConformance extends RecipeConformance {
                     .hasMessageContaining("interrupted")
                     .hasMessageContaining("'x'");
             assertThat(flag.get()).isTrue();
-            eventually().until(() -> queue(a, "x") == 1);
+            eventually().until(() -> queueLength(a, "x") == 1);
             assertThat(grant.isValid()).isTrue();
         }
     }
 
     @Test
-    @DisplayName("L7: a future that is cancelled does not get the lock")
+    @DisplayName("L7: a cancelled request does not acquire the lock")
     void cancel() {
         Node a = new Node(nodes);
-        LockGrant grant = take(a, "x");
-        CompletableFuture<Optional<LockGrant>> waiting = ask(a, "x");
-        eventually().until(() -> queue(a, "x") == 2);
+        LockGrant grant = acquire(a, "x");
+        CompletableFuture<Optional<LockGrant>> waiting = request(a, "x");
+        eventually().until(() -> queueLength(a, "x") == 2);
         assertThat(waiting.cancel(false)).isTrue();
-        eventually().until(() -> queue(a, "x") == 1);
+        eventually().until(() -> queueLength(a, "x") == 1);
         assertThat(grant.release()).isEqualTo(Release.RELEASED);
-        assertThat(take(a, "x").release()).isEqualTo(Release.RELEASED);
+        assertThat(acquire(a, "x").release()).isEqualTo(Release.RELEASED);
     }
 
     @Test
-    @DisplayName("L8: a waiter whose predecessor leaves waits for the one before that")
+    @DisplayName("L8: a waiter whose predecessor leaves waits for the next earlier entry")
     void predecessorLeaves() {
         Node[] both = {new Node(nodes), new Node(nodes)};
         for (Node last : both) {
-            LockGrant grant = take(both[0], "x");
-            CompletableFuture<Optional<LockGrant>> between = ask(both[0], "x");
-            eventually().until(() -> queue(both[0], "x") == 2);
-            CompletableFuture<Optional<LockGrant>> waiting = ask(last, "x");
-            eventually().until(() -> queue(both[0], "x") == 3);
+            LockGrant grant = acquire(both[0], "x");
+            CompletableFuture<Optional<LockGrant>> between = request(both[0], "x");
+            eventually().until(() -> queueLength(both[0], "x") == 2);
+            CompletableFuture<Optional<LockGrant>> waiting = request(last, "x");
+            eventually().until(() -> queueLength(both[0], "x") == 3);
             between.cancel(false);
-            eventually().until(() -> queue(both[0], "x") == 2);
+            eventually().until(() -> queueLength(both[0], "x") == 2);
             assertThat(waiting).isNotDone();
             grant.close();
             assertThat(granted(waiting).release()).isEqualTo(Release.RELEASED);
@@ -340,8 +341,7 @@ public abstract class LockConformance extends RecipeConformance {
     // --- leases -----------------------------------------------------------------------------------------------------
 
     @Test
-    @DisplayName(
-            "L9: a holder that was paused beyond its lease knows before it writes, and the store refuses its token")
+    @DisplayName("L9: a holder that pauses beyond its lease has an invalid grant, and the store rejects its token")
     void pausedHolder() {
         nodes.require(Capability.STORE_TIME);
         Node a = new Node(nodes);
@@ -349,13 +349,13 @@ public abstract class LockConformance extends RecipeConformance {
         Topic<String> guarded = Topic.of("guarded:" + nodes.unique("g"), String.class);
         SyncMap<String> writtenByA = a.service().map(guarded);
         SyncMap<String> writtenByB = b.service().map(guarded);
-        LockGrant old = take(a, "x");
+        LockGrant old = acquire(a, "x");
         List<LossReason> lost = losses(old);
         assertThat(write(writtenByA, old, "a")).isTrue();
 
         a.wakeAfter(LEASE);
         nodes.advance(LEASE);
-        LockGrant now = take(b, "x");
+        LockGrant now = acquire(b, "x");
         assertThat(write(writtenByB, now, "b")).isTrue();
 
         assertThat(old.isValid()).isFalse();
@@ -379,7 +379,7 @@ public abstract class LockConformance extends RecipeConformance {
     }
 
     @Test
-    @DisplayName("L10: a lock is renewed for as long as it is held, and waiters are, too")
+    @DisplayName("L10: the leases of holders and waiters are renewed")
     void renewal() {
         nodes.require(Capability.STORE_TIME);
         Node a = new Node(nodes);
@@ -387,14 +387,14 @@ public abstract class LockConformance extends RecipeConformance {
         LockOptions shortLease = LockOptions.defaults().withLease(Duration.ofMillis(1_500));
         LockGrant grant = held(a.locks().tryLock("x", LONG, shortLease));
         CompletableFuture<Optional<LockGrant>> waiting = b.locks().tryLockAsync("x", LONG, shortLease);
-        eventually().until(() -> queue(a, "x") == 2);
-        String place = lastPlace(a, "x");
+        eventually().until(() -> queueLength(a, "x") == 2);
+        String waiterKey = lastKey(a, "x");
         for (int i = 0; i < 4; i++) {
             awaitRenewal(grant::remaining);
             nodes.advance(Duration.ofMillis(600));
         }
         awaitRenewal(grant::remaining);
-        assertThat(lastPlace(a, "x")).as("the place of who waits").isEqualTo(place);
+        assertThat(lastKey(a, "x")).as("the key of the waiter's entry").isEqualTo(waiterKey);
         assertThat(grant.isValid()).isTrue();
         assertThat(waiting).isNotDone();
         grant.close();
@@ -402,22 +402,22 @@ public abstract class LockConformance extends RecipeConformance {
     }
 
     @Test
-    @DisplayName("L10: what was given back is not renewed")
+    @DisplayName("L10: a released lock is not renewed")
     void noRenewalAfterRelease() {
         Node a = new Node(nodes);
         LockGrant grant = held(a.locks().tryLock("x", LONG, options()));
         grant.close();
-        assertThat(queue(a, "x")).isZero();
+        assertThat(queueLength(a, "x")).isZero();
         List<LossReason> lost = losses(grant);
         a.wakeAfter(LEASE.multipliedBy(2));
-        try (LockGrant other = take(a, "x")) {
+        try (LockGrant other = acquire(a, "x")) {
             assertThat(other.isValid()).isTrue();
         }
         assertThat(lost).isEmpty();
     }
 
     @Test
-    @DisplayName("L11: a store that is away for less than the lease costs nothing")
+    @DisplayName("L11: a lock survives an outage that is shorter than its lease")
     void shortOutage() {
         nodes.require(Capability.CONNECTION);
         Node a = new Node(nodes);
@@ -433,7 +433,7 @@ public abstract class LockConformance extends RecipeConformance {
     }
 
     @Test
-    @DisplayName("L11: a store that is away for longer than the lease: lost once, and not made again")
+    @DisplayName("L11: an outage longer than the lease loses the lock permanently, with one notification")
     void longOutage() {
         nodes.require(Capability.CONNECTION);
         Node a = new Node(nodes);
@@ -445,7 +445,7 @@ public abstract class LockConformance extends RecipeConformance {
         assertThat(grant.isValid()).isFalse();
         a.heal();
         Node b = new Node(nodes);
-        LockGrant other = take(b, "x");
+        LockGrant other = acquire(b, "x");
         assertThat(other.token()).isGreaterThan(grant.token());
         assertThat(grant.isValid()).isFalse();
         assertThat(grant.release()).isEqualTo(Release.ALREADY_LOST);
@@ -454,7 +454,7 @@ public abstract class LockConformance extends RecipeConformance {
     }
 
     @Test
-    @DisplayName("L11: what the store has lost is lost, and told once")
+    @DisplayName("L11: the holder is notified once when the store loses its entry")
     void lostByTheStore() {
         Node a = new Node(nodes);
         LockGrant grant =
@@ -463,26 +463,26 @@ public abstract class LockConformance extends RecipeConformance {
         clear(a, "x");
         eventually().untilAsserted(() -> assertThat(lost).containsExactly(LossReason.GONE));
         assertThat(grant.isValid()).isFalse();
-        assertThat(queue(a, "x")).isZero();
+        assertThat(queueLength(a, "x")).isZero();
     }
 
     @Test
-    @DisplayName("L11: a waiter whose place is lost joins the queue again")
-    void placeIsLost() {
+    @DisplayName("L11: a waiter whose entry is lost joins the queue again")
+    void waiterRejoinsAfterLosingItsEntry() {
         Node a = new Node(nodes);
         Node b = new Node(nodes);
         LockOptions shortLease = LockOptions.defaults().withLease(Duration.ofMillis(300));
-        LockGrant grant = take(a, "x");
+        LockGrant grant = acquire(a, "x");
         CompletableFuture<Optional<LockGrant>> waiting = b.locks().tryLockAsync("x", LONG, shortLease);
-        eventually().until(() -> queue(a, "x") == 2);
-        stored(a, "x").remove(lastPlace(a, "x"));
-        eventually().until(() -> queue(a, "x") == 2);
+        eventually().until(() -> queueLength(a, "x") == 2);
+        stored(a, "x").remove(lastKey(a, "x"));
+        eventually().until(() -> queueLength(a, "x") == 2);
         grant.close();
         assertThat(granted(waiting).release()).isEqualTo(Release.RELEASED);
     }
 
     @Test
-    @DisplayName("L12: who holds it for longer than the maximum loses it")
+    @DisplayName("L12: a holder loses the lock after the maximum hold")
     void maximumHold() {
         Node a = new Node(nodes);
         LockGrant grant = held(a.locks().tryLock("x", LONG, options().withMaximumHold(Duration.ofSeconds(1))));
@@ -490,7 +490,7 @@ public abstract class LockConformance extends RecipeConformance {
         eventually().untilAsserted(() -> assertThat(lost).containsExactly(LossReason.MAXIMUM_HOLD));
         assertThat(grant.isValid()).isFalse();
         assertThat(grant.release()).isEqualTo(Release.ALREADY_LOST);
-        assertThat(take(a, "x").release()).isEqualTo(Release.RELEASED);
+        assertThat(acquire(a, "x").release()).isEqualTo(Release.RELEASED);
     }
 
     @Test
@@ -498,17 +498,17 @@ public abstract class LockConformance extends RecipeConformance {
     void closing() {
         Node a = new Node(nodes);
         Node b = new Node(nodes);
-        LockGrant grant = take(a, "x");
-        LockGrant other = take(b, "y");
-        CompletableFuture<Optional<LockGrant>> waiting = ask(a, "y");
-        eventually().until(() -> queue(b, "y") == 2);
+        LockGrant grant = acquire(a, "x");
+        LockGrant other = acquire(b, "y");
+        CompletableFuture<Optional<LockGrant>> waiting = request(a, "y");
+        eventually().until(() -> queueLength(b, "y") == 2);
         a.locks().close();
         assertThat(waiting)
                 .failsWithin(BOUND)
                 .withThrowableThat()
-                .withCauseInstanceOf(SyncException.class) // what the store has may not have been told here yet
+                .withCauseInstanceOf(SyncException.class) // the reply to the join may still be in flight
                 .withMessageContaining("closed");
-        assertThat(queue(b, "y")).isEqualTo(1);
+        assertThat(queueLength(b, "y")).isEqualTo(1);
         assertThat(other.isValid()).isTrue();
         assertThatThrownBy(() -> a.locks().tryLock("z", Duration.ZERO))
                 .isInstanceOf(NotAppliedException.class)
@@ -517,7 +517,7 @@ public abstract class LockConformance extends RecipeConformance {
         assertThat(grant.isValid()).isTrue();
         assertThat(tryNow(b, "x")).isEmpty();
         assertThat(grant.release()).isEqualTo(Release.RELEASED);
-        assertThat(takeSoon(b, "x").release()).isEqualTo(Release.RELEASED);
+        assertThat(acquireBeforeExpiry(b, "x").release()).isEqualTo(Release.RELEASED);
     }
 
     @Test
@@ -535,27 +535,26 @@ public abstract class LockConformance extends RecipeConformance {
     }
 
     @Test
-    @DisplayName("L14: exactly one of three nodes that do not wait gets a free lock, though the store answers late")
+    @DisplayName("L14: with a slow store and a zero wait, exactly one of three nodes acquires a free lock")
     void slowStore() {
         List<Node> all = List.of(new Node(nodes), new Node(nodes), new Node(nodes));
         all.forEach(node -> node.delayAnswers(Duration.ofMillis(200)));
-        List<CompletableFuture<Optional<LockGrant>>> asked = all.stream()
+        List<CompletableFuture<Optional<LockGrant>>> pending = all.stream()
                 .map(node -> node.locks().tryLockAsync("nightly", Duration.ZERO, options()))
                 .toList();
-        asked.forEach(answer -> assertThat(answer).succeedsWithin(BOUND));
-        assertThat(asked.stream().flatMap(answer -> answer.join().stream()))
+        pending.forEach(result -> assertThat(result).succeedsWithin(BOUND));
+        assertThat(pending.stream().flatMap(result -> result.join().stream()))
                 .singleElement()
                 .satisfies(grant -> assertThat(grant.release()).isEqualTo(Release.RELEASED));
-        eventually().until(() -> queue(all.get(0), "nightly") == 0);
+        eventually().until(() -> queueLength(all.get(0), "nightly") == 0);
     }
 
     @Test
-    @DisplayName(
-            "L14: a store that is away ends a call within the timeout of the service, or the wait if that is longer")
-    void storeIsAway() {
+    @DisplayName("L14: during an outage, a call fails within the service timeout or the wait, whichever is longer")
+    void outageFailsTheCallInTime() {
         nodes.require(Capability.CONNECTION);
         Node a = new Node(nodes, Duration.ofSeconds(1));
-        take(a, "before").close();
+        acquire(a, "before").close();
         a.cut();
         for (Duration wait : List.of(Duration.ZERO, Duration.ofSeconds(2))) {
             assertThat(a.locks().tryLockAsync("x", wait, options()))
@@ -565,11 +564,11 @@ public abstract class LockConformance extends RecipeConformance {
         }
         a.heal();
         Node b = new Node(nodes);
-        eventually().until(() -> queue(b, "x") == 0);
+        eventually().until(() -> queueLength(b, "x") == 0);
     }
 
     @Test
-    @DisplayName("L15: what cannot be is refused before anything is asked")
+    @DisplayName("L15: invalid arguments are rejected before any I/O")
     void badArguments() {
         Node a = new Node(nodes);
         assertThatThrownBy(() -> a.locks().tryLock("", Duration.ZERO)).isInstanceOf(IllegalArgumentException.class);
@@ -591,7 +590,7 @@ public abstract class LockConformance extends RecipeConformance {
     }
 
     @Test
-    @DisplayName("L15: an action that was not begun, and one that throws")
+    @DisplayName("L15: a busy lock and a failing action throw different exceptions")
     void scoped() {
         Node a = new Node(nodes);
         IllegalStateException thrown = new IllegalStateException("by the action");
@@ -599,7 +598,7 @@ public abstract class LockConformance extends RecipeConformance {
                     throw thrown;
                 }))
                 .isSameAs(thrown);
-        try (LockGrant grant = take(a, "x")) {
+        try (LockGrant grant = acquire(a, "x")) {
             assertThat(grant.name()).isEqualTo("x");
             assertThatThrownBy(() -> a.locks().withLock("x", SHORT, other -> "never"))
                     .isInstanceOf(LockNotAcquiredException.class)
@@ -608,7 +607,7 @@ public abstract class LockConformance extends RecipeConformance {
     }
 
     @Test
-    @DisplayName("L15: a caller that waits for a lock of its own learns so")
+    @DisplayName("L15: the message says when a caller waited for its own lock")
     void nested() {
         Node a = new Node(nodes);
         assertThatThrownBy(() ->
@@ -625,7 +624,7 @@ public abstract class LockConformance extends RecipeConformance {
     }
 
     @Test
-    @DisplayName("L15: checked exceptions of an action reach the caller as they are, and the lock is free")
+    @DisplayName("L15: a checked exception of an action propagates unchanged, and the lock is released")
     void checkedExceptions() throws Exception {
         Node a = new Node(nodes);
         IOException thrown = new IOException("by the action");
@@ -651,18 +650,18 @@ public abstract class LockConformance extends RecipeConformance {
     void names() {
         Node a = new Node(nodes);
         Node b = new Node(nodes);
-        List<LockGrant> all = NAMES.stream().map(name -> take(a, name)).toList();
+        List<LockGrant> all = NAMES.stream().map(name -> acquire(a, name)).toList();
         assertThat(all).extracting(LockGrant::name).isEqualTo(NAMES);
         assertThat(a.locks().status()).extracting(HoldStatus::name).containsExactlyInAnyOrderElementsOf(NAMES);
         assertThat(NAMES).allSatisfy(name -> assertThat(tryNow(b, name)).isEmpty());
         all.forEach(LockGrant::close);
-        assertThat(NAMES).allSatisfy(name -> takeSoon(b, name).close());
+        assertThat(NAMES).allSatisfy(name -> acquireBeforeExpiry(b, name).close());
     }
 
     // --- shared locks -----------------------------------------------------------------------------------------------
 
     @Test
-    @DisplayName("L16: those who share a lock hold it together, and an exclusive holder is alone")
+    @DisplayName("L16: shared holders coexist with each other but not with an exclusive holder")
     void sharedAndExclusive() {
         Node a = new Node(nodes);
         Node b = new Node(nodes);
@@ -675,7 +674,7 @@ public abstract class LockConformance extends RecipeConformance {
         assertThat(readers).allMatch(LockGrant::isValid);
         assertThat(readers.stream().map(LockGrant::token)).isSorted().doesNotHaveDuplicates();
         readers.forEach(LockGrant::close);
-        try (LockGrant writer = takeSoon(b, "x")) {
+        try (LockGrant writer = acquireBeforeExpiry(b, "x")) {
             assertThat(a.locks().tryLock("x", SHORT, shared)).isEmpty();
             assertThat(writer.isValid()).isTrue();
         }
@@ -683,27 +682,27 @@ public abstract class LockConformance extends RecipeConformance {
     }
 
     @Test
-    @DisplayName("L16: nobody overtakes an exclusive claim that waits, and all who share behind it get in together")
+    @DisplayName("L16: shared requests wait behind an exclusive waiter and then acquire together")
     void sharedBehindExclusive() {
         Node a = new Node(nodes);
         Node b = new Node(nodes);
         LockOptions shared = options().shared();
         List<LockGrant> readers = new ArrayList<>();
-        for (int i = 0; i < 40; i++) { // more than are looked at at once
+        for (int i = 0; i < 40; i++) { // more than one page of shared entries
             readers.add(held(a.locks().tryLock("x", LONG, shared)));
         }
-        CompletableFuture<Optional<LockGrant>> writer = ask(b, "x");
-        eventually().until(() -> queue(a, "x") == 41);
+        CompletableFuture<Optional<LockGrant>> writer = request(b, "x");
+        eventually().until(() -> queueLength(a, "x") == 41);
         List<CompletableFuture<Optional<LockGrant>>> behind = new ArrayList<>();
         for (Node node : List.of(a, b, a, b)) {
             behind.add(node.locks().tryLockAsync("x", LONG, shared));
             int waiting = 41 + behind.size();
-            eventually().until(() -> queue(a, "x") == waiting);
+            eventually().until(() -> queueLength(a, "x") == waiting);
         }
         Collections.shuffle(readers, new Random(5));
         LockGrant last = readers.remove(0);
         readers.forEach(LockGrant::close);
-        eventually().until(() -> queue(a, "x") == 6);
+        eventually().until(() -> queueLength(a, "x") == 6);
         assertThat(writer).isNotDone();
         assertThat(behind).noneMatch(CompletableFuture::isDone);
         last.close();
@@ -714,7 +713,7 @@ public abstract class LockConformance extends RecipeConformance {
         behind.forEach(
                 reader -> assertThat(reader.join().orElseThrow().isValid()).isTrue());
         behind.forEach(reader -> reader.join().orElseThrow().close());
-        eventually().until(() -> queue(a, "x") == 0);
+        eventually().until(() -> queueLength(a, "x") == 0);
     }
 
     // --- the store --------------------------------------------------------------------------------------------------
@@ -724,7 +723,7 @@ public abstract class LockConformance extends RecipeConformance {
                 .map(Topic.of("lock:" + nodes.unique(lock), Contender.class).withIdleExpiry(SyncLocks.IDLE));
     }
 
-    private String lastPlace(Node by, String lock) {
+    private String lastKey(Node by, String lock) {
         return stored(by, lock)
                 .read(Selection.last(QueueEntry.KEY_PREFIX, 1))
                 .entries()
@@ -732,7 +731,7 @@ public abstract class LockConformance extends RecipeConformance {
                 .key();
     }
 
-    private int queue(Node by, String lock) {
+    private int queueLength(Node by, String lock) {
         return stored(by, lock)
                 .read(Selection.first(QueueEntry.KEY_PREFIX, 1_000))
                 .entries()
@@ -741,6 +740,8 @@ public abstract class LockConformance extends RecipeConformance {
 
     private void clear(Node by, String lock) {
         SyncMap<Contender> stored = stored(by, lock);
-        stored.read(Selection.first(QueueEntry.KEY_PREFIX, 1_000)).entries().forEach(entry -> stored.remove(entry.key()));
+        stored.read(Selection.first(QueueEntry.KEY_PREFIX, 1_000))
+                .entries()
+                .forEach(entry -> stored.remove(entry.key()));
     }
 }

@@ -27,7 +27,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Answers of the store that come late, twice, or not at all, and what users do in what depends on them. */
+/** Tests late, repeated and lost replies, and callbacks that block. */
 @Timeout(60)
 class LockRepliesTest extends InterceptedLocks<LockRepliesTest.LosingReplies> {
 
@@ -36,17 +36,17 @@ class LockRepliesTest extends InterceptedLocks<LockRepliesTest.LosingReplies> {
     }
 
     @Test
-    void answerToTheRepeatIsNotTakenForTheFirstPlace() {
+    void replyToARetriedJoinDoesNotGrantABusyLock() {
         LockGrant held = otherLocks.tryLock("x", LONG).orElseThrow();
         AtomicReference<CompletableFuture<Optional<LockGrant>>> behind = new AtomicReference<>();
-        between.afterTheNextJoin(() -> {
+        interceptor.afterTheNextJoin(() -> {
             behind.set(otherLocks.tryLockAsync("x", LONG, LockOptions.defaults()));
             eventually().until(() -> queue().size() == 3);
         });
 
         CompletableFuture<Optional<LockGrant>> middle = locks.tryLockAsync("x", LONG, LockOptions.defaults());
 
-        eventually().until(() -> between.reads() > 0);
+        eventually().until(() -> interceptor.reads() > 0);
         eventually().until(() -> queue().size() == 3);
         assertThat(middle).isNotDone();
         assertThat(held.isValid()).isTrue();
@@ -59,25 +59,27 @@ class LockRepliesTest extends InterceptedLocks<LockRepliesTest.LosingReplies> {
     }
 
     @Test
-    void entryOfSomebodyElseUnderTheSameKeyIsLeftAlone() {
+    void foreignEntryWithTheSameKeyIsNotDeleted() {
         LockGrant old = locks.tryLock("x", LONG, LockOptions.defaults().withLease(Duration.ofSeconds(1)))
                 .orElseThrow();
         List<LossReason> lost = new CopyOnWriteArrayList<>();
         old.onLost(lost::add);
-        SyncMap<Contender> stored = others.map(QUEUE);
+        SyncMap<Contender> stored = otherService.map(QUEUE);
         String key = queue().get(0);
 
-        stored.put(key, new Contender("of another history", 1, false)); // where revisions begin anew, so do keys
+        stored.put(key, new Contender("from another epoch", 1, false)); // a new epoch reuses keys
 
         eventually().untilAsserted(() -> assertThat(lost).containsExactly(LossReason.GONE));
         assertThat(old.release()).isEqualTo(Release.ALREADY_LOST);
-        assertThat(otherLocks.tryLock("x", Duration.ZERO)).as("the other one's").isEmpty();
+        assertThat(otherLocks.tryLock("x", Duration.ZERO))
+                .as("the foreign entry still holds the lock")
+                .isEmpty();
         assertThat(stored.get(key)).isPresent();
         stored.remove(key);
     }
 
     @Test
-    void whatUsersDoWithAnAnswerHoldsUpNobody() throws Exception {
+    void blockingCallbacksDelayNeitherReleasesNorRenewals() throws Exception {
         CountDownLatch end = new CountDownLatch(1);
         try {
             LockOptions shortLease = LockOptions.defaults().withLease(Duration.ofSeconds(1));
@@ -95,14 +97,16 @@ class LockRepliesTest extends InterceptedLocks<LockRepliesTest.LosingReplies> {
                 });
             }
             LockGrant other = locks.tryLock("y", LONG, shortLease).orElseThrow();
-            eventually().until(() -> queue().size() == 2); // the first one has gone, and blocks
+            eventually().until(() -> queue().size() == 2); // the first waiter has timed out, and its callback blocks
 
-            assertThat(held.release()).as("though the next one blocks").isEqualTo(Release.RELEASED);
+            assertThat(held.release())
+                    .as("release while the successor's callback blocks")
+                    .isEqualTo(Release.RELEASED);
             assertThat(blocking.await(20, TimeUnit.SECONDS)).isTrue();
             AtomicLong before = new AtomicLong(Long.MAX_VALUE);
             eventually().until(() -> {
                 long now = other.remaining().toNanos();
-                return now > before.getAndSet(now); // renewed since
+                return now > before.getAndSet(now); // only a renewal increases the remaining time
             });
             assertThat(other.isValid()).isTrue();
             other.close();
@@ -123,7 +127,7 @@ class LockRepliesTest extends InterceptedLocks<LockRepliesTest.LosingReplies> {
         }
     }
 
-    /** Loses the reply to a join, once something else has happened. */
+    /** Applies the next join, runs an action and then drops the reply. */
     static final class LosingReplies extends DelegatingBackend {
 
         private final AtomicReference<Runnable> next = new AtomicReference<>();
@@ -156,7 +160,7 @@ class LockRepliesTest extends InterceptedLocks<LockRepliesTest.LosingReplies> {
         }
 
         @Override
-        @SuppressWarnings("NonAtomicVolatileUpdate") // any number above 0 will do
+        @SuppressWarnings("NonAtomicVolatileUpdate") // the test only checks for a positive count
         public CompletionStage<io.distsync.backend.Page> read(String topic, Selection selection) {
             reads++;
             return super.read(topic, selection);

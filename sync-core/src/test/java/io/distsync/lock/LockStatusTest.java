@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** What locks tell of themselves. */
+/** Tests the status report and the metrics of locks. */
 @Timeout(60)
 class LockStatusTest {
 
@@ -29,8 +29,8 @@ class LockStatusTest {
     final NothingLeftBehind nothingLeftBehind = new NothingLeftBehind();
 
     private final SyncService service = SyncService.local();
-    private final Told told = new Told();
-    private final SyncLocks locks = SyncLocks.builder(service).metrics(told).build();
+    private final RecordingMetrics recorded = new RecordingMetrics();
+    private final SyncLocks locks = SyncLocks.builder(service).metrics(recorded).build();
 
     @AfterEach
     void close() {
@@ -39,13 +39,13 @@ class LockStatusTest {
     }
 
     @Test
-    void whatIsAskedForWithoutOptionsIsHeldAsTheDefaultsSay() {
+    void requestWithoutOptionsUsesTheDefaults() {
         Duration lease = Duration.ofSeconds(3);
-        try (SyncLocks hasty = SyncLocks.builder(service)
+        try (SyncLocks shortLeased = SyncLocks.builder(service)
                 .defaults(LockOptions.defaults().withLease(lease))
                 .build()) {
-            try (LockGrant a = hasty.tryLock("a", LONG).orElseThrow();
-                    LockGrant b = hasty.tryLockAsync("b", LONG).join().orElseThrow()) {
+            try (LockGrant a = shortLeased.tryLock("a", LONG).orElseThrow();
+                    LockGrant b = shortLeased.tryLockAsync("b", LONG).join().orElseThrow()) {
                 assertThat(a.remaining()).isBetween(Duration.ZERO, lease);
                 assertThat(b.remaining()).isBetween(Duration.ZERO, lease);
             }
@@ -53,7 +53,7 @@ class LockStatusTest {
     }
 
     @Test
-    void whatIsHeldAndWaitedForIsShownByName() {
+    void statusListsHoldersAndWaitersByName() {
         Instant before = Instant.now().minusSeconds(5);
         LockGrant b = locks.tryLock("b", LONG).orElseThrow();
         LockGrant a = locks.tryLock("a", LONG).orElseThrow();
@@ -83,7 +83,7 @@ class LockStatusTest {
     }
 
     @Test
-    void holdersWhoShareAreShownOldestFirst() {
+    void sharedHoldersAreListedOldestFirst() {
         LockOptions shared = LockOptions.defaults().shared();
         LockGrant first = locks.tryLock("a", LONG, shared).orElseThrow();
         LockGrant second = locks.tryLock("a", LONG, shared).orElseThrow();
@@ -96,11 +96,11 @@ class LockStatusTest {
     }
 
     @Test
-    void everyOutcomeIsTold() {
+    void everyOutcomeIsRecorded() {
         LockGrant held = locks.tryLock("a", LONG).orElseThrow();
         assertThat(locks.tryLock("a", Duration.ZERO)).isEmpty();
         CompletableFuture<Optional<LockGrant>> waiting = locks.tryLockAsync("a", LONG);
-        await().atMost(LONG).untilAsserted(() -> assertThat(told.what).containsExactly("GRANTED", "BUSY"));
+        await().atMost(LONG).untilAsserted(() -> assertThat(recorded.events).containsExactly("GRANTED", "BUSY"));
 
         held.close();
         waiting.join().orElseThrow().close();
@@ -111,39 +111,39 @@ class LockStatusTest {
         await().atMost(LONG).until(last::isCompletedExceptionally);
         inUse.close();
         await().atMost(LONG)
-                .untilAsserted(() -> assertThat(told.what)
+                .untilAsserted(() -> assertThat(recorded.events)
                         .containsExactlyInAnyOrder(
                                 "GRANTED", "BUSY", "GRANTED", "GRANTED", "FAILED", "held", "held", "held"));
     }
 
     @Test
-    void lossIsToldWithItsReason() {
+    void lossIsRecordedWithItsReason() {
         LockGrant held = locks.tryLock("a", LONG, LockOptions.defaults().withMaximumHold(Duration.ofMillis(50)))
                 .orElseThrow();
 
         await().atMost(LONG)
                 .untilAsserted(
-                        () -> assertThat(told.what).containsExactlyInAnyOrder("GRANTED", "MAXIMUM_HOLD", "held"));
+                        () -> assertThat(recorded.events).containsExactlyInAnyOrder("GRANTED", "MAXIMUM_HOLD", "held"));
         held.close();
     }
 
-    private static final class Told implements HoldMetrics {
+    private static final class RecordingMetrics implements HoldMetrics {
 
-        private final List<String> what = new CopyOnWriteArrayList<>();
+        private final List<String> events = new CopyOnWriteArrayList<>();
 
         @Override
         public void acquired(Outcome outcome, Duration waited) {
-            what.add(outcome.name());
+            events.add(outcome.name());
         }
 
         @Override
         public void held(Duration elapsed) {
-            what.add("held");
+            events.add("held");
         }
 
         @Override
         public void lost(LossReason reason) {
-            what.add(reason.name());
+            events.add(reason.name());
         }
     }
 }

@@ -11,24 +11,24 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Calls that end before the store has answered. */
+/** Tests calls that end before the store replies. */
 @Timeout(60)
-class LockTimeoutTest extends InterceptedLocks<LockCommitsTest.SlowStore> {
+class LockTimeoutTest extends InterceptedLocks<LockCommitsTest.PausableStore> {
 
     LockTimeoutTest() {
-        super(LockCommitsTest.SlowStore::new, Duration.ofMillis(500));
+        super(LockCommitsTest.PausableStore::new, Duration.ofMillis(500));
     }
 
     @Test
-    @DisplayName("L14: a silent store ends a call that does not wait, and a place that it grants later is given up")
-    void silentStoreEndsACallThatDoesNotWaitAndAPlaceThatItGrantsLaterIsGivenUp() {
-        between.holdBack();
+    @DisplayName("L14: a zero-wait call fails without a reply, and an entry that is written later is deleted")
+    void entryWrittenAfterTheTimeoutIsDeleted() {
+        interceptor.pause();
         assertThat(locks.tryLockAsync("x", Duration.ZERO))
                 .failsWithin(LONG)
                 .withThrowableThat()
                 .withCauseInstanceOf(OutcomeUnknownException.class);
 
-        between.answer();
+        interceptor.resume();
         eventually()
                 .until(() -> otherLocks.tryLock("x", Duration.ZERO), Optional::isPresent)
                 .orElseThrow()
@@ -37,9 +37,9 @@ class LockTimeoutTest extends InterceptedLocks<LockCommitsTest.SlowStore> {
     }
 
     @Test
-    @DisplayName("L7: a lock that is granted after its caller was interrupted is given back")
-    void lockThatIsGrantedAfterItsCallerWasInterruptedIsGivenBack() throws Exception {
-        between.holdBack();
+    @DisplayName("L7: a lock that is granted after its caller was interrupted is released")
+    void entryWrittenAfterAnInterruptIsDeleted() throws Exception {
+        interceptor.pause();
         AtomicReference<Throwable> failure = new AtomicReference<>();
         Thread caller = new Thread(() -> {
             try {
@@ -49,12 +49,12 @@ class LockTimeoutTest extends InterceptedLocks<LockCommitsTest.SlowStore> {
             }
         });
         caller.start();
-        eventually().until(() -> between.sent().size() == 1);
+        eventually().until(() -> interceptor.sent().size() == 1);
         caller.interrupt();
         caller.join(LONG.toMillis());
         assertThat(failure.get()).isInstanceOf(NotAppliedException.class).hasMessageContaining("interrupted");
 
-        between.answer();
+        interceptor.resume();
         eventually().until(() -> queue().isEmpty());
     }
 }

@@ -27,8 +27,8 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /**
- * What a thousand waiters cost. Who is woken asks the store whether it is its turn, so the questions tell the wake-ups. The
- * leases are longer than the test: no question comes of a timer.
+ * Verifies that a release does not wake the whole queue. Each wake-up causes a read and a renewal, so the number of
+ * store calls measures the wake-ups. The leases outlast the test, so timers cause no calls.
  */
 @Timeout(120)
 class LockWakeUpsTest {
@@ -40,9 +40,9 @@ class LockWakeUpsTest {
     final NothingLeftBehind nothingLeftBehind = new NothingLeftBehind();
 
     private final LocalSyncBackend store = LocalSyncBackend.create();
-    private final Questions questions = new Questions(store);
-    private final SyncService service = SyncService.using(questions);
-    private final SyncService other = SyncService.using(questions);
+    private final CountingBackend counting = new CountingBackend(store);
+    private final SyncService service = SyncService.using(counting);
+    private final SyncService other = SyncService.using(counting);
 
     @AfterEach
     void close() {
@@ -53,14 +53,14 @@ class LockWakeUpsTest {
 
     @Test
     void wakeUpsOfOneReleaseDoNotDependOnTheNumberOfWaiters() {
-        double few = questionsPerHandOver(20);
-        double many = questionsPerHandOver(1_000);
-        assertThat(few).as("questions for each hand-over, 20 waiters").isBetween(1.0, 3.0);
-        assertThat(many).as("questions for each hand-over, 1,000 waiters").isBetween(1.0, 3.0);
+        double few = callsPerRelease(20);
+        double many = callsPerRelease(1_000);
+        assertThat(few).as("store calls per release with 20 waiters").isBetween(1.0, 3.0);
+        assertThat(many).as("store calls per release with 1,000 waiters").isBetween(1.0, 3.0);
     }
 
-    /** The waiters are of two nodes in turn, so none is handed the lock without the store. */
-    private double questionsPerHandOver(int waiters) {
+    /** The waiters alternate between two nodes, which prevents local hand-offs. */
+    private double callsPerRelease(int waiters) {
         try (SyncLocks here = SyncLocks.using(service);
                 SyncLocks there = SyncLocks.using(other)) {
             List<Integer> order = new ArrayList<>();
@@ -75,11 +75,11 @@ class LockWakeUpsTest {
                             return grant.orElseThrow().releaseAsync();
                         });
             }
-            int before = questions.asked();
+            int before = counting.calls();
             first.close();
             CompletableFuture.allOf(all).orTimeout(60, TimeUnit.SECONDS).join();
             assertThat(order).isSorted().hasSize(waiters);
-            return (questions.asked() - before) / (double) waiters;
+            return (counting.calls() - before) / (double) waiters;
         }
     }
 
@@ -95,37 +95,37 @@ class LockWakeUpsTest {
                         .tryAcquireAsync(1, LONG)
                         .thenCompose(permit -> permit.orElseThrow().releaseAsync());
             }
-            int before = questions.asked();
+            int before = counting.calls();
             first.close();
             CompletableFuture.allOf(all).orTimeout(60, TimeUnit.SECONDS).join();
-            assertThat((questions.asked() - before) / (double) all.length)
-                    .as("questions for each permit, two for a look")
+            assertThat((counting.calls() - before) / (double) all.length)
+                    .as("store calls per permit, two per wake-up")
                     .isBetween(1.0, 6.0);
         }
     }
 
     /** Counts reads and renewals. */
-    private static final class Questions extends DelegatingBackend {
+    private static final class CountingBackend extends DelegatingBackend {
 
-        private final AtomicInteger asked = new AtomicInteger();
+        private final AtomicInteger calls = new AtomicInteger();
 
-        Questions(SyncBackend store) {
+        CountingBackend(SyncBackend store) {
             super(store);
         }
 
-        int asked() {
-            return asked.get();
+        int calls() {
+            return calls.get();
         }
 
         @Override
         public CompletionStage<Page> read(String topic, Selection selection) {
-            asked.incrementAndGet();
+            calls.incrementAndGet();
             return super.read(topic, selection);
         }
 
         @Override
         public CompletionStage<List<Lease>> keepAlive(Collection<Lease> leases) {
-            asked.incrementAndGet();
+            calls.incrementAndGet();
             return super.keepAlive(leases);
         }
     }

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Limits of a hold that change while the lock is held. The lease is so long that it is never renewed here. */
+/** Tests changes of the maximum hold while a lock is held. The lease is long enough to need no renewal. */
 @Timeout(60)
 class MaximumHoldTest {
 
@@ -31,7 +31,7 @@ class MaximumHoldTest {
         store.close();
     }
 
-    private LockGrant take(LockOptions options) {
+    private LockGrant acquire(LockOptions options) {
         return locks.tryLock("x", Duration.ZERO, options).orElseThrow();
     }
 
@@ -40,8 +40,8 @@ class MaximumHoldTest {
     }
 
     @Test
-    void newLimitReplacesTheOneOfTheOptions() {
-        LockGrant grant = take(OPTIONS.withMaximumHold(minutes(3)));
+    void newLimitReplacesTheConfiguredLimit() {
+        LockGrant grant = acquire(OPTIONS.withMaximumHold(minutes(3)));
         time.advance(minutes(2));
         grant.limitHold(minutes(3));
         time.advance(minutes(2));
@@ -54,16 +54,16 @@ class MaximumHoldTest {
     }
 
     @Test
-    void holdWithoutALimitGetsOne() {
-        LockGrant grant = take(OPTIONS);
+    void unlimitedHoldCanBeLimited() {
+        LockGrant grant = acquire(OPTIONS);
         grant.limitHold(minutes(1));
         time.advance(minutes(1));
         assertThat(grant.isValid()).isFalse();
     }
 
     @Test
-    void impossibleLimitChangesNothing() {
-        LockGrant grant = take(OPTIONS);
+    void invalidLimitChangesNothing() {
+        LockGrant grant = acquire(OPTIONS);
         assertThatThrownBy(() -> grant.limitHold(Duration.ZERO))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContaining("the maximum hold must be positive");

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** A store that falls silent between two of its answers. */
+/** Tests a store that stops replying in the middle of a request. */
 @Timeout(60)
 class PermitRepliesTest {
 
@@ -29,7 +29,7 @@ class PermitRepliesTest {
     final NothingLeftBehind nothingLeftBehind = new NothingLeftBehind();
 
     @Test
-    @DisplayName("P7: a store that falls silent after the join is told as well")
+    @DisplayName("P7: a call fails if the store stops replying after the join")
     void storeThatIsSilentAfterTheJoinEndsTheWait() {
         try (LocalSyncBackend store = LocalSyncBackend.create();
                 SilentAfterJoin silent = new SilentAfterJoin(store);
@@ -44,29 +44,29 @@ class PermitRepliesTest {
                     .isInstanceOf(NotAppliedException.class)
                     .hasMessageContaining("'x'");
 
-            silent.speak();
+            silent.resume();
         }
     }
 
-    /** Answers a join, and what comes after it only when it may. */
+    /** Replies to the join and delays all later commit replies until the test resumes them. */
     private static final class SilentAfterJoin extends DelegatingBackend {
 
-        private final CompletableFuture<Void> spoken = new CompletableFuture<>();
+        private final CompletableFuture<Void> resumed = new CompletableFuture<>();
         private volatile boolean joined;
 
         SilentAfterJoin(SyncBackend backend) {
             super(backend);
         }
 
-        void speak() {
-            spoken.complete(null);
+        void resume() {
+            resumed.complete(null);
         }
 
         @Override
         public CompletionStage<CommitResult> commit(Commit commit) {
             CompletionStage<CommitResult> result = super.commit(commit);
             if (joined) {
-                return result.thenCombine(spoken, (committed, now) -> committed);
+                return result.thenCombine(resumed, (committed, now) -> committed);
             }
             joined = commit.mutations().stream().anyMatch(Mutation.PutSequential.class::isInstance);
             return result;

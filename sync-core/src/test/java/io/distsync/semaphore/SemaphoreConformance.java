@@ -15,8 +15,8 @@ import io.distsync.error.SyncException;
 import io.distsync.lease.HoldStatus;
 import io.distsync.lease.LossReason;
 import io.distsync.lease.Release;
-import io.distsync.queue.QueueEntry;
 import io.distsync.queue.Contender;
+import io.distsync.queue.QueueEntry;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -34,7 +34,10 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
-/** What {@link SyncSemaphores} promises, on every backend. */
+/**
+ * Verifies the guarantees of {@link SyncSemaphores} on every backend. The class is long because it lists independent
+ * cases for all semaphore rules, so that a backend runs them with a single subclass.
+ */
 public abstract class SemaphoreConformance extends RecipeConformance {
 
     private static final Duration LONG = Duration.ofSeconds(20);
@@ -42,7 +45,7 @@ public abstract class SemaphoreConformance extends RecipeConformance {
 
     private static final Duration SHORT = Duration.ofMillis(500);
 
-    /** Long enough for a busy machine to answer in. */
+    /** Leaves a busy machine enough time to reply. */
     private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
     private static final class Node extends RecipeNodes.Node {
@@ -58,7 +61,7 @@ public abstract class SemaphoreConformance extends RecipeConformance {
             this(nodes, lease, TIMEOUT);
         }
 
-        /** @param timeout of the service */
+        /** @param timeout the timeout of the service */
         Node(RecipeNodes nodes, Duration lease, Duration timeout) {
             super(nodes, settings -> settings.timeout(timeout));
             prefix = "semaphore:" + nodes.unique("");
@@ -74,13 +77,15 @@ public abstract class SemaphoreConformance extends RecipeConformance {
             return semaphores.semaphore("x", permits);
         }
 
-        /** The topic of {@link #semaphore}. */
+        /** Returns the map that stores the queue of {@link #semaphore}. */
         SyncMap<Contender> stored() {
             return service().map(Topic.of(prefix + "x", Contender.class));
         }
 
-        int queue() {
-            return stored().read(Selection.first(QueueEntry.KEY_PREFIX, 1_000)).entries().size();
+        int queueLength() {
+            return stored().read(Selection.first(QueueEntry.KEY_PREFIX, 1_000))
+                    .entries()
+                    .size();
         }
 
         @Override
@@ -91,7 +96,7 @@ public abstract class SemaphoreConformance extends RecipeConformance {
 
     private final List<Permit> taken = new CopyOnWriteArrayList<>();
 
-    /** Permits in use outlive their semaphores. */
+    /** Closing {@link SyncSemaphores} does not release open permits. */
     @AfterEach
     void release() {
         taken.forEach(Permit::close);
@@ -104,57 +109,55 @@ public abstract class SemaphoreConformance extends RecipeConformance {
         return permit.get();
     }
 
-    private Permit take(SyncSemaphore semaphore) {
+    private Permit acquire(SyncSemaphore semaphore) {
         return held(semaphore.tryAcquire(LONG));
     }
 
-    private Permit granted(CompletableFuture<Optional<Permit>> asked) {
-        assertThat(asked).succeedsWithin(BOUND);
-        return held(asked.join());
+    private Permit granted(CompletableFuture<Optional<Permit>> pending) {
+        assertThat(pending).succeedsWithin(BOUND);
+        return held(pending.join());
     }
 
-    /** Takes it only if it is free. */
     private static Optional<Permit> tryNow(SyncSemaphore semaphore) {
         return semaphore.tryAcquire(Duration.ZERO);
     }
 
-    // --- taking and giving back -------------------------------------------------------------------------------------
+    // --- acquiring and releasing ------------------------------------------------------------------------------------
 
     @Test
-    @DisplayName("P1: threads of two nodes are never more than the permits, and as many as them")
+    @DisplayName("P1: threads of two nodes can hold all permits, but never more")
     void exclusion() {
         Node[] both = {new Node(nodes), new Node(nodes)};
         AtomicInteger inside = new AtomicInteger();
-        AtomicInteger most = new AtomicInteger();
+        AtomicInteger peak = new AtomicInteger();
         AtomicInteger done = new AtomicInteger();
         Together.run(8, thread -> {
             SyncSemaphore semaphore = both[thread % 2].semaphore(3);
             for (int n = 0; n < 25; n++) {
                 int last = semaphore.withPermit(LONG, permit -> {
-                    most.accumulateAndGet(inside.incrementAndGet(), Math::max);
+                    peak.accumulateAndGet(inside.incrementAndGet(), Math::max);
                     done.incrementAndGet();
                     return inside.getAndDecrement();
                 });
                 assertThat(last).isBetween(1, 3);
             }
         });
-        assertThat(most).hasValueLessThanOrEqualTo(3).hasValueGreaterThan(0);
+        assertThat(peak).hasValueLessThanOrEqualTo(3).hasValueGreaterThan(0);
         assertThat(done).hasValue(200);
         assertThat(both[1].semaphore(3).availablePermits()).isEqualTo(3);
         Deque<Permit> permits = new ArrayDeque<>();
         for (int i = 0; i < 3; i++) {
-            permits.add(take(both[i % 2].semaphore(3)));
+            permits.add(acquire(both[i % 2].semaphore(3)));
         }
         assertThat(tryNow(both[0].semaphore(3))).isEmpty();
         permits.forEach(permit -> assertThat(permit.release()).isEqualTo(Release.RELEASED));
     }
 
     @Test
-    @DisplayName(
-            "P2: permits are granted in the order in which they were asked for, and the smaller wish does not overtake")
+    @DisplayName("P2: permits are granted in arrival order, and a smaller request does not overtake")
     void firstComeFirstServed() {
         Node[] both = {new Node(nodes), new Node(nodes)};
-        Permit first = take(both[0].semaphore(2));
+        Permit first = acquire(both[0].semaphore(2));
         List<Integer> order = Collections.synchronizedList(new ArrayList<>());
         List<CompletableFuture<?>> all = new ArrayList<>();
         for (int i = 0; i < 8; i++) {
@@ -165,7 +168,7 @@ public abstract class SemaphoreConformance extends RecipeConformance {
                 assertThat(granted.orElseThrow().release()).isEqualTo(Release.RELEASED);
             }));
             int waiting = i + 2;
-            eventually().until(() -> both[0].queue() == waiting);
+            eventually().until(() -> both[0].queueLength() == waiting);
         }
         assertThat(order).isEmpty();
         first.close();
@@ -173,20 +176,20 @@ public abstract class SemaphoreConformance extends RecipeConformance {
                 .orTimeout(20, TimeUnit.SECONDS)
                 .join();
         assertThat(order).isEqualTo(IntStream.range(0, 8).boxed().toList());
-        eventually().until(() -> both[0].queue() == 0);
+        eventually().until(() -> both[0].queueLength() == 0);
     }
 
     @Test
-    @DisplayName("P3: giving back twice gives back once")
+    @DisplayName("P3: a second release frees no further permit")
     void releaseTwice() {
         SyncSemaphore semaphore = new Node(nodes).semaphore(2);
-        Permit first = take(semaphore);
-        Permit second = take(semaphore);
+        Permit first = acquire(semaphore);
+        Permit second = acquire(semaphore);
         assertThat(first.release()).isEqualTo(Release.RELEASED);
         assertThat(first.release()).isEqualTo(Release.RELEASED);
         first.close();
         assertThat(first.isValid()).isFalse();
-        Permit third = take(semaphore);
+        Permit third = acquire(semaphore);
         assertThat(tryNow(semaphore)).isEmpty();
         assertThat(second.isValid()).isTrue();
         assertThat(third.isValid()).isTrue();
@@ -194,33 +197,33 @@ public abstract class SemaphoreConformance extends RecipeConformance {
     }
 
     @Test
-    @DisplayName("P3: what is given up while waiting takes nothing")
+    @DisplayName("P3: a cancelled request takes no permit")
     void cancel() {
         Node node = new Node(nodes);
         SyncSemaphore semaphore = node.semaphore(1);
-        Permit held = take(semaphore);
+        Permit held = acquire(semaphore);
         CompletableFuture<Optional<Permit>> waiting = semaphore.tryAcquireAsync(LONG);
-        eventually().until(() -> node.queue() == 2);
+        eventually().until(() -> node.queueLength() == 2);
         assertThat(waiting.cancel(false)).isTrue();
-        eventually().until(() -> node.queue() == 1);
+        eventually().until(() -> node.queueLength() == 1);
         assertThat(tryNow(semaphore)).isEmpty();
-        eventually().until(() -> node.queue() == 1);
+        eventually().until(() -> node.queueLength() == 1);
         assertThat(held.release()).isEqualTo(Release.RELEASED);
-        assertThat(take(semaphore).release()).isEqualTo(Release.RELEASED);
+        assertThat(acquire(semaphore).release()).isEqualTo(Release.RELEASED);
     }
 
     // --- the number of permits --------------------------------------------------------------------------------------
 
     @Test
-    @DisplayName("P4: more permits let waiters in at once, wherever they wait")
+    @DisplayName("P4: a larger capacity immediately admits waiters on all nodes")
     void grow() {
         Node a = new Node(nodes);
         Node b = new Node(nodes);
-        Permit held = take(a.semaphore(1));
+        Permit held = acquire(a.semaphore(1));
         CompletableFuture<Optional<Permit>> here = a.semaphore(1).tryAcquireAsync(LONG);
-        eventually().until(() -> a.queue() == 2);
+        eventually().until(() -> a.queueLength() == 2);
         CompletableFuture<Optional<Permit>> there = b.semaphore(1).tryAcquireAsync(LONG);
-        eventually().until(() -> a.queue() == 3);
+        eventually().until(() -> a.queueLength() == 3);
         b.semaphore(1).resize(3);
         assertThat(here).succeedsWithin(BOUND);
         assertThat(there).succeedsWithin(BOUND);
@@ -232,18 +235,18 @@ public abstract class SemaphoreConformance extends RecipeConformance {
     }
 
     @Test
-    @DisplayName("P4: fewer permits take nothing away, and let nobody in until enough were given back")
+    @DisplayName("P4: a smaller capacity keeps the holders and blocks requests until enough permits are released")
     void shrink() {
         Node a = new Node(nodes);
         Node b = new Node(nodes);
-        List<Permit> held = List.of(take(a.semaphore(3)), take(a.semaphore(3)), take(b.semaphore(3)));
+        List<Permit> held = List.of(acquire(a.semaphore(3)), acquire(a.semaphore(3)), acquire(b.semaphore(3)));
         a.semaphore(3).resize(1);
         assertThat(held).allMatch(Permit::isValid);
         CompletableFuture<Optional<Permit>> waiting = b.semaphore(3).tryAcquireAsync(LONG);
-        eventually().until(() -> a.queue() == 4);
+        eventually().until(() -> a.queueLength() == 4);
         held.get(0).close();
         held.get(2).close();
-        eventually().until(() -> a.queue() == 2);
+        eventually().until(() -> a.queueLength() == 2);
         assertThat(tryNow(b.semaphore(3))).isEmpty();
         assertThat(waiting).isNotDone();
         held.get(1).close();
@@ -251,15 +254,14 @@ public abstract class SemaphoreConformance extends RecipeConformance {
     }
 
     @Test
-    @DisplayName("P4: who does not know of fewer permits yet does not get one too many, nor is one refused who does not"
-            + " know of more")
-    void unknownNumber() {
+    @DisplayName("P4: a node with a stale capacity grants neither too many nor too few permits")
+    void staleCapacity() {
         nodes.require(Capability.FEED_DELAY);
         Node a = new Node(nodes);
         Node b = new Node(nodes);
-        List<Permit> held = List.of(take(a.semaphore(2)), take(a.semaphore(2)));
+        List<Permit> held = List.of(acquire(a.semaphore(2)), acquire(a.semaphore(2)));
         CompletableFuture<Optional<Permit>> waiting = a.semaphore(2).tryAcquireAsync(LONG);
-        eventually().until(() -> a.queue() == 3);
+        eventually().until(() -> a.queueLength() == 3);
         a.holdFeeds();
         b.semaphore(2).resize(1);
         held.get(0).close();
@@ -275,8 +277,8 @@ public abstract class SemaphoreConformance extends RecipeConformance {
     }
 
     @Test
-    @DisplayName("P4: two nodes that begin with different numbers agree on one")
-    void differentNumbers() {
+    @DisplayName("P4: two nodes with different initial capacities agree on one capacity")
+    void differentInitialCapacities() {
         Node[] both = {new Node(nodes), new Node(nodes)};
         List<CompletableFuture<Optional<Permit>>> all = new ArrayList<>();
         for (int i = 0; i < 8; i++) {
@@ -293,11 +295,11 @@ public abstract class SemaphoreConformance extends RecipeConformance {
     }
 
     @Test
-    @DisplayName("P4: the number the store has counts, and not the one a node begins with")
+    @DisplayName("P4: the stored capacity overrides the initial capacity of a node")
     void storeDecides() {
         Node a = new Node(nodes);
         Node b = new Node(nodes);
-        Permit first = take(a.semaphore(1));
+        Permit first = acquire(a.semaphore(1));
         eventually().until(() -> a.stored().get(SyncSemaphore.CAPACITY).isPresent());
         assertThat(b.semaphore(9).permits()).isEqualTo(1);
         assertThat(tryNow(b.semaphore(9))).isEmpty();
@@ -305,24 +307,24 @@ public abstract class SemaphoreConformance extends RecipeConformance {
         first.close();
         assertThat(tryNow(b.semaphore(9))).isEmpty();
         b.semaphore(9).resize(1);
-        assertThat(take(b.semaphore(9)).release()).isEqualTo(Release.RELEASED);
+        assertThat(acquire(b.semaphore(9)).release()).isEqualTo(Release.RELEASED);
     }
 
     // --- leases -----------------------------------------------------------------------------------------------------
 
     @Test
-    @DisplayName("P5: a holder that is not heard of loses its permits, knows it, and others get them")
+    @DisplayName("P5: a paused holder loses its permits to other requests and is notified")
     void pausedHolder() {
         nodes.require(Capability.STORE_TIME);
         Node a = new Node(nodes);
         Node b = new Node(nodes);
-        Permit one = take(a.semaphore(2));
-        Permit other = take(a.semaphore(2));
+        Permit one = acquire(a.semaphore(2));
+        Permit other = acquire(a.semaphore(2));
         List<LossReason> lost = new CopyOnWriteArrayList<>();
         one.onLost(lost::add);
         a.wakeAfter(LEASE);
         nodes.advance(LEASE);
-        List<Permit> now = List.of(take(b.semaphore(2)), take(b.semaphore(2)));
+        List<Permit> now = List.of(acquire(b.semaphore(2)), acquire(b.semaphore(2)));
         assertThat(one.isValid()).isFalse();
         assertThat(other.isValid()).isFalse();
         eventually().untilAsserted(() -> assertThat(lost).containsExactly(LossReason.EXPIRED));
@@ -333,13 +335,13 @@ public abstract class SemaphoreConformance extends RecipeConformance {
     }
 
     @Test
-    @DisplayName("P5: permits are renewed for as long as they are held, and so are waiters")
+    @DisplayName("P5: the leases of holders and waiters are renewed")
     void renewal() {
         nodes.require(Capability.STORE_TIME);
         Node a = new Node(nodes, Duration.ofMillis(1_500));
-        Permit held = take(a.semaphore(1));
+        Permit held = acquire(a.semaphore(1));
         CompletableFuture<Optional<Permit>> waiting = a.semaphore(1).tryAcquireAsync(LONG);
-        eventually().until(() -> a.queue() == 2);
+        eventually().until(() -> a.queueLength() == 2);
         for (int i = 0; i < 3; i++) {
             awaitRenewal(held::remaining);
             nodes.advance(Duration.ofMillis(600));
@@ -351,41 +353,41 @@ public abstract class SemaphoreConformance extends RecipeConformance {
     }
 
     @Test
-    @DisplayName("P5: a waiter whose place the store lost joins again")
-    void placeIsLost() {
+    @DisplayName("P5: a waiter whose entry is lost joins the queue again")
+    void waiterRejoinsAfterLosingItsEntry() {
         Node a = new Node(nodes);
         Node b = new Node(nodes, Duration.ofMillis(300));
-        Permit held = take(a.semaphore(1));
+        Permit held = acquire(a.semaphore(1));
         CompletableFuture<Optional<Permit>> waiting = b.semaphore(1).tryAcquireAsync(LONG);
-        eventually().until(() -> a.queue() == 2);
+        eventually().until(() -> a.queueLength() == 2);
         a.stored()
                 .remove(a.stored()
                         .read(Selection.last(QueueEntry.KEY_PREFIX, 1))
                         .entries()
                         .get(0)
                         .key());
-        eventually().until(() -> a.queue() == 2);
+        eventually().until(() -> a.queueLength() == 2);
         held.close();
         assertThat(granted(waiting).release()).isEqualTo(Release.RELEASED);
     }
 
-    // --- the end ----------------------------------------------------------------------------------------------------
+    // --- closing, failures and arguments ----------------------------------------------------------------------------
 
     @Test
     @DisplayName("P6: closing ends all waits, and permits in use stay valid until they are released")
     void closing() {
         Node a = new Node(nodes);
         Node b = new Node(nodes);
-        Permit held = take(a.semaphore(1));
+        Permit held = acquire(a.semaphore(1));
         CompletableFuture<Optional<Permit>> waiting = a.semaphore(1).tryAcquireAsync(LONG);
-        eventually().until(() -> b.queue() == 2);
+        eventually().until(() -> b.queueLength() == 2);
         a.closeRecipe();
         assertThat(waiting)
                 .failsWithin(BOUND)
                 .withThrowableThat()
-                .withCauseInstanceOf(SyncException.class) // what the store has may not have been told here yet
+                .withCauseInstanceOf(SyncException.class) // the reply to the join may still be in flight
                 .withMessageContaining("closed");
-        assertThat(b.queue()).isEqualTo(1);
+        assertThat(b.queueLength()).isEqualTo(1);
         assertThat(held.isValid()).isTrue();
         assertThat(tryNow(b.semaphore(1))).isEmpty();
         assertThat(held.release()).isEqualTo(Release.RELEASED);
@@ -397,28 +399,26 @@ public abstract class SemaphoreConformance extends RecipeConformance {
     }
 
     @Test
-    @DisplayName(
-            "P7: as many of three nodes that do not wait get one as permits are free, though the store answers late")
+    @DisplayName("P7: with a slow store and a zero wait, exactly two of three nodes acquire the two free permits")
     void slowStore() {
         List<Node> all = List.of(new Node(nodes), new Node(nodes), new Node(nodes));
         all.forEach(node -> node.delayAnswers(Duration.ofMillis(200)));
-        List<CompletableFuture<Optional<Permit>>> asked = all.stream()
+        List<CompletableFuture<Optional<Permit>>> pending = all.stream()
                 .map(node -> node.semaphore(2).tryAcquireAsync(Duration.ZERO))
                 .toList();
-        asked.forEach(answer -> assertThat(answer).succeedsWithin(BOUND));
-        assertThat(asked.stream().flatMap(answer -> answer.join().stream()))
+        pending.forEach(result -> assertThat(result).succeedsWithin(BOUND));
+        assertThat(pending.stream().flatMap(result -> result.join().stream()))
                 .hasSize(2)
                 .allSatisfy(permit -> assertThat(permit.release()).isEqualTo(Release.RELEASED));
-        eventually().until(() -> all.get(0).queue() == 0);
+        eventually().until(() -> all.get(0).queueLength() == 0);
     }
 
     @Test
-    @DisplayName(
-            "P7: a store that is away ends a call within the timeout of the service, or the wait if that is longer")
-    void storeIsAway() {
+    @DisplayName("P7: during an outage, a call fails within the service timeout or the wait, whichever is longer")
+    void outageFailsTheCallInTime() {
         nodes.require(Capability.CONNECTION);
         Node a = new Node(nodes, LEASE, Duration.ofSeconds(1));
-        take(a.semaphore(1)).close();
+        acquire(a.semaphore(1)).close();
         a.cut();
         for (Duration wait : List.of(Duration.ZERO, Duration.ofSeconds(2))) {
             assertThat(a.semaphore(1).tryAcquireAsync(wait))
@@ -428,11 +428,11 @@ public abstract class SemaphoreConformance extends RecipeConformance {
         }
         a.heal();
         Node b = new Node(nodes);
-        eventually().until(() -> b.queue() == 0);
+        eventually().until(() -> b.queueLength() == 0);
     }
 
     @Test
-    @DisplayName("P8: what cannot be is refused before anything is asked")
+    @DisplayName("P8: invalid arguments are rejected before any I/O")
     void badArguments() {
         Node a = new Node(nodes);
         for (int permits : new int[] {-1, 0, SyncSemaphores.MAX_PERMITS + 1}) {
@@ -453,7 +453,7 @@ public abstract class SemaphoreConformance extends RecipeConformance {
     }
 
     @Test
-    @DisplayName("P8: an action that was not begun, and one that throws")
+    @DisplayName("P8: a busy semaphore and a failing action throw different exceptions")
     void scoped() {
         SyncSemaphore semaphore = new Node(nodes).semaphore(1);
         IllegalStateException thrown = new IllegalStateException("by the action");
@@ -461,7 +461,7 @@ public abstract class SemaphoreConformance extends RecipeConformance {
                     throw thrown;
                 }))
                 .isSameAs(thrown);
-        try (Permit permit = take(semaphore)) {
+        try (Permit permit = acquire(semaphore)) {
             assertThat(permit.name()).isEqualTo("x");
             assertThatThrownBy(() -> semaphore.withPermit(SHORT, other -> "never"))
                     .isInstanceOf(NoPermitException.class)
@@ -470,7 +470,7 @@ public abstract class SemaphoreConformance extends RecipeConformance {
     }
 
     @Test
-    @DisplayName("P8: a caller that waits for a permit of its own learns so")
+    @DisplayName("P8: the message says when a caller waited for its own permit")
     void nested() {
         SyncSemaphore semaphore = new Node(nodes).semaphore(1);
         assertThatThrownBy(() -> semaphore.withPermit(LONG, outer -> semaphore.withPermit(SHORT, inner -> "never")))
@@ -479,7 +479,7 @@ public abstract class SemaphoreConformance extends RecipeConformance {
     }
 
     @Test
-    @DisplayName("P8: checked exceptions of an action reach the caller as they are, and the permit is free")
+    @DisplayName("P8: a checked exception of an action propagates unchanged, and the permit is released")
     void checkedExceptions() throws Exception {
         SyncSemaphore semaphore = new Node(nodes).semaphore(1);
         IOException thrown = new IOException("by the action");

@@ -14,7 +14,7 @@ class SemaphoreStatusTest {
     private static final Duration LONG = Duration.ofSeconds(20);
 
     @Test
-    void whatIsHeldAndWaitedForIsToldAndMeasured() {
+    void holdersAndWaitersAppearInStatusAndMetrics() {
         List<HoldMetrics.Outcome> outcomes = new CopyOnWriteArrayList<>();
         HoldMetrics metrics = new HoldMetrics() {
             @Override
