@@ -36,16 +36,16 @@ class LockExamplesTest {
         return order;
     }
 
-    private String read(String what) {
-        return what;
+    private String read(String name) {
+        return name;
     }
 
-    private void write(String what) {
-        done.add(what);
+    private void write(String name) {
+        done.add(name);
     }
 
     @Test
-    void scoped() {
+    void withLockReturnsTheResult() {
         SyncLocks locks = SyncLocks.using(service);
         String shipped = locks.withLock("order:42", Duration.ofSeconds(5), grant -> ship("42"));
 
@@ -54,7 +54,7 @@ class LockExamplesTest {
     }
 
     @Test
-    void withoutResult(@TempDir Path directory) throws IOException {
+    void runWithLockAcceptsCheckedExceptions(@TempDir Path directory) throws IOException {
         Path report = directory.resolve("report");
         SyncLocks locks = SyncLocks.using(service);
         locks.runWithLock("nightly report", Duration.ofSeconds(5), grant -> Files.writeString(report, "done"));
@@ -64,7 +64,7 @@ class LockExamplesTest {
     }
 
     @Test
-    void ifFree() {
+    void zeroWaitAcquiresAFreeLock() {
         try (SyncLocks locks = SyncLocks.using(service)) {
             Optional<LockGrant> free = locks.tryLock("report", Duration.ZERO);
             free.ifPresent(grant -> {
@@ -104,7 +104,7 @@ class LockExamplesTest {
             CommitOutcome<String> written = map.commit(
                     commit -> commit.fence("order:42", grant.token().version()).put("state", "shipped"));
             if (!written.isCommitted()) {
-                // somebody was granted the lock later, and has written already
+                // a later holder has already written with a greater token
             }
             assertThat(written.isCommitted()).isTrue();
         }
