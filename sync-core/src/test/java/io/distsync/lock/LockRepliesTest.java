@@ -79,6 +79,23 @@ class LockRepliesTest extends InterceptedLocks<LockRepliesTest.LosingReplies> {
     }
 
     @Test
+    void staleHolderDoesNotHandOffForAForeignEntryWithTheSameKey() {
+        LockGrant stale = locks.tryLock("x", LONG).orElseThrow();
+        SyncMap<Contender> stored = otherService.map(QUEUE);
+        String key = queue().get(0);
+        stored.put(key, new Contender("from another epoch", 1, false));
+        CompletableFuture<Optional<LockGrant>> waiting = locks.tryLockAsync("x", LONG);
+        eventually().until(() -> queue().size() == 2);
+
+        assertThat(stale.release()).isEqualTo(Release.ALREADY_LOST);
+        assertThat(waiting).isNotDone();
+
+        stored.remove(key);
+        assertThat(waiting).succeedsWithin(LONG);
+        waiting.join().orElseThrow().close();
+    }
+
+    @Test
     void blockingCallbacksDelayNeitherReleasesNorRenewals() throws Exception {
         CountDownLatch end = new CountDownLatch(1);
         try {
