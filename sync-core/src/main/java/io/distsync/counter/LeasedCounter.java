@@ -7,8 +7,8 @@ import io.distsync.backend.Lease;
 import io.distsync.backend.Scope;
 import io.distsync.backend.Subscription;
 import io.distsync.error.ServiceClosedException;
-import io.distsync.lease.KeptLease;
 import io.distsync.lease.CloseAwaiter;
+import io.distsync.lease.KeptLease;
 import io.distsync.lease.LeaseKeeper;
 import io.distsync.log.Text;
 import io.distsync.time.Scheduler;
@@ -32,13 +32,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Counts what is going on in a whole cluster, by key: calls under way by instance, users by room. What a node has added counts
- * for as long as the node is heard of; it is taken back when the node is closed, and when it crashed, after the lease. Safe to
- * share between threads.
+ * A cluster-wide count of current activity by key, such as calls in flight by instance or users by room. A node's share
+ * counts for as long as the node renews its lease. The share is removed when the node closes the counter, or one lease
+ * after a crash. Thread-safe.
  *
- * <p>In the store each node has one entry for each key it has added to, with its own share. So nodes never write the same entry,
- * and a share can be written again without counting twice. Adding and reading do no I/O: this node's own share counts at
- * once, others see it within the interval and the delay of the feed.
+ * <p>The store holds one entry for each node and key. Nodes therefore never write the same entry, and a repeated write
+ * does not count twice. Adding and reading perform no I/O. The local share counts immediately; other nodes see it after
+ * the write interval and the delay of the feed.
  */
 public final class LeasedCounter implements AutoCloseable {
 
@@ -60,7 +60,7 @@ public final class LeasedCounter implements AutoCloseable {
     private final Settings settings;
     private final LeaseKeeper keeper;
     private final String node = UUID.randomUUID().toString();
-    private final OthersShares others = new OthersShares(node, this::compare);
+    private final RemoteShares others = new RemoteShares(node, this::compare);
     private final Subscription view;
     private final ConcurrentHashMap<String, Share> shares = new ConcurrentHashMap<>();
 
@@ -110,15 +110,15 @@ public final class LeasedCounter implements AutoCloseable {
     }
 
     /**
-     * Adds to this node's share of a key; what comes of it is written soon.
+     * Adds to this node's share of a key. The new share is written in the background.
      *
-     * @param key at most 987 characters, may be empty
-     * @throws IllegalArgumentException if the key is longer
-     * @throws ArithmeticException if this node's share would be out of the range of a {@code long}; nothing was added
+     * @param key at most 987 characters; may be empty
+     * @throws IllegalArgumentException if the key is too long
+     * @throws ArithmeticException if this node's share would overflow a {@code long}; nothing was added
      * @throws ServiceClosedException if the counter is closed
      */
     public void add(String key, long delta) {
-        String entry = Limits.checkKey(key + OthersShares.SEPARATOR + node);
+        String entry = Limits.checkKey(key + RemoteShares.SEPARATOR + node);
         synchronized (this) {
             if (closed) {
                 throw new ServiceClosedException("counter '" + Text.printable(name) + "' is closed; nothing was added");
@@ -131,13 +131,13 @@ public final class LeasedCounter implements AutoCloseable {
         }
     }
 
-    /** The sum of all nodes' shares of that key, as far as they are known here; 0 if there is none. No I/O, and no garbage. */
+    /** Returns the sum of all known shares of the key, or 0 if there are none. Performs no I/O and no allocation. */
     public long total(String key) {
         Share share = shares.get(key);
         return (share == null ? 0 : share.value) + others.total(key);
     }
 
-    /** The sum of all keys; see {@link #total(String)}. */
+    /** Returns the sum of {@link #total(String)} over all keys. */
     public long total() {
         return own + others.total();
     }
@@ -268,12 +268,12 @@ public final class LeasedCounter implements AutoCloseable {
     /** Takes back what this node has added, and waits for the store to know, for five seconds at most. Never throws. */
     @Override
     public void close() {
-        CloseAwaiter.await(begin());
-        end();
+        CloseAwaiter.await(startClose());
+        finishClose();
     }
 
     /** Begins to close it. */
-    CompletableFuture<Void> begin() {
+    CompletableFuture<Void> startClose() {
         synchronized (this) {
             if (!closed) {
                 closed = true;
@@ -293,7 +293,7 @@ public final class LeasedCounter implements AutoCloseable {
         return ended;
     }
 
-    void end() {
+    void finishClose() {
         keeper.close();
         view.close();
         map.close();

@@ -6,11 +6,12 @@ import io.distsync.backend.Selection;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * A number that everybody adds to. The store adds, so nobody ever loses against another; an addition counts
- * once though its answer was lost and it was asked for again. Safe to share between threads.
+ * A cluster-wide atomic counter. The store performs each addition, so additions never conflict. An addition counts once
+ * even if it is retried after a lost reply. Thread-safe.
  *
- * <p>The number lies between ±(2<sup>53</sup> − 1). It stays where it is when a process ends; for what has to be taken back then
- * there is {@link LeasedCounter}. It is the state of a topic of {@link Long}, which can be followed as any other.
+ * <p>The value lies within ±(2<sup>53</sup> − 1) and outlives the processes that added to it. Use {@link LeasedCounter}
+ * for counts that must end with their process. The value is the state of an ordinary topic of type {@link Long}, so
+ * applications can subscribe to it.
  */
 public final class SyncCounter {
 
@@ -29,32 +30,32 @@ public final class SyncCounter {
     }
 
     /**
-     * Adds, and returns the sum.
+     * Adds the delta and returns the new value.
      *
-     * @throws io.distsync.error.RejectedException if the sum would be out of range; nothing was added
+     * @throws io.distsync.error.RejectedException if the new value would be out of range; nothing was added
      * @throws io.distsync.error.NotAppliedException if nothing was added
-     * @throws io.distsync.error.OutcomeUnknownException if it is not known whether it was
+     * @throws io.distsync.error.OutcomeUnknownException if the store may or may not have added the delta
      */
     public long add(long delta) {
         return written(map.commit(commit -> commit.add(KEY, delta)));
     }
 
-    /** {@link #add} without waiting. */
+    /** Performs {@link #add} asynchronously. */
     public CompletableFuture<Long> addAsync(long delta) {
         return map.commitAsync(commit -> commit.add(KEY, delta)).thenApply(SyncCounter::written);
     }
 
-    /** Adds one, and returns the sum. */
+    /** Adds one and returns the new value. */
     public long increment() {
         return add(1);
     }
 
-    /** Takes one away, and returns the sum. */
+    /** Subtracts one and returns the new value. */
     public long decrement() {
         return add(-1);
     }
 
-    /** The number as the store has it (linearizable); 0 if nobody has added anything. */
+    /** Reads the value from the store (linearizable). A new counter has the value 0. */
     public long get() {
         return map.read(Selection.keys(KEY)).entries().stream()
                 .mapToLong(entry -> entry.value())

@@ -16,16 +16,14 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Counters that hold in a whole cluster: of what has happened ({@link SyncCounter}), and of what is going on ({@link
- * LeasedCounter}). Any text but the empty one is a name.
+ * Provides cluster-wide counters of past events ({@link SyncCounter}) and of current activity ({@link LeasedCounter}).
+ * A name is any non-empty string.
  */
 public final class SyncCounters implements AutoCloseable {
 
-    /*
-     * Threads. The maps are concurrent. A scheduler's thread keeps the time of leased counters.
-     */
+    /* Threads. Any thread may access the concurrent maps. The scheduler runs the timers of leased counters. */
 
-    /** Between the prefix and the name in the topics of leased counters. */
+    /** The part of a leased counter's topic name between the prefix and the counter name. */
     private static final String LEASED = "leased:";
 
     private final SyncService service;
@@ -43,18 +41,18 @@ public final class SyncCounters implements AutoCloseable {
         settings = new LeasedCounter.Settings(builder.lease, builder.interval, builder.time, scheduler);
     }
 
-    /** Counters of a service, with defaults. The service stays the caller's to close, after the counters. */
+    /** Creates counters with default settings. The caller closes the counters first and then the service. */
     public static SyncCounters using(SyncService service) {
         return builder(service).build();
     }
 
-    /** Counters of a service, with settings. */
+    /** Returns a builder for counters that use the service. */
     public static Builder builder(SyncService service) {
         return new Builder(Objects.requireNonNull(service, "service"));
     }
 
     /**
-     * The counter of that name. Does not touch the store.
+     * Returns the counter with the given name. Does not access the store.
      *
      * @throws IllegalArgumentException if the name is empty
      */
@@ -63,14 +61,14 @@ public final class SyncCounters implements AutoCloseable {
                 name, same -> new SyncCounter(name, service.map(Topic.of(topicOf(name), Long.class))));
     }
 
-    /** A name that begins as the topics of leased counters do would give the topic of one of them. */
+    /** Returns the topic name, with a digest if it would otherwise collide with the topic of a leased counter. */
     private String topicOf(String name) {
         return name.startsWith(LEASED) ? TopicName.withDigest(prefix, name) : TopicName.of(prefix, name);
     }
 
     /**
-     * The leased counter of that name, which this node follows from then on. It has nothing to do with {@link #counter}. One
-     * that was closed is closed for good here.
+     * Returns the leased counter with the given name and subscribes this node to it. It is independent of the {@link
+     * #counter} with the same name. A closed leased counter is not reopened.
      *
      * @throws IllegalArgumentException if the name is empty
      * @throws ServiceClosedException if the counters are closed
@@ -81,7 +79,7 @@ public final class SyncCounters implements AutoCloseable {
                 name,
                 same -> new LeasedCounter(
                         name, service.map(Topic.of(TopicName.of(prefix + LEASED, name), Long.class)), settings));
-        if (closed) { // or close() sees it
+        if (closed) { // A concurrent close() may have missed the counter.
             counter.close();
             requireOpen(name);
         }
@@ -90,23 +88,23 @@ public final class SyncCounters implements AutoCloseable {
 
     private void requireOpen(String name) {
         if (closed) {
-            throw new ServiceClosedException("the counters are closed; '" + Text.printable(name) + "' was not touched");
+            throw new ServiceClosedException("the counters are closed; '" + Text.printable(name) + "' was not opened");
         }
     }
 
-    /** Takes back what this node has counted on leases, and waits for the store to know, for five seconds at most. */
+    /** Removes this node's shares from all leased counters. Waits at most five seconds for the store. */
     @Override
     public void close() {
         closed = true;
-        CompletableFuture<?>[] begun =
-                leased.values().stream().map(LeasedCounter::begin).toArray(CompletableFuture[]::new);
-        CloseAwaiter.await(CompletableFuture.allOf(begun));
-        leased.values().forEach(LeasedCounter::end);
+        CompletableFuture<?>[] closing =
+                leased.values().stream().map(LeasedCounter::startClose).toArray(CompletableFuture[]::new);
+        CloseAwaiter.await(CompletableFuture.allOf(closing));
+        leased.values().forEach(LeasedCounter::finishClose);
         counters.values().forEach(SyncCounter::close);
         scheduler.close();
     }
 
-    /** Settings of counters. */
+    /** A builder for {@link SyncCounters}. */
     public static final class Builder {
 
         private final SyncService service;
@@ -120,16 +118,16 @@ public final class SyncCounters implements AutoCloseable {
             this.service = service;
         }
 
-        /** Put before the name of a counter to get that of its topic; {@code counter:} if it is not set. */
+        /** Sets the prefix of the topic names. The default is {@code counter:}. */
         public Builder prefix(String value) {
             prefix = Objects.requireNonNull(value, "prefix");
             return this;
         }
 
         /**
-         * How long what a crashed process has counted on a lease still counts; 15 seconds if it is not set.
+         * Sets how long the shares of a crashed process still count. The default is 15 seconds.
          *
-         * @throws IllegalArgumentException if it is shorter than 100 ms or longer than a year
+         * @throws IllegalArgumentException if the lease is shorter than 100 ms or longer than a year
          */
         public Builder lease(Duration value) {
             lease = LeaseKeeper.checkLease("the lease", value);
@@ -137,10 +135,10 @@ public final class SyncCounters implements AutoCloseable {
         }
 
         /**
-         * How often a leased counter tells others of changes, at most; 100 milliseconds if it is not set. What rises and falls
-         * in between costs nothing.
+         * Sets how long a leased counter collects changes before it writes them. The default is 100 milliseconds.
+         * Changes that cancel out within the interval cause no write.
          *
-         * @throws IllegalArgumentException if it is negative or longer than a minute
+         * @throws IllegalArgumentException if the interval is negative or longer than a minute
          */
         public Builder interval(Duration value) {
             if (value.isNegative() || value.compareTo(Duration.ofMinutes(1)) > 0) {
@@ -150,13 +148,13 @@ public final class SyncCounters implements AutoCloseable {
             return this;
         }
 
-        /** The clock that leases are judged by. */
+        /** Sets the clock that measures leases. */
         public Builder time(TimeSource value) {
             time = Objects.requireNonNull(value, "time");
             return this;
         }
 
-        /** What keeps the time; stays the caller's to close. If not set, there is a thread for it. */
+        /** Sets the scheduler for timers, which the caller must close. The default is a dedicated thread. */
         public Builder scheduler(Scheduler value) {
             scheduler = Objects.requireNonNull(value, "scheduler");
             return this;

@@ -1,4 +1,4 @@
-/** Counters that hold in a whole cluster. */
+/** Cluster-wide counters. */
 @NullMarked
 package io.distsync.counter;
 

@@ -4,36 +4,36 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-/** One candidate's part in an election, from joining to closing. Safe to share between threads. */
+/** The participation of one candidate in an election. Thread-safe. */
 public interface Candidacy extends AutoCloseable {
 
-    /** The election. */
+    /** Returns the name of the election. */
     String election();
 
-    /** Whether this candidate leads for certain ({@link LeaderTerm#isValid()}). Does not wait for anything. */
+    /** Returns whether this candidate has a {@linkplain LeaderTerm#isValid() valid} term. Does not block. */
     boolean isLeader();
 
-    /** The term, while it is valid. */
+    /** Returns the current term if it is valid. */
     Optional<LeaderTerm> term();
 
     /**
-     * Completes when it is known for the first time who leads: this candidate, whose {@link #term()} is there by then, or another
-     * one. Also when the candidacy ends before. Never fails.
+     * Returns a stage that completes when this candidate first learns of a leader, or when the candidacy ends. If this
+     * candidate is the leader, {@link #term()} is present by then. The stage never fails.
      */
     default CompletionStage<Void> whenDecided() {
         return CompletableFuture.completedStage(null);
     }
 
     /**
-     * Ends the term, if there is one, and goes on as the last candidate of its priority. So the next one is elected; or this one
-     * again, if all others have a lower priority or there is none. Does not wait.
+     * Ends the current term, if any, and requeues this candidate behind all others of its priority. It is elected again
+     * if no other candidate has the same or a higher priority. Does not block.
      */
     void resign();
 
     /**
-     * Ends the term, if there is one, and leaves the election, so that the next candidate is elected at once. Waits for {@code
-     * revoked} and for the store, for five seconds at most; not in a callback of its own listener. Never throws; closing twice
-     * is harmless.
+     * Ends the current term, if any, and leaves the election, so the next candidate is elected immediately. Waits at
+     * most five seconds for {@code revoked} and for the store. A call from this candidacy's listener does not wait.
+     * This method is idempotent and never throws.
      */
     @Override
     void close();

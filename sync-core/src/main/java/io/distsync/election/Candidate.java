@@ -5,15 +5,15 @@ import io.distsync.CommitOutcome.Committed;
 import io.distsync.LeaseOptions;
 import io.distsync.SyncMap;
 import io.distsync.election.ElectionRule.Campaign;
-import io.distsync.election.ElectionRule.End;
+import io.distsync.election.ElectionRule.EndTerm;
+import io.distsync.election.ElectionRule.Idle;
 import io.distsync.election.ElectionRule.Join;
 import io.distsync.election.ElectionRule.Leave;
-import io.distsync.election.ElectionRule.Rest;
 import io.distsync.election.ElectionRule.Self;
 import io.distsync.election.ElectionRule.Step;
 import io.distsync.election.ElectionRule.Vacate;
-import io.distsync.lease.KeptLease;
 import io.distsync.lease.CloseAwaiter;
+import io.distsync.lease.KeptLease;
 import io.distsync.lease.LossReason;
 import io.distsync.log.LogEvent;
 import io.distsync.version.Version;
@@ -49,7 +49,7 @@ final class Candidate implements Candidacy {
     private record Seat(Version version, KeptLease lease) {}
 
     private interface Callback {
-        void call() throws Exception;
+        void runCallback() throws Exception;
     }
 
     private final SyncElections elections;
@@ -58,7 +58,7 @@ final class Candidate implements Candidacy {
     private final LeadershipListener listener;
     private final String id = UUID.randomUUID().toString();
     private final Mailbox mailbox;
-    private final Entries entries;
+    private final ElectionTopic entries;
     private final @Nullable CandidateHealth health;
     private final CompletableFuture<Void> decided = new CompletableFuture<>();
     private final CompletableFuture<Void> gone = new CompletableFuture<>();
@@ -87,22 +87,22 @@ final class Candidate implements Candidacy {
         this.options = options;
         this.listener = listener;
         mailbox = elections.mailbox();
-        entries = new Entries(elections, mailbox, map, options.lease(), this::step, this::end);
+        entries = new ElectionTopic(elections, mailbox, map, options.lease(), this::step, this::end);
         health = options.health() == null
                 ? null
                 : new CandidateHealth(elections, mailbox, options.health(), options.healthInterval(), this::checked);
         healthy = health == null;
     }
 
-    void begin() {
+    void start() {
         mailbox.post(() -> {
             if (ended) { // it was given up before it began
                 return;
             }
             if (health != null) {
-                health.begin();
+                health.start();
             }
-            entries.begin();
+            entries.start();
             step();
         });
     }
@@ -145,9 +145,9 @@ final class Candidate implements Candidacy {
 
     @Override
     public void close() {
-        CompletableFuture<Void> left = leave();
+        CompletableFuture<Void> remove = leave();
         if (Thread.currentThread() != inCallback) {
-            CloseAwaiter.await(left);
+            CloseAwaiter.await(remove);
         }
     }
 
@@ -170,7 +170,7 @@ final class Candidate implements Candidacy {
     // --- steps ------------------------------------------------------------------------------------------------------
 
     private void step() {
-        if (ended || entries.isWriting() || (term != null && term.over() != null)) {
+        if (ended || entries.isWriting() || (term != null && term.endReason() != null)) {
             return;
         }
         if (alarm != null) {
@@ -180,7 +180,7 @@ final class Candidate implements Candidacy {
         Self self = new Self(
                 id,
                 options.priority(),
-                against(),
+                ineligibility(),
                 seat == null ? null : seat.version(),
                 term == null ? null : term.version());
         Succession succession = entries.succession();
@@ -191,35 +191,35 @@ final class Candidate implements Candidacy {
     }
 
     private void take(Step step) {
-        if (step instanceof Rest rest) {
-            rest(rest.atMost());
+        if (step instanceof Idle rest) {
+            rest(rest.timeoutNanos());
         } else if (step instanceof Join) {
             String lease = UUID.randomUUID().toString();
             entries.write(commit -> join(commit, lease), (joined, sent) -> joined(joined, 0, lease, sent));
         } else if (step instanceof Leave leave) {
             letGoOfSeat();
-            entries.write(commit -> commit.expect(key(), leave.place()).delete(key()), (left, sent) -> {});
+            entries.write(commit -> commit.expect(key(), leave.queueVersion()).delete(key()), (remove, sent) -> {});
         } else if (step instanceof Campaign campaign) {
-            campaign(campaign.place());
+            campaign(campaign.queueVersion());
         } else if (step instanceof Vacate vacate) {
             vacate(vacate);
-        } else if (step instanceof End end) {
-            end(Objects.requireNonNull(term), end.why());
+        } else if (step instanceof EndTerm end) {
+            end(Objects.requireNonNull(term), end.reason());
         }
     }
 
-    private void rest(@Nullable Long atMost) {
+    private void rest(@Nullable Long timeoutNanos) {
         if (closed) {
             end();
-        } else if (atMost != null) {
-            alarm = mailbox.postLater(Duration.ofNanos(atMost), this::step);
+        } else if (timeoutNanos != null) {
+            alarm = mailbox.postLater(Duration.ofNanos(timeoutNanos), this::step);
         }
     }
 
-    private void campaign(Version place) {
+    private void campaign(Version queueVersion) {
         String lease = UUID.randomUUID().toString();
         entries.write(
-                commit -> commit.expect(key(), place)
+                commit -> commit.expect(key(), queueVersion)
                         .expectAbsent(Succession.LEADER)
                         .delete(key())
                         .put(Succession.LEADER, member(), LeaseOptions.lease(lease, options.lease())),
@@ -228,11 +228,11 @@ final class Candidate implements Candidacy {
 
     private void won(Version version, String leaseId, long sent) {
         letGoOfSeat();
-        if (against() != null) {
+        if (ineligibility() != null) {
             return; // the next step gives it back
         }
         Term begun = new Term(elections, name, version);
-        begun.hold(entries.keep(Succession.LEADER, leaseId, sent, why -> over(begun, reason(why))));
+        begun.hold(entries.keep(Succession.LEADER, leaseId, sent, reason -> endReason(begun, reason(reason))));
         if (!begun.isValid()) {
             return; // the answer was late
         }
@@ -265,7 +265,7 @@ final class Candidate implements Candidacy {
     private void joined(Committed<Member> joined, int index, String leaseId, long sent) {
         letGoOfSeat();
         Version version = version(joined, index);
-        seat = new Seat(version, entries.keep(key(), leaseId, sent, why -> unseated(version)));
+        seat = new Seat(version, entries.keep(key(), leaseId, sent, reason -> unseated(version)));
     }
 
     private void unseated(Version version) {
@@ -284,20 +284,22 @@ final class Candidate implements Candidacy {
 
     // --- terms ------------------------------------------------------------------------------------------------------
 
-    private void end(Term which, RevocationReason why) {
-        if (why == RevocationReason.GONE) {
+    private void end(Term which, RevocationReason reason) {
+        if (reason == RevocationReason.GONE) {
             boolean unused = which.lease().lose(LossReason.GONE); // which tells
         } else if (which.lease().letGo()) {
-            over(which, why);
+            endReason(which, reason);
         }
     }
 
-    private void over(Term which, RevocationReason why) {
-        if (term == which && which.over() == null) {
-            LogEvent.ELECTION_TERM_ENDED.on(log).log("election '{}': this node does not lead any more: {}", name, why);
-            which.end(why);
+    private void endReason(Term which, RevocationReason reason) {
+        if (term == which && which.endReason() == null) {
+            LogEvent.ELECTION_TERM_ENDED
+                    .on(log)
+                    .log("election '{}': this node does not lead any more: {}", name, reason);
+            which.end(reason);
             if (!inElected) {
-                revoke(which, why);
+                revoke(which, reason);
             }
         }
     }
@@ -311,27 +313,27 @@ final class Candidate implements Candidacy {
                 step();
             });
         }
-        RevocationReason why = which.over();
-        if (why != null) {
-            revoke(which, why);
+        RevocationReason reason = which.endReason();
+        if (reason != null) {
+            revoke(which, reason);
         } else {
             step();
         }
     }
 
-    private void revoke(Term which, RevocationReason why) {
-        tell("revoked", () -> listener.revoked(which, why), failed -> {
+    private void revoke(Term which, RevocationReason reason) {
+        tell("revoked", () -> listener.revoked(which, reason), failed -> {
             term = null;
             step();
         });
     }
 
     private void tell(String what, Callback callback, Consumer<Boolean> returned) {
-        boolean called = elections.call(() -> {
+        boolean called = elections.runCallback(() -> {
             boolean failed = false;
             inCallback = Thread.currentThread();
             try {
-                callback.call();
+                callback.runCallback();
             } catch (Throwable e) {
                 LogEvent.ELECTION_LISTENER_FAILED.on(log).setCause(e).log("election '{}': {} failed", name, what);
                 failed = true;
@@ -346,12 +348,12 @@ final class Candidate implements Candidacy {
         }
     }
 
-    private static RevocationReason reason(LossReason why) {
-        return why == LossReason.GONE ? RevocationReason.GONE : RevocationReason.EXPIRED;
+    private static RevocationReason reason(LossReason reason) {
+        return reason == LossReason.GONE ? RevocationReason.GONE : RevocationReason.EXPIRED;
     }
 
     /** Why it does not want to lead now, if it does not. */
-    private @Nullable RevocationReason against() {
+    private @Nullable RevocationReason ineligibility() {
         if (closed || elections.isClosed()) {
             return RevocationReason.CLOSED;
         }
@@ -401,9 +403,9 @@ final class Candidate implements Candidacy {
 
     /** Not in the mailbox: closing waits for the feed, which may be waiting to post. */
     private void goAway() {
-        boolean called = elections.call(() -> {
+        boolean called = elections.runCallback(() -> {
             entries.close();
-            elections.left(this);
+            elections.remove(this);
             gone.complete(null);
         });
         if (!called) {

@@ -7,12 +7,10 @@ import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Whether a candidate is healthy: asks its check again and again, one call at a time. */
+/** Runs the health check of a candidate periodically, one call at a time. */
 final class CandidateHealth {
 
-    /*
-     * Threads. All fields are the mailbox's; the check runs on a thread for code of users.
-     */
+    /* Threads. The candidate's mailbox guards all fields. The check runs on a callback thread. */
 
     private static final Logger log = LoggerFactory.getLogger(CandidateHealth.class);
 
@@ -20,7 +18,7 @@ final class CandidateHealth {
     private final Mailbox mailbox;
     private final BooleanSupplier check;
     private final Duration interval;
-    private final Consumer<Boolean> result;
+    private final Consumer<Boolean> onResult;
     private boolean running;
     private boolean stopped;
 
@@ -29,26 +27,26 @@ final class CandidateHealth {
             Mailbox mailbox,
             BooleanSupplier check,
             Duration interval,
-            Consumer<Boolean> result) {
+            Consumer<Boolean> onResult) {
         this.elections = elections;
         this.mailbox = mailbox;
         this.check = check;
         this.interval = interval;
-        this.result = result;
+        this.onResult = onResult;
     }
 
-    /** Begins with the first check; results are told in the mailbox. */
-    void begin() {
+    /** Starts a check and schedules the next. A check that is still running, or cannot start, counts as unhealthy. */
+    void start() {
         if (stopped) {
             return;
         }
-        mailbox.postLater(interval, this::begin);
+        mailbox.postLater(interval, this::start);
         if (running) {
-            result.accept(false);
+            onResult.accept(false);
         } else {
-            running = elections.call(this::ask);
+            running = elections.runCallback(this::runCheck);
             if (!running) {
-                result.accept(false);
+                onResult.accept(false);
             }
         }
     }
@@ -57,12 +55,12 @@ final class CandidateHealth {
         stopped = true;
     }
 
-    private void ask() {
+    private void runCheck() {
         boolean healthy = isHealthy();
         mailbox.post(() -> {
             running = false;
             if (!stopped) {
-                result.accept(healthy);
+                onResult.accept(healthy);
             }
         });
     }
@@ -71,7 +69,7 @@ final class CandidateHealth {
         try {
             return check.getAsBoolean();
         } catch (Throwable e) {
-            LogEvent.ELECTION_HEALTH_FAILED.on(log).setCause(e).log("a health check failed");
+            LogEvent.ELECTION_HEALTH_FAILED.on(log).setCause(e).log("The health check of a candidate failed");
             return false;
         }
     }

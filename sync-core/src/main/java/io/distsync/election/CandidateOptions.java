@@ -8,7 +8,7 @@ import java.util.Objects;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
-/** How somebody stands for election. Immutable; the {@code with} methods return copies. */
+/** The options of a candidate. Immutable; the {@code with} methods return copies. */
 public final class CandidateOptions {
 
     private static final Duration SHORTEST_INTERVAL = Duration.ofMillis(100);
@@ -34,32 +34,34 @@ public final class CandidateOptions {
         this.healthInterval = healthInterval;
     }
 
-    /** A lease of 15 seconds, priority 0, no fail-back, always healthy. */
+    /** Returns options with a lease of 15 seconds, priority 0, no fail-back and no health check. */
     public static CandidateOptions defaults() {
         return DEFAULTS;
     }
 
     /**
-     * The same with another lease: how long a leader who has crashed stays in the way of the next one, and after how long
-     * without the store a leader stops.
+     * Returns a copy with the given lease. The lease limits how long a crashed leader blocks its successor, and how
+     * long a leader continues without reaching the store.
      *
-     * @throws IllegalArgumentException if it is shorter than 100 ms or longer than a year
+     * @throws IllegalArgumentException if the lease is shorter than 100 ms or longer than a year
      */
     public CandidateOptions withLease(Duration value) {
         return new CandidateOptions(
                 LeaseKeeper.checkLease("the lease of a candidate", value), priority, failBack, health, healthInterval);
     }
 
-    /** The same with another priority: when there is no leader, the candidate with the highest one is elected. */
+    /**
+     * Returns a copy with the given priority. When there is no leader, the candidate with the highest priority wins.
+     */
     public CandidateOptions withPriority(int value) {
         return new CandidateOptions(lease, value, failBack, health, healthInterval);
     }
 
     /**
-     * The same, but a leader of a lower priority gives way once this candidate has waited for so long, by the leader's clock.
-     * Without it a candidate waits until the leader ends its term for another reason.
+     * Returns a copy with fail-back: a leader with a lower priority steps down after this candidate has waited for the
+     * given time, measured by the leader's clock. Without fail-back, a candidate never displaces a leader.
      *
-     * @throws IllegalArgumentException if it is negative or longer than a year
+     * @throws IllegalArgumentException if the delay is negative or longer than a year
      */
     public CandidateOptions withFailBack(Duration after) {
         return new CandidateOptions(
@@ -67,11 +69,11 @@ public final class CandidateOptions {
     }
 
     /**
-     * The same, but it stands for election only while the check says true, and a leader whose check says false steps down. The
-     * check runs on a thread made for it, never twice at once; one that throws, or has not returned when the next one is due,
-     * counts as false.
+     * Returns a copy with a health check. The candidate is eligible only while the check returns true, and a leader
+     * steps down when it returns false. The check runs on a callback thread, one call at a time. A check counts as
+     * false if it throws, or if it is still running when the next check is due.
      *
-     * @param interval from check to check
+     * @param interval the time between the starts of two checks
      * @throws IllegalArgumentException if the interval is shorter than 100 ms or longer than a year
      */
     public CandidateOptions withHealth(BooleanSupplier check, Duration interval) {
@@ -83,9 +85,9 @@ public final class CandidateOptions {
                 inRange("the interval of health checks", interval, SHORTEST_INTERVAL));
     }
 
-    private static Duration inRange(String what, Duration value, Duration least) {
-        if (value.compareTo(least) < 0 || value.compareTo(Limits.MAX_LEASE) > 0) {
-            throw new IllegalArgumentException(what + " must be from " + Text.of(least) + " to "
+    private static Duration inRange(String setting, Duration value, Duration min) {
+        if (value.compareTo(min) < 0 || value.compareTo(Limits.MAX_LEASE) > 0) {
+            throw new IllegalArgumentException(setting + " must be from " + Text.of(min) + " to "
                     + Text.of(Limits.MAX_LEASE) + ", but is " + Text.of(value));
         }
         return value;
@@ -104,7 +106,7 @@ public final class CandidateOptions {
         return healthInterval;
     }
 
-    /** What the store gets to know of such a candidate. */
+    /** Returns the value that the store holds for a candidate with these options. */
     Member member(String id, String owner, long sinceMillis) {
         return new Member(id, owner, priority, failBack == null ? -1 : failBack.toMillis(), sinceMillis);
     }

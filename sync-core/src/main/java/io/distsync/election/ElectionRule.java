@@ -1,97 +1,97 @@
 package io.distsync.election;
 
-import io.distsync.election.Succession.Place;
+import io.distsync.election.Succession.Entry;
 import io.distsync.version.Version;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a candidate does next: a function of what it knows of the store, of itself, and of the time. Each step leads to a change of
- * one of them, after which it is asked again; so a step that failed, or whose outcome is not known, needs no care of its own.
+ * Decides the next step of a candidate from its own state, the known entries and the time. The candidate evaluates the
+ * rule again after each step, so failed writes and unknown outcomes need no special handling.
  */
 final class ElectionRule {
 
     private ElectionRule() {}
 
     /**
-     * What a candidate knows of itself.
+     * The local state of a candidate.
      *
-     * @param against why it does not want to lead now; {@code null} if it does
-     * @param seat the version of its entry in the line, while its lease is kept
-     * @param term the version of its entry as the leader, while it leads
+     * @param ineligibility the reason why the candidate must not lead, or {@code null} if it is eligible
+     * @param queueVersion the version of its queue entry, while it holds that entry's lease
+     * @param term the version of its leader entry, while it leads
      */
     record Self(
             String id,
             int priority,
-            @Nullable RevocationReason against,
-            @Nullable Version seat,
+            @Nullable RevocationReason ineligibility,
+            @Nullable Version queueVersion,
             @Nullable Version term) {}
 
     sealed interface Step {}
 
     /**
-     * Nothing, until something changes.
+     * Waits for a change.
      *
-     * @param atMost in nanoseconds: when to ask again though nothing has changed; {@code null}: never
+     * @param timeoutNanos the time until the next evaluation if nothing changes, or {@code null} for no limit
      */
-    record Rest(@Nullable Long atMost) implements Step {}
+    record Idle(@Nullable Long timeoutNanos) implements Step {}
 
-    /** Nothing, until the replica has caught up. */
-    record Await() implements Step {}
+    /** Waits until the replica has caught up with the candidate's last write. */
+    record AwaitReplica() implements Step {}
 
-    /** Joins the line, at its end; an old entry is overwritten. */
+    /** Joins the end of the queue, overwriting any earlier entry of the candidate. */
     record Join() implements Step {}
 
-    /** Takes the entry out of the line. */
-    record Leave(Version place) implements Step {}
+    /** Deletes the queue entry. */
+    record Leave(Version queueVersion) implements Step {}
 
-    /** Leads instead of waiting, if there is no leader yet. */
-    record Campaign(Version place) implements Step {}
+    /** Replaces the queue entry with the leader entry, provided that there is no leader. */
+    record Campaign(Version queueVersion) implements Step {}
 
-    /** Takes an entry as the leader away that stands for no term any more. */
+    /** Deletes the candidate's leader entry when it has no term, and optionally rejoins the queue. */
     record Vacate(Version term, boolean join) implements Step {}
 
-    /** Ends the term; the entry stays until that has been told. */
-    record End(RevocationReason why) implements Step {}
+    /** Ends the term. The leader entry stays until {@code revoked} has returned. */
+    record EndTerm(RevocationReason reason) implements Step {}
 
-    /** @param succession {@code null} if nothing is known that is new enough */
+    /** @param succession the known entries, or {@code null} if they are older than the candidate's last write */
     static Step next(Self self, @Nullable Succession succession, long now) {
-        if (self.term() != null && self.against() != null) {
-            return new End(self.against());
+        if (self.term() != null && self.ineligibility() != null) {
+            return new EndTerm(self.ineligibility());
         }
         if (succession == null) {
-            return new Await();
+            return new AwaitReplica();
         }
-        return self.term() == null ? follow(self, succession) : lead(self, self.term(), succession, now);
+        return self.term() == null ? nextAsWaiter(self, succession) : nextAsLeader(self, self.term(), succession, now);
     }
 
-    private static Step follow(Self self, Succession succession) {
-        Place leader = succession.leader();
+    private static Step nextAsWaiter(Self self, Succession succession) {
+        Entry leader = succession.leader();
         if (leader != null && succession.isLedBy(self.id())) {
-            return new Vacate(leader.version(), self.against() == null);
+            return new Vacate(leader.version(), self.ineligibility() == null);
         }
-        Place own = succession.waiting(self.id());
-        if (self.against() != null) {
-            return own == null ? new Rest(null) : new Leave(own.version());
+        Entry own = succession.waiting(self.id());
+        if (self.ineligibility() != null) {
+            return own == null ? new Idle(null) : new Leave(own.version());
         }
-        if (own == null || !own.version().equals(self.seat())) {
+        if (own == null || !own.version().equals(self.queueVersion())) {
             return new Join();
         }
-        boolean turn = leader == null && own.equals(succession.next());
-        return turn ? new Campaign(own.version()) : new Rest(null);
+        boolean isNext = leader == null && own.equals(succession.next());
+        return isNext ? new Campaign(own.version()) : new Idle(null);
     }
 
-    private static Step lead(Self self, Version term, Succession succession, long now) {
-        Place leader = succession.leader();
+    private static Step nextAsLeader(Self self, Version term, Succession succession, long now) {
+        Entry leader = succession.leader();
         if (leader == null || !leader.version().equals(term)) {
-            return new End(RevocationReason.GONE);
+            return new EndTerm(RevocationReason.GONE);
         }
-        Place heir = succession.next();
-        if (heir == null
-                || heir.member().priority() <= self.priority()
-                || !heir.member().wantsFailBack()) {
-            return new Rest(null);
+        Entry successor = succession.next();
+        if (successor == null
+                || successor.member().priority() <= self.priority()
+                || !successor.member().wantsFailBack()) {
+            return new Idle(null);
         }
-        long left = heir.seenAt() + heir.member().failBackNanos() - now;
-        return left > 0 ? new Rest(left) : new End(RevocationReason.FAIL_BACK);
+        long remainingNanos = successor.seenAt() + successor.member().failBackNanos() - now;
+        return remainingNanos > 0 ? new Idle(remainingNanos) : new EndTerm(RevocationReason.FAIL_BACK);
     }
 }

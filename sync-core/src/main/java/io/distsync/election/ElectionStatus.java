@@ -4,15 +4,15 @@ import io.distsync.lease.FencingToken;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What is known here of one election.
+ * The state of one election as this node knows it.
  *
- * @param leader as last known; {@code null} if there is none
- * @param term the token of this process's term, if it leads for certain
+ * @param leader the last known leader, or {@code null} if there is none
+ * @param term the fencing token of this node's valid term, or {@code null} if it does not lead
  */
 public record ElectionStatus(
         String name, @Nullable Leader leader, @Nullable FencingToken term) {
 
-    /** The same, with what is missing as another part of this process knows it. */
+    /** Returns a copy whose missing components come from the other status. */
     ElectionStatus or(ElectionStatus other) {
         return new ElectionStatus(name, leader == null ? other.leader : leader, term == null ? other.term : term);
     }

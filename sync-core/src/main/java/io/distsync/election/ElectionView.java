@@ -5,22 +5,22 @@ import io.distsync.backend.Subscription;
 import java.util.Optional;
 import java.util.function.Consumer;
 
-/** Who leads, for those who do not stand for election themselves. Reads without I/O. Safe to share between threads. */
+/** A read-only view of the leader of an election. Reads perform no I/O. Thread-safe. */
 public interface ElectionView extends AutoCloseable {
 
-    /** The leader as last known; empty if there is none, or until the view has been loaded. */
+    /** Returns the last known leader. The result is empty if there is no leader or the view has not loaded yet. */
     Optional<Leader> leader();
 
-    /** Whether what is known is current. */
+    /** Returns whether the view is current. */
     FeedStatus status();
 
     /**
-     * Tells the leader as it is known now, and then each other one; empty while there is none. Calls for one listener never
-     * overlap and run on threads made for listeners.
+     * Registers a listener that receives the current leader and then each change of leader. An empty value means that
+     * there is no leader. Calls run on listener threads and never overlap.
      */
     Subscription onChange(Consumer<Optional<Leader>> listener);
 
-    /** Ends the view and its listeners. */
+    /** Closes the view and removes its listeners. */
     @Override
     void close();
 }

@@ -5,12 +5,12 @@ import io.distsync.lease.FencingToken;
 import java.time.Instant;
 
 /**
- * Who leads.
+ * The leader of an election.
  *
- * @param owner for people: the process it is in
- * @param priority of the candidate
- * @param token of its term
- * @param since when it stood for election, by the clock of its machine
+ * @param owner the display name of the leader's process
+ * @param priority the priority of the candidate
+ * @param token the fencing token of the term
+ * @param since the time when the candidate claimed leadership, by the clock of its machine
  */
 public record Leader(String owner, int priority, FencingToken token, Instant since) {
 

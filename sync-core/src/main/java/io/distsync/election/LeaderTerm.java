@@ -5,29 +5,29 @@ import java.time.Duration;
 import java.util.function.Consumer;
 
 /**
- * One time of being the leader. Once it is over it stays so; who is elected again has another one. Safe to share between
- * threads.
+ * One uninterrupted period of leadership. An ended term never resumes; a re-election starts a new term. Thread-safe.
  */
 public interface LeaderTerm {
 
-    /** The election. */
+    /** Returns the name of the election. */
     String election();
 
-    /** Larger than those of all terms before it; what takes effect elsewhere should be checked against it. */
+    /** Returns a fencing token that is larger than that of every earlier term. External resources should check it. */
     FencingToken token();
 
     /**
-     * Whether this process is the leader for certain, by its monotonic clock: false before the store may elect somebody else,
-     * and for ever then. Does not wait for anything.
+     * Returns whether this process still leads, judged by its monotonic clock. The result turns permanently false
+     * before the store can elect another leader. Does not block.
      */
     boolean isValid();
 
-    /** For how long it is valid if it is not renewed; zero if it is not valid. Renewal goes on by itself. */
+    /** Returns how long the term stays valid without a renewal, or zero if it has ended. Renewal is automatic. */
     Duration remaining();
 
     /**
-     * Calls back once when the term is over, for whatever reason, and at once if it is over already; also while {@link
-     * LeadershipListener#elected} has not returned. On a thread made for it: a slow callback delays no other.
+     * Registers a callback that runs once when the term ends for any reason, or immediately if it has already ended.
+     * The callback runs even while {@link LeadershipListener#elected} is still running. Each callback has its own
+     * thread, so a slow callback delays no other.
      */
     void onLost(Consumer<RevocationReason> callback);
 }

@@ -1,27 +1,27 @@
 package io.distsync.election;
 
 /**
- * What a candidate is told. The calls of one candidacy never overlap and come in pairs: each {@code elected} is followed by
- * one {@code revoked} of the same term, and only then by the next {@code elected}. They run on threads made for them, and
- * may block.
+ * Receives the start and the end of each term. The calls for one candidacy never overlap and come in pairs: {@code
+ * revoked} follows each {@code elected} before the next term starts. The methods run on callback threads and may block.
  */
 public interface LeadershipListener {
 
     /**
-     * This process leads from now on. It may return at once, or stay for as long as the term lasts if it looks after it: by
-     * {@link LeaderTerm#isValid()} or {@link LeaderTerm#onLost}. A process that was paused may be called for a term that is
-     * over already.
+     * Called when this candidate becomes the leader. The method may return immediately. It may also run for the whole
+     * term if it monitors {@link LeaderTerm#isValid()} or {@link LeaderTerm#onLost}. After a pause of the process, the
+     * term may already have ended when the call starts.
      *
-     * <p>What it throws is logged and ends the term ({@link RevocationReason#FAILED}), so that another candidate is elected;
-     * this one stands again after the time of its lease.
+     * <p>An exception is logged and ends the term with {@link RevocationReason#FAILED}, so another candidate can be
+     * elected. This candidate rejoins after one lease.
      */
     void elected(LeaderTerm term) throws Exception;
 
     /**
-     * The term is over; it has not been valid for a moment already. Called after {@code elected} has returned. While it runs,
-     * this process does not stand for election; if it leads no more by choice ({@code RESIGNED}, {@code FAIL_BACK}, {@code
-     * UNHEALTHY}, {@code FAILED}, {@code CLOSED}), nobody else is elected before it has returned, or the rest of the lease
-     * is over. What it throws is logged.
+     * Called after the term has become invalid and {@code elected} has returned. This candidate cannot be elected while
+     * the method runs. An exception is logged.
+     *
+     * <p>If the leader stepped down ({@code RESIGNED}, {@code FAIL_BACK}, {@code UNHEALTHY}, {@code FAILED} or {@code
+     * CLOSED}), no other candidate is elected until this method returns or the lease expires.
      */
     void revoked(LeaderTerm term, RevocationReason reason) throws Exception;
 }

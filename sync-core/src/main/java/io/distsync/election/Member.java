@@ -3,12 +3,13 @@ package io.distsync.election;
 import java.time.Duration;
 
 /**
- * What the store has of the leader, and of each candidate who waits.
+ * The stored value of the leader and of each waiting candidate.
  *
- * @param id of the candidacy
- * @param owner for people: the process it is in
- * @param failBackMillis after how long in the line it wants to lead instead of somebody of a lower priority; negative: never
- * @param sinceMillis when this was written, by the clock of its machine; for people
+ * @param id the id of the candidacy
+ * @param owner the display name of the process
+ * @param failBackMillis how long the candidate waits before it displaces a leader with a lower priority; negative for
+ *     never
+ * @param sinceMillis the time of the write by the writer's clock, for display only
  */
 record Member(String id, String owner, int priority, long failBackMillis, long sinceMillis) {
 

@@ -1,12 +1,12 @@
 package io.distsync.election;
 
-/** Why a term is over. */
+/** The reason why a term ended. */
 public enum RevocationReason {
 
-    /** It was not renewed in time, by the clock of this process; the store may elect somebody else from now on. */
+    /** The lease was not renewed in time, by the clock of this process. The store may elect another leader. */
     EXPIRED,
 
-    /** The store does not have it any more: it expired or was deleted there, or the store lost it. */
+    /** The store no longer has the leader entry: it expired, it was deleted, or the store lost data. */
     GONE,
 
     /** {@link Candidacy#resign()} was called. */
@@ -15,12 +15,12 @@ public enum RevocationReason {
     /** The health check of the candidate failed. */
     UNHEALTHY,
 
-    /** A candidate of a higher priority asked for it. */
+    /** A candidate with a higher priority requested fail-back. */
     FAIL_BACK,
 
-    /** {@link LeadershipListener#elected} threw. */
+    /** {@link LeadershipListener#elected} threw an exception. */
     FAILED,
 
-    /** The candidacy, or all of the elections of this process, were closed. */
+    /** The candidacy or its {@link SyncElections} was closed. */
     CLOSED
 }

@@ -13,78 +13,78 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The leader of an election and its waiting candidates, kept up to date change by change. A change costs the same however many
- * candidates wait, but for the logarithm of a sorted set. Not thread-safe.
+ * The leader of an election and the queue of waiting candidates. Applying a change takes O(log n) time for n
+ * candidates. Not thread-safe.
  */
 final class Succession {
 
     static final String LEADER = "leader";
-    static final String LINE = "candidate/";
+    static final String QUEUE_PREFIX = "candidate/";
 
-    /** The order of election: higher priorities first, among equals the oldest entry. */
-    private static final Comparator<Place> ORDER = Comparator.comparing(
-                    (Place place) -> -(long) place.member.priority())
-            .thenComparing(Place::version);
+    /** The order of election: highest priority first, then oldest entry first. */
+    private static final Comparator<Entry> ORDER = Comparator.comparing(
+                    (Entry entry) -> -(long) entry.member.priority())
+            .thenComparing(Entry::version);
 
     /**
-     * An entry.
+     * The entry of the leader or of a waiting candidate.
      *
-     * @param seenAt when this process first saw it, by its monotonic clock
+     * @param seenAt the monotonic time when this process first saw the entry
      */
-    record Place(Version version, Member member, long seenAt) {}
+    record Entry(Version version, Member member, long seenAt) {}
 
-    private final Map<String, Place> places = new HashMap<>();
-    private final TreeSet<Place> line = new TreeSet<>(ORDER);
+    private final Map<String, Entry> entriesByKey = new HashMap<>();
+    private final TreeSet<Entry> queue = new TreeSet<>(ORDER);
     private Version head = Version.ABSENT;
 
-    /** The last change that is known; single entries may be newer. */
+    /** Returns the version of the last known change. Individual entries may be newer. */
     Version head() {
         return head;
     }
 
     @Nullable
-    Place leader() {
-        return places.get(LEADER);
+    Entry leader() {
+        return entriesByKey.get(LEADER);
     }
 
-    /** The candidate that is elected next; {@code null} if none waits. */
+    /** Returns the first candidate in the queue, or {@code null} if the queue is empty. */
     @Nullable
-    Place next() {
-        return line.isEmpty() ? null : line.first();
+    Entry next() {
+        return queue.isEmpty() ? null : queue.first();
     }
 
-    /** The place of a candidate in the line; {@code null} if it does not wait. */
+    /** Returns the queue entry of a candidate, or {@code null} if it has none. */
     @Nullable
-    Place waiting(String id) {
-        return places.get(key(id));
+    Entry waiting(String id) {
+        return entriesByKey.get(key(id));
     }
 
     boolean isLedBy(String id) {
-        Place leader = leader();
+        Entry leader = leader();
         return leader != null && leader.member.id().equals(id);
     }
 
-    /** The key under which a candidate waits. */
+    /** Returns the key of a candidate's queue entry. */
     static String key(String id) {
-        return LINE + id;
+        return QUEUE_PREFIX + id;
     }
 
     // --- changes ----------------------------------------------------------------------------------------------------
 
-    /** These are the entries, and there are no others. Those that were known keep the time at which they were first seen. */
+    /** Replaces all entries with a snapshot. Unchanged entries keep the time when they were first seen. */
     void replace(Collection<MapEntry<Member>> entries, Version newHead, long now) {
-        Map<String, Place> before = Map.copyOf(places);
-        places.clear();
-        line.clear();
+        Map<String, Entry> before = Map.copyOf(entriesByKey);
+        entriesByKey.clear();
+        queue.clear();
         head = newHead;
         for (MapEntry<Member> entry : entries) {
-            Place known = before.get(entry.key());
+            Entry known = before.get(entry.key());
             Version version = entry.versioned().version();
             put(entry.key(), entry.versioned(), known != null && known.version.equals(version) ? known.seenAt : now);
         }
     }
 
-    /** Takes what a commit has changed, as far as it is not known yet. */
+    /** Applies the changes of a commit, skipping changes that are already known. */
     void apply(List<MapChange<Member>> changes, long now) {
         for (MapChange<Member> change : changes) {
             Versioned<Member> after = change.versioned();
@@ -92,7 +92,7 @@ final class Succession {
                 continue;
             }
             head = after.version();
-            Place known = places.get(change.key());
+            Entry known = entriesByKey.get(change.key());
             if (known == null || head.isNewerThan(known.version)) {
                 remove(change.key());
                 if (after.present()) {
@@ -103,17 +103,17 @@ final class Succession {
     }
 
     private void put(String key, Versioned<Member> stored, long seenAt) {
-        Place place = new Place(stored.version(), stored.value(), seenAt);
-        places.put(key, place);
-        if (key.startsWith(LINE)) {
-            line.add(place);
+        Entry entry = new Entry(stored.version(), stored.value(), seenAt);
+        entriesByKey.put(key, entry);
+        if (key.startsWith(QUEUE_PREFIX)) {
+            queue.add(entry);
         }
     }
 
     private void remove(String key) {
-        Place gone = places.remove(key);
-        if (gone != null) {
-            line.remove(gone);
+        Entry removed = entriesByKey.remove(key);
+        if (removed != null) {
+            queue.remove(removed);
         }
     }
 }

@@ -25,32 +25,32 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Elections of a leader in a whole cluster: at most one at a time for each name, until it resigns, stops or cannot reach the
- * store. When there is none, the candidate with the highest priority is elected, among equals who came first. Safe to share
- * between threads.
+ * Cluster-wide leader election. Each name has at most one leader, which leads until it resigns, stops or cannot reach
+ * the store. The candidate with the highest priority succeeds it; among equal priorities, the earliest candidate wins.
+ * Thread-safe.
  *
  * <pre>{@code
  * Candidacy candidacy = elections.join("importer", listener);
  * }</pre>
  *
- * <p><b>What is promised.</b> By the clock of the store there is one leader at most, and a leader knows by its own monotonic
- * clock when it is not one any more, before the store may elect another ({@link LeaderTerm#isValid()}). Neither holds if the
- * store loses what it was told, or its clock jumps; and nothing here keeps a process that was paused from going on where it
- * was. What takes effect elsewhere has to check {@link LeaderTerm#token()}.
+ * <p><b>Guarantees.</b> By the clock of the store, there is at most one leader. A leader detects the end of its term on
+ * its own monotonic clock before the store can elect a successor ({@link LeaderTerm#isValid()}). Neither guarantee
+ * holds if the store loses data or its clock jumps. A paused process can also resume its work after its term has ended,
+ * so external resources must check {@link LeaderTerm#token()}.
  *
- * <p>Any text but the empty one is a name. All candidates of a name follow its topic, so it should have some hundred at most. An
- * election nobody takes part in costs the store nothing an hour later.
+ * <p>A name is any non-empty string. Every candidate receives every change of its election, so an election should have
+ * at most a few hundred candidates. The store removes an election that has had no candidates for an hour.
  */
 public final class SyncElections implements AutoCloseable {
 
     /*
-     * Threads. A scheduler's thread keeps the time; code of users runs on threads made for it; everything else happens on
-     * callers' and the service's threads.
+     * Threads. The scheduler runs timers, and application code runs on callback threads. All other work runs on the
+     * threads of callers and of the service.
      */
 
     private static final Logger log = LoggerFactory.getLogger(SyncElections.class);
 
-    private static final Duration IDLE = Duration.ofHours(1);
+    private static final Duration IDLE_EXPIRY = Duration.ofHours(1);
 
     private final SyncService service;
     private final String prefix;
@@ -61,7 +61,7 @@ public final class SyncElections implements AutoCloseable {
     private final LeaseKeeper keeper;
     private final Callbacks callbacks;
     private final Set<Candidate> candidates = ConcurrentHashMap.newKeySet();
-    private final Set<Observer> observers = ConcurrentHashMap.newKeySet();
+    private final Set<DefaultElectionView> views = ConcurrentHashMap.newKeySet();
     private volatile boolean closed;
 
     private SyncElections(Builder builder) {
@@ -75,23 +75,24 @@ public final class SyncElections implements AutoCloseable {
         callbacks = builder.callbacks == null ? new Callbacks("distsync-elections-callback") : builder.callbacks;
     }
 
-    /** Elections of a service, with defaults. The service stays the caller's to close, after the elections. */
+    /** Creates elections with default settings. The caller closes the elections first and then the service. */
     public static SyncElections using(SyncService service) {
         return builder(service).build();
     }
 
-    /** Elections of a service, with settings. */
+    /** Returns a builder for elections that use the service. */
     public static Builder builder(SyncService service) {
         return new Builder(Objects.requireNonNull(service, "service"));
     }
 
-    /** {@link #join(String, CandidateOptions, LeadershipListener)} with the defaults. */
+    /** Calls {@link #join(String, CandidateOptions, LeadershipListener)} with the default options. */
     public Candidacy join(String name, LeadershipListener listener) {
         return join(name, defaults, listener);
     }
 
     /**
-     * Stands for election until the candidacy is closed. Returns at once; while the store is away, it is tried again.
+     * Joins an election until the candidacy is closed. Returns immediately, and retries in the background while the
+     * store is unavailable.
      *
      * @throws IllegalArgumentException if the name is empty
      * @throws ServiceClosedException if the elections or the service are closed
@@ -101,42 +102,42 @@ public final class SyncElections implements AutoCloseable {
         Objects.requireNonNull(listener, "listener");
         Candidate candidate = new Candidate(this, name, options, listener, open(name));
         candidates.add(candidate);
-        if (closed) { // or close() sees the candidate
+        if (closed) { // A concurrent close() may have missed the candidate.
             CloseAwaiter.await(candidate.abandon());
-            throw refusal(name);
+            throw closedException(name);
         }
-        candidate.begin();
+        candidate.start();
         return candidate;
     }
 
     /**
-     * Follows who leads. Returns at once; the view is empty until it has been loaded.
+     * Opens a view of the leader. Returns immediately; the view is empty until it has loaded.
      *
      * @throws IllegalArgumentException if the name is empty
      * @throws ServiceClosedException if the elections or the service are closed
      */
     public ElectionView observe(String name) {
-        Observer observer = new Observer(this, name, open(name));
-        observers.add(observer);
+        DefaultElectionView view = new DefaultElectionView(this, name, open(name));
+        views.add(view);
         if (closed) {
-            observer.close();
-            throw refusal(name);
+            view.close();
+            throw closedException(name);
         }
-        return observer;
+        return view;
     }
 
-    /** The elections that are joined or observed here, by name; without a question to the store. */
+    /** Returns the elections that this node has joined or observes, sorted by name. Performs no I/O. */
     public List<ElectionStatus> status() {
         Map<String, ElectionStatus> known = new TreeMap<>();
         candidates.forEach(each -> known.merge(each.election(), each.status(), ElectionStatus::or));
-        observers.forEach(each -> known.merge(each.election(), each.electionStatus(), ElectionStatus::or));
+        views.forEach(each -> known.merge(each.election(), each.electionStatus(), ElectionStatus::or));
         return List.copyOf(known.values());
     }
 
     /**
-     * Ends all terms, so that others are elected at once, and leaves all elections. Waits for {@code revoked} of each and for the
-     * store, for five seconds at most; what did not answer by then is given up, for which it waits as long again at most. Never
-     * throws.
+     * Ends all terms and leaves all elections, so successors are elected immediately. Waits at most five seconds for
+     * the {@code revoked} callbacks and for the store. Then abandons the remaining candidacies, which takes at most
+     * five more seconds. Never throws.
      */
     @Override
     public void close() {
@@ -148,7 +149,7 @@ public final class SyncElections implements AutoCloseable {
         }
         CloseAwaiter.await(all(candidates.stream().map(Candidate::leave).toList()));
         CloseAwaiter.await(all(candidates.stream().map(Candidate::abandon).toList()));
-        Set.copyOf(observers).forEach(Observer::close);
+        Set.copyOf(views).forEach(DefaultElectionView::close);
         keeper.close();
         scheduler.close();
         callbacks.close();
@@ -159,25 +160,26 @@ public final class SyncElections implements AutoCloseable {
     }
 
     private SyncMap<Member> open(String name) {
-        Topic<Member> topic = Topic.of(TopicName.of(prefix, name), Member.class).withIdleExpiry(IDLE);
+        Topic<Member> topic = Topic.of(TopicName.of(prefix, name), Member.class).withIdleExpiry(IDLE_EXPIRY);
         if (closed) {
-            throw refusal(name);
+            throw closedException(name);
         }
         return service.map(topic);
     }
 
-    private static ServiceClosedException refusal(String name) {
-        return new ServiceClosedException("the elections are closed; '" + Text.printable(name) + "' was not touched");
+    private static ServiceClosedException closedException(String name) {
+        return new ServiceClosedException(
+                "the elections are closed; '" + Text.printable(name) + "' was not joined or observed");
     }
 
-    // --- for those who take part ------------------------------------------------------------------------------------
+    // Candidates and views use the following methods.
 
-    void left(Candidate candidate) {
+    void remove(Candidate candidate) {
         candidates.remove(candidate);
     }
 
-    void left(Observer observer) {
-        observers.remove(observer);
+    void remove(DefaultElectionView view) {
+        views.remove(view);
     }
 
     boolean isClosed() {
@@ -205,20 +207,23 @@ public final class SyncElections implements AutoCloseable {
     }
 
     /**
-     * Runs what may run code of users: never on a thread that others depend on, unless there is no other any more. False if it
-     * will not run, because no thread can be made.
+     * Runs a task that may call application code on a callback thread, or on the calling thread after close. Returns
+     * false if the task will not run because the JVM cannot create a thread.
      */
-    boolean call(Runnable task) {
+    boolean runCallback(Runnable task) {
         try {
             callbacks.run(task);
             return true;
         } catch (Throwable e) {
-            LogEvent.ELECTION_NO_THREAD.on(log).setCause(e).log("there is no thread for a callback of an election");
+            LogEvent.ELECTION_NO_THREAD
+                    .on(log)
+                    .setCause(e)
+                    .log("Cannot create a thread for an election callback; check the thread limit");
             return false;
         }
     }
 
-    /** Settings of elections. */
+    /** A builder for {@link SyncElections}. */
     public static final class Builder {
 
         private final SyncService service;
@@ -233,37 +238,37 @@ public final class SyncElections implements AutoCloseable {
             this.service = service;
         }
 
-        /** Put before the name of an election to get that of its topic; {@code election:} if it is not set. */
+        /** Sets the prefix of the topic names. The default is {@code election:}. */
         public Builder prefix(String value) {
             prefix = Objects.requireNonNull(value, "prefix");
             return this;
         }
 
-        /** What others see of a leader: the host and the process, for example. */
+        /** Sets the name under which other nodes see this process as the leader, such as its host and process id. */
         public Builder owner(String value) {
             owner = Objects.requireNonNull(value, "owner");
             return this;
         }
 
-        /** How somebody stands for election without saying so. */
+        /** Sets the options for candidates that join without options. */
         public Builder defaults(CandidateOptions value) {
             defaults = Objects.requireNonNull(value, "defaults");
             return this;
         }
 
-        /** The clock that leases are judged by. */
+        /** Sets the clock that measures leases. */
         public Builder time(TimeSource value) {
             time = Objects.requireNonNull(value, "time");
             return this;
         }
 
-        /** What keeps the time; stays the caller's to close. If not set, there is a thread for it. */
+        /** Sets the scheduler for timers, which the caller must close. The default is a dedicated thread. */
         public Builder scheduler(Scheduler value) {
             scheduler = Objects.requireNonNull(value, "scheduler");
             return this;
         }
 
-        /** For tests: what runs code of users. Closed with the elections. */
+        /** Sets the callback pool for a test. The elections close the pool. */
         Builder callbacks(Callbacks value) {
             callbacks = value;
             return this;

@@ -11,22 +11,21 @@ import java.util.Objects;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** A term of a candidate of this process. */
+/** A term of a local candidate. */
 final class Term implements LeaderTerm {
 
     /*
-     * Threads. Users', and the candidate's, which ends it. The monitor guards the reason and the callbacks; no callback is called
-     * under it.
+     * Threads. Any thread may use the term, and the candidate's mailbox ends it. The monitor guards the reason and the
+     * callbacks, and is never held during a callback.
      */
 
     private final SyncElections elections;
     private final String election;
     private final Version version;
 
-    /** Set before anybody else sees the term. */
     private @Nullable KeptLease lease;
 
-    private @Nullable RevocationReason over;
+    private @Nullable RevocationReason endReason;
     private final List<Consumer<RevocationReason>> callbacks = new ArrayList<>(0);
 
     Term(SyncElections elections, String election, Version version) {
@@ -47,20 +46,20 @@ final class Term implements LeaderTerm {
         return version;
     }
 
-    /** Tells that it is over; once. */
-    void end(RevocationReason why) {
+    /** Records the end of the term and starts the callbacks. Must be called only once. */
+    void end(RevocationReason reason) {
         List<Consumer<RevocationReason>> waiting;
         synchronized (this) {
-            over = why;
+            endReason = reason;
             waiting = List.copyOf(callbacks);
             callbacks.clear();
         }
-        waiting.forEach(callback -> elections.call(() -> callback.accept(why)));
+        waiting.forEach(callback -> elections.runCallback(() -> callback.accept(reason)));
     }
 
-    /** Why it is over; {@code null} if it is not, as far as was told. */
-    synchronized @Nullable RevocationReason over() {
-        return over;
+    /** Returns the reason passed to {@link #end}, or {@code null} before that call. */
+    synchronized @Nullable RevocationReason endReason() {
+        return endReason;
     }
 
     @Override
@@ -85,15 +84,15 @@ final class Term implements LeaderTerm {
 
     @Override
     public void onLost(Consumer<RevocationReason> callback) {
-        RevocationReason why;
+        RevocationReason reason;
         synchronized (this) {
-            why = over;
-            if (why == null) {
+            reason = endReason;
+            if (reason == null) {
                 callbacks.add(callback);
                 return;
             }
         }
-        elections.call(() -> callback.accept(why));
+        elections.runCallback(() -> callback.accept(reason));
     }
 
     @Override

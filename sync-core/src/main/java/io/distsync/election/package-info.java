@@ -1,4 +1,4 @@
-/** Leader election: one leader of a name at a time in a whole cluster, with terms, priorities and fencing tokens. */
+/** Cluster-wide leader election with terms, priorities and fencing tokens. */
 @NullMarked
 package io.distsync.election;
 

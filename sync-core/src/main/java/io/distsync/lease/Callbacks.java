@@ -8,14 +8,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs what may be code of users on threads made for it, so that it delays nothing else: a callback that blocks has a thread
- * of its own. There is no thread while there is nothing to run.
+ * Runs application callbacks on a thread pool that grows on demand, so a blocking callback delays nothing else. An idle
+ * pool has no threads. Internal: not for applications.
  */
 public final class Callbacks implements AutoCloseable {
 
-    /*
-     * Threads. The executor's, daemons of the given name, which end when they had nothing to do for a minute.
-     */
+    /* Threads. The pool's threads are daemons with the given name. Each ends after one idle minute. */
 
     private static final Logger log = LoggerFactory.getLogger(Callbacks.class);
 
@@ -29,29 +27,31 @@ public final class Callbacks implements AutoCloseable {
         }));
     }
 
-    /** @param threads closed with this; has one for each task, or tasks would wait for each other */
+    /** @param threads an executor that provides a thread for each task; {@link #close()} shuts it down */
     public Callbacks(ExecutorService threads) {
         this.threads = threads;
     }
 
-    /** Runs it soon; what it throws is logged. After {@link #close()} the caller's thread runs it. */
+    /**
+     * Runs the task asynchronously and logs any exception. After {@link #close()}, the calling thread runs the task.
+     */
     public void run(Runnable task) {
         Runnable guarded = () -> {
             try {
                 task.run();
             } catch (RuntimeException e) {
-                LogEvent.CALLBACK_FAILED.on(log).setCause(e).log("a callback failed");
+                LogEvent.CALLBACK_FAILED.on(log).setCause(e).log("A callback failed");
             }
         };
         try {
             threads.execute(guarded);
         } catch (RejectedExecutionException e) {
-            log.trace("there are no threads for callbacks any more", e);
+            log.trace("The callback pool is closed; running the callback on the calling thread", e);
             guarded.run();
         }
     }
 
-    /** Ends the threads when what they run has ended. Does not wait for it. */
+    /** Shuts the pool down without waiting for running callbacks. */
     @Override
     public void close() {
         threads.shutdown();

@@ -8,33 +8,39 @@ import java.util.concurrent.TimeoutException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** What is still told to the store when something is closed. Worth a moment; what does not get there is left to its lease. */
+/**
+ * Waits a limited time for the final writes of a closing recipe. If a delete does not reach the store, the entry
+ * expires with its lease. Internal: not for applications.
+ */
 public final class CloseAwaiter {
 
     private static final Logger log = LoggerFactory.getLogger(CloseAwaiter.class);
-    private static final Duration MOMENT = Duration.ofSeconds(5);
+    private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
     private CloseAwaiter() {}
 
-    /** How a thread waits. */
-    public interface Waiting {
+    /** A strategy for blocking the calling thread. */
+    public interface WaitStrategy {
 
-        /** Waits for so long at most; whether it is done then. */
-        boolean await(CompletableFuture<?> told, long nanos) throws InterruptedException;
+        /** Waits at most the given time and returns whether the future is done. */
+        boolean await(CompletableFuture<?> future, long nanos) throws InterruptedException;
     }
 
-    /** Waits for five seconds at most, and never throws; an interrupt comes later. Whether it was told, and did not fail. */
-    public static boolean await(CompletableFuture<?> told) {
-        return await(told, CloseAwaiter::isDone);
+    /**
+     * Waits at most five seconds and returns whether the future completed normally. Never throws. An interrupt restarts
+     * the wait, and the interrupt flag is restored afterwards.
+     */
+    public static boolean await(CompletableFuture<?> future) {
+        return await(future, CloseAwaiter::block);
     }
 
-    /** The same for a thread that waits in a way of its own. */
-    public static boolean await(CompletableFuture<?> told, Waiting waiting) {
+    /** Waits like {@link #await(CompletableFuture)}, but with the given strategy. */
+    public static boolean await(CompletableFuture<?> future, WaitStrategy strategy) {
         boolean interrupted = false;
         try {
             while (true) {
                 try {
-                    return waiting.await(told, MOMENT.toNanos()) && !told.isCompletedExceptionally();
+                    return strategy.await(future, TIMEOUT.toNanos()) && !future.isCompletedExceptionally();
                 } catch (InterruptedException e) {
                     interrupted = true;
                 }
@@ -46,12 +52,12 @@ public final class CloseAwaiter {
         }
     }
 
-    private static boolean isDone(CompletableFuture<?> told, long nanos) throws InterruptedException {
+    private static boolean block(CompletableFuture<?> future, long nanos) throws InterruptedException {
         try {
-            Object unused = told.get(nanos, TimeUnit.NANOSECONDS);
+            Object unused = future.get(nanos, TimeUnit.NANOSECONDS);
         } catch (ExecutionException | TimeoutException e) {
-            log.debug("the store was not told, or did not say so", e);
+            log.debug("The store did not confirm a write during close", e);
         }
-        return told.isDone();
+        return future.isDone();
     }
 }

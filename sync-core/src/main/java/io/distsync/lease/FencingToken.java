@@ -4,14 +4,13 @@ import io.distsync.version.Version;
 import java.util.HexFormat;
 
 /**
- * Tells one grant from those before and after it: whoever is granted something later has a larger token. What is to be
- * protected remembers the largest one it has seen and refuses smaller ones; a topic does so by itself ({@link
- * io.distsync.CommitBuilder#fence}).
+ * A number that orders grants: a later grant has a larger token. A protected resource remembers the largest token that
+ * it has seen and rejects smaller tokens. Topics have this check built in ({@link io.distsync.CommitBuilder#fence}).
  *
- * <p>(Martin Kleppmann, "How to do distributed locking", 2016.)
+ * <p>See Martin Kleppmann, "How to do distributed locking", 2016.
  *
- * @param epoch of the history the grant was made in
- * @param revision of the change that asked for it
+ * @param epoch the epoch of the topic at the time of the grant
+ * @param revision the revision of the change that requested the grant
  */
 public record FencingToken(long epoch, long revision) implements Comparable<FencingToken> {
 
@@ -25,15 +24,15 @@ public record FencingToken(long epoch, long revision) implements Comparable<Fenc
         }
     }
 
-    /** The token of whoever wrote this version. */
+    /** Returns the token that corresponds to the version. */
     public static FencingToken of(Version version) {
         return new FencingToken(version.epoch(), version.revision());
     }
 
     /**
-     * Reads what {@link #toString()} gives.
+     * Parses the format of {@link #toString()}.
      *
-     * @throws IllegalArgumentException if it is something else
+     * @throws IllegalArgumentException if the text has another format
      */
     public static FencingToken parse(String text) {
         if (text.length() != 2 * DIGITS + 1 || text.charAt(DIGITS) != '-') {
@@ -45,7 +44,7 @@ public record FencingToken(long epoch, long revision) implements Comparable<Fenc
                 HexFormat.fromHexDigitsToLong(text, DIGITS + 1, text.length()));
     }
 
-    /** For {@link io.distsync.CommitBuilder#fence}. */
+    /** Returns the token as a version for {@link io.distsync.CommitBuilder#fence}. */
     public Version version() {
         return new Version(epoch, revision, 0);
     }
@@ -55,7 +54,7 @@ public record FencingToken(long epoch, long revision) implements Comparable<Fenc
         return version().compareTo(other.version());
     }
 
-    /** A text that is ordered as the tokens are; at most 33 characters, for a header or a column. */
+    /** Returns 33 characters that sort in token order, suitable for a header or a database column. */
     @Override
     public String toString() {
         return HEX.toHexDigits(epoch) + "-" + HEX.toHexDigits(revision);

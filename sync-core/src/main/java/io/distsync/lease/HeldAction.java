@@ -3,7 +3,7 @@ package io.distsync.lease;
 /**
  * Code that runs while a lock or a permit is held, and returns nothing.
  *
- * @param <H> what is held
+ * @param <H> the type of the lock grant or permit
  * @param <E> the checked exception that the code may throw; inferred for a lambda expression
  */
 @FunctionalInterface

@@ -3,8 +3,8 @@ package io.distsync.lease;
 /**
  * Code that runs while a lock or a permit is held, and returns a result.
  *
- * @param <H> what is held
- * @param <R> type of the result
+ * @param <H> the type of the lock grant or permit
+ * @param <R> the type of the result
  * @param <E> the checked exception that the code may throw; inferred for a lambda expression
  */
 @FunctionalInterface

@@ -3,32 +3,33 @@ package io.distsync.lease;
 import java.time.Duration;
 
 /**
- * Receives measurements of what is held on leases, such as locks, as they happen; what can be polled is in {@link HoldStatus}
- * instead. Methods are called on the threads that do the work, so they must be quick, must not block and must not throw.
- * Names are not told: there may be any number of them.
+ * Receives events of locks and semaphores for metrics. {@link HoldStatus} provides the values that can be polled.
+ *
+ * <p>The methods run on the threads that do the work, so they must be fast and must not block or throw. They do not
+ * receive lock names, because the number of names is unbounded.
  */
 public interface HoldMetrics {
 
-    /** Measures nothing. */
+    /** Ignores all events. */
     HoldMetrics NONE = new HoldMetrics() {};
 
-    /** What asking came to. */
+    /** The result of an attempt to acquire. */
     enum Outcome {
         GRANTED,
 
-        /** Others held it for as long as was to be waited. */
+        /** Other holders did not release before the wait timed out. */
         BUSY,
 
-        /** The store did not answer, or the recipe was closed. */
+        /** The store did not reply, or the recipe was closed. */
         FAILED
     }
 
-    /** Somebody has asked, and this is what came of it. Not called for those who gave up, or were interrupted. */
+    /** Records the result of an attempt to acquire. Cancelled and interrupted attempts are not recorded. */
     default void acquired(Outcome outcome, Duration waited) {}
 
-    /** What was granted is not held any more, given back or lost, and the store has been told if it can be. */
+    /** Records the duration of a released or lost grant, after the attempt to delete its entry from the store. */
     default void held(Duration elapsed) {}
 
-    /** It was lost before it was given back. */
+    /** Records that a grant was lost before its release. */
     default void lost(LossReason reason) {}
 }

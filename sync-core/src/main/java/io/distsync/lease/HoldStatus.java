@@ -5,10 +5,10 @@ import java.time.Instant;
 import java.util.List;
 
 /**
- * What this node has to do with one lock, or with whatever else is held on leases; what others hold or wait for is not in it.
+ * The holders and waiters of one lock or semaphore on this node. Other nodes are not included.
  *
- * @param grants what is held here, oldest first
- * @param waiting how many wait for it here, or have asked for it and have no answer yet
+ * @param grants the grants that this node holds, oldest first
+ * @param waiting the number of local requests that wait for their turn or for a reply from the store
  */
 public record HoldStatus(String name, List<Grant> grants, int waiting) {
 
@@ -17,10 +17,10 @@ public record HoldStatus(String name, List<Grant> grants, int waiting) {
     }
 
     /**
-     * What is held.
+     * A grant that this node holds.
      *
-     * @param remaining for how long it is valid if it is not renewed
-     * @param since when it was granted, by the clock that leases are judged by
+     * @param remaining how long the grant stays valid without a renewal
+     * @param since the time of the grant, according to the recipe's time source
      */
     public record Grant(FencingToken token, Duration remaining, Instant since) {}
 }

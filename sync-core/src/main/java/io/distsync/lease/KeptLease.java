@@ -7,20 +7,19 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A lease that a {@link LeaseKeeper} renews until it is lost or let go. It is valid as long as the store cannot have given
- * its entry away, judged by this process's monotonic clock from the moment before the last successful renewal was sent. Once
- * it is not valid, it never is again.
+ * A lease that a {@link LeaseKeeper} renews until it is lost or released. Its validity counts from the time before the
+ * last successful renewal was sent, on the monotonic clock of this process. An invalid lease never becomes valid again.
  */
 public final class KeptLease {
 
     /*
-     * Threads. The keeper's monitor guards everything that is not final; "validUntil" and "state" are volatile for those who
-     * only look.
+     * Threads. The keeper's monitor guards all mutable fields. "validUntil" and "state" are also volatile, so a
+     * validity check needs no lock.
      */
 
     private enum State {
-        KEPT,
-        LET_GO,
+        ACTIVE,
+        RELEASED,
         LOST
     }
 
@@ -30,14 +29,14 @@ public final class KeptLease {
     private final Lease lease;
     private final long lengthNanos;
     private final Consumer<LossReason> onLost;
-    private volatile State state = State.KEPT;
+    private volatile State state = State.ACTIVE;
     private volatile long validUntil;
     private @Nullable LossReason reason;
 
-    /** How often it was asked for since it was last renewed. */
+    /** The number of renewals sent since the last successful renewal. */
     private int asked;
 
-    /** When the keeper has to look at it next; the order of its queue. */
+    /** The time of the next renewal or of the expiry, whichever is earlier. */
     private long due;
 
     KeptLease(
@@ -46,7 +45,7 @@ public final class KeptLease {
             SyncMap<?> map,
             Lease lease,
             long lengthNanos,
-            long sent,
+            long sentNanos,
             Consumer<LossReason> onLost) {
         this.keeper = keeper;
         this.number = number;
@@ -54,46 +53,46 @@ public final class KeptLease {
         this.lease = lease;
         this.lengthNanos = lengthNanos;
         this.onLost = onLost;
-        this.validUntil = sent + lengthNanos;
+        this.validUntil = sentNanos + lengthNanos;
     }
 
-    /** Whether the entry certainly is this process's. Costs a look at the clock. */
+    /** Returns whether this process still holds the lease. Reads only the clock. */
     public boolean isValid() {
-        if (state != State.KEPT) {
+        if (state != State.ACTIVE) {
             return false;
         }
-        if (!isOver(keeper.now())) {
+        if (!isExpired(keeper.now())) {
             return true;
         }
-        return !keeper.expire(this); // or it was renewed while we looked
+        return !keeper.expire(this); // A concurrent renewal may have extended the lease.
     }
 
-    /** For how long it is valid without a further renewal; zero when it is not. */
+    /** Returns how long the lease stays valid without a renewal, or zero if it is not valid. */
     public Duration remaining() {
         return isValid() ? Duration.ofNanos(Math.max(0, validUntil - keeper.now())) : Duration.ZERO;
     }
 
     /**
-     * Ends the renewals; nothing is called any more.
+     * Stops the renewals. If the lease was valid, the loss callback never runs.
      *
-     * @return whether it was valid until now
+     * @return whether the lease was valid
      */
     public boolean letGo() {
         return isValid() && keeper.letGo(this);
     }
 
-    /** Ends the renewals and tells whoever holds it; false if it was not valid any more. */
-    public boolean lose(LossReason why) {
-        return keeper.lose(this, why);
+    /** Stops the renewals and calls the loss callback. Returns false if the lease had already ended. */
+    public boolean lose(LossReason cause) {
+        return keeper.lose(this, cause);
     }
 
-    // --- for the keeper, under its monitor --------------------------------------------------------------------------
+    // The keeper calls the remaining methods, and holds its monitor when it changes a field.
 
-    boolean isKept() {
-        return state == State.KEPT;
+    boolean isActive() {
+        return state == State.ACTIVE;
     }
 
-    boolean isOver(long now) {
+    boolean isExpired(long now) {
         return now - validUntil >= 0;
     }
 
@@ -101,32 +100,32 @@ public final class KeptLease {
         asked++;
     }
 
-    /** Whether it was asked for before, and there has been no answer. */
-    boolean isAskedAgain() {
+    /** Returns whether an earlier renewal failed or is still in flight. */
+    boolean isRetrying() {
         return asked > 1;
     }
 
-    /** A renewal that was sent then has succeeded. */
-    void renewed(long sent) {
+    /** Extends the validity after a successful renewal that was sent at the given time. */
+    void onRenewed(long sentNanos) {
         asked = 0;
-        if (sent + lengthNanos - validUntil > 0) {
-            validUntil = sent + lengthNanos;
+        if (sentNanos + lengthNanos - validUntil > 0) {
+            validUntil = sentNanos + lengthNanos;
         }
     }
 
-    void letGoNow() {
-        state = State.LET_GO;
+    void markReleased() {
+        state = State.RELEASED;
     }
 
-    void loseNow(LossReason why) {
-        reason = why;
+    void markLost(LossReason cause) {
+        reason = cause;
         state = State.LOST;
     }
 
-    void tell() {
-        LossReason why = reason;
-        if (why != null) {
-            onLost.accept(why);
+    void notifyLoss() {
+        LossReason cause = reason;
+        if (cause != null) {
+            onLost.accept(cause);
         }
     }
 
@@ -146,7 +145,7 @@ public final class KeptLease {
         return validUntil;
     }
 
-    /** The order of the keeper's queue. */
+    /** Orders leases by due time, and then by creation. */
     int compareDue(KeptLease other) {
         return due == other.due ? Long.compare(number, other.number) : Long.signum(due - other.due);
     }

@@ -23,21 +23,21 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Renews leases of one service, and tells when one is lost. Leases that are due at about the same time are renewed together,
- * those of several topics in one call.
+ * Renews the leases of one recipe according to their schedule and reports losses. Leases that are due at about the same
+ * time share one call to the store, even across topics. A lost lease is never renewed again, even if the store still
+ * has its entry.
  *
- * <p>A lease is renewed when a third of it has passed, and then after each further sixth until an answer has come. Its time
- * counts from the moment before the request was sent, less one per cent for clocks of another pace: so it ends here before
- * it ends in the store. What was lost once is never renewed again, whatever the store still has of it.
+ * <p>Recipes use the keeper through {@link LeasedEntry}. Internal: not for applications.
  */
 public final class LeaseKeeper implements AutoCloseable {
 
     /*
-     * Threads. The scheduler looks for what is due; answers come on threads of the service. The monitor guards the queue and
-     * the leases in it; neither the store nor a callback is called under it. Callbacks run on whichever thread found out.
+     * Threads. The scheduler sends the renewals, and replies arrive on threads of the service. The monitor guards the
+     * queue and its leases, and is never held during a call to the store or a callback. A loss callback runs on the
+     * thread that detects the loss.
      */
 
-    /** A shorter lease would be lost to any pause of its process. */
+    /** The minimum lease. A shorter lease would not survive ordinary pauses of the process. */
     public static final Duration SHORTEST_LEASE = Duration.ofMillis(100);
 
     private static final Logger log = LoggerFactory.getLogger(LeaseKeeper.class);
@@ -45,8 +45,8 @@ public final class LeaseKeeper implements AutoCloseable {
     /** One per cent: more than clocks differ, less than anybody misses. */
     private static final int MARGIN = 100;
 
-    /** As many are renewed in one call, and all that are of one topic. */
-    private static final int TOGETHER = 256;
+    /** The maximum number of leases in a call that spans topics. The leases of one topic are never split. */
+    private static final int MAX_LEASES_PER_CALL = 256;
 
     /** What is due within this part of its length is renewed together with what is due now. */
     private static final int SLACK = 24;
@@ -54,172 +54,173 @@ public final class LeaseKeeper implements AutoCloseable {
     private final TimeSource time;
     private final Scheduler scheduler;
     private final TreeSet<KeptLease> queue = new TreeSet<>(KeptLease::compareDue);
-    private long numbers;
-    private long alarms;
-    private Scheduler.@Nullable Cancellable alarm;
-    private long alarmAt;
+    private long leaseCount;
+    private long timerCount;
+    private Scheduler.@Nullable Cancellable timer;
+    private long timerDeadline;
     private boolean closed;
 
-    /** @param scheduler stays the caller's to close */
+    /** @param scheduler runs the renewals; the caller closes it */
     public LeaseKeeper(TimeSource time, Scheduler scheduler) {
         this.time = time;
         this.scheduler = scheduler;
     }
 
     /**
-     * The lease, if it can be that of something held.
+     * Validates and returns the length of a lease.
      *
-     * @param what it is, for the message
-     * @throws IllegalArgumentException if it is shorter than {@link #SHORTEST_LEASE} or longer than {@link Limits#MAX_LEASE}
+     * @param setting the name of the setting, for the exception message
+     * @throws IllegalArgumentException if the lease is shorter than {@link #SHORTEST_LEASE} or longer than {@link
+     *     Limits#MAX_LEASE}
      */
-    public static Duration checkLease(String what, Duration lease) {
+    public static Duration checkLease(String setting, Duration lease) {
         if (lease.compareTo(SHORTEST_LEASE) < 0 || lease.compareTo(Limits.MAX_LEASE) > 0) {
-            throw new IllegalArgumentException(what + " must be from " + Text.of(SHORTEST_LEASE) + " to "
+            throw new IllegalArgumentException(setting + " must be from " + Text.of(SHORTEST_LEASE) + " to "
                     + Text.of(Limits.MAX_LEASE) + ", but is " + Text.of(lease));
         }
         return lease;
     }
 
     /**
-     * Renews a lease from now on.
+     * Starts renewing a lease.
      *
-     * @param map of the lease's topic
-     * @param ttl its time to live in the store
-     * @param sent {@link TimeSource#nanos()} before the request was sent that granted the lease
-     * @param onLost called at most once, by the thread that finds out, so it must be quick; not after {@link
-     *     KeptLease#letGo()}
+     * @param map the map of the lease's topic
+     * @param ttl the time to live in the store
+     * @param sentNanos the value of {@link TimeSource#nanos()} before the commit that created the lease was sent
+     * @param onLost runs at most once, on the thread that detects the loss, and must not block
      */
-    public KeptLease keep(SyncMap<?> map, Lease lease, Duration ttl, long sent, Consumer<LossReason> onLost) {
+    public KeptLease keep(SyncMap<?> map, Lease lease, Duration ttl, long sentNanos, Consumer<LossReason> onLost) {
         long length = Duration.ofMillis(Limits.checkLease(ttl)).toNanos();
         synchronized (this) {
-            KeptLease kept = new KeptLease(this, numbers++, map, lease, length - length / MARGIN, sent, onLost);
+            KeptLease kept = new KeptLease(this, leaseCount++, map, lease, length - length / MARGIN, sentNanos, onLost);
             if (!closed) {
-                kept.setDue(sent + length / 3);
+                kept.setDue(sentNanos + length / 3);
                 queue.add(kept);
-                arm();
+                updateTimer();
             }
             return kept;
         }
     }
 
-    /** Ends all renewals; nothing is called any more, and each lease is valid until its time is over. */
+    /** Stops all renewals. Each lease stays valid until it expires. */
     @Override
     public synchronized void close() {
         closed = true;
         queue.clear();
-        arm();
+        updateTimer();
     }
 
     long now() {
         return time.nanos();
     }
 
-    /** Notes that the time of a lease is over; false if it is not. */
+    /** Marks the lease as lost if it has expired, and returns whether it has expired. */
     boolean expire(KeptLease kept) {
         synchronized (this) {
-            if (!kept.isOver(now())) {
+            if (!kept.isExpired(now())) {
                 return false;
             }
-            if (!kept.isKept()) {
+            if (!kept.isActive()) {
                 return true;
             }
             drop(kept, LossReason.EXPIRED);
         }
-        tell(kept);
+        notifyLoss(kept);
         return true;
     }
 
-    boolean lose(KeptLease kept, LossReason why) {
+    boolean lose(KeptLease kept, LossReason cause) {
         synchronized (this) {
-            if (!kept.isKept()) {
+            if (!kept.isActive()) {
                 return false;
             }
-            drop(kept, kept.isOver(now()) ? LossReason.EXPIRED : why);
+            drop(kept, kept.isExpired(now()) ? LossReason.EXPIRED : cause);
         }
-        tell(kept);
+        notifyLoss(kept);
         return true;
     }
 
     synchronized boolean letGo(KeptLease kept) {
-        if (!kept.isKept()) {
+        if (!kept.isActive()) {
             return false;
         }
         queue.remove(kept);
-        kept.letGoNow();
+        kept.markReleased();
         return true;
     }
 
-    private void drop(KeptLease kept, LossReason why) {
+    private void drop(KeptLease kept, LossReason cause) {
         queue.remove(kept);
-        kept.loseNow(why);
+        kept.markLost(cause);
     }
 
     // --- renewals ---------------------------------------------------------------------------------------------------
 
-    private void arm() {
+    private void updateTimer() {
         if (queue.isEmpty()) {
-            if (alarm != null) {
-                alarm.cancel();
-                alarm = null;
+            if (timer != null) {
+                timer.cancel();
+                timer = null;
             }
             return;
         }
         long at = queue.first().due();
-        if (alarm == null || at - alarmAt < 0) {
-            if (alarm != null) {
-                alarm.cancel();
+        if (timer == null || at - timerDeadline < 0) {
+            if (timer != null) {
+                timer.cancel();
             }
-            alarmAt = at;
-            alarms++;
-            long number = alarms;
-            alarm = scheduler.schedule(() -> look(number), Duration.ofNanos(Math.max(0, at - now())));
+            timerDeadline = at;
+            timerCount++;
+            long number = timerCount;
+            timer = scheduler.schedule(() -> renewDueLeases(number), Duration.ofNanos(Math.max(0, at - now())));
         }
     }
 
-    private void look(long number) {
+    private void renewDueLeases(long number) {
         List<KeptLease> due = new ArrayList<>();
         List<KeptLease> lost = new ArrayList<>();
-        long sent = now();
+        long sentNanos = now();
         synchronized (this) {
-            if (number != alarms) {
-                return; // an earlier one was set in the meantime
+            if (number != timerCount) {
+                return; // A timer with an earlier deadline has replaced this timer.
             }
-            alarm = null;
-            while (!queue.isEmpty() && queue.first().isDue(sent + queue.first().lengthNanos() / SLACK)) {
+            timer = null;
+            while (!queue.isEmpty()
+                    && queue.first().isDue(sentNanos + queue.first().lengthNanos() / SLACK)) {
                 KeptLease kept = queue.pollFirst();
-                if (kept.isOver(sent)) {
-                    kept.loseNow(LossReason.EXPIRED);
+                if (kept.isExpired(sentNanos)) {
+                    kept.markLost(LossReason.EXPIRED);
                     lost.add(kept);
                 } else {
                     due.add(kept);
                 }
             }
             for (KeptLease kept : due) {
-                long again = sent + kept.lengthNanos() / 6;
+                long again = sentNanos + kept.lengthNanos() / 6;
                 kept.asked();
                 kept.setDue(again - kept.validUntil() < 0 ? again : kept.validUntil());
                 queue.add(kept);
             }
-            arm();
+            updateTimer();
         }
-        together(due).forEach(some -> renew(some, sent));
-        lost.forEach(LeaseKeeper::tell);
+        groupIntoCalls(due).forEach(leases -> renew(leases, sentNanos));
+        lost.forEach(LeaseKeeper::notifyLoss);
     }
 
-    /** In how many calls they are renewed: what was asked in vain must not cost others their leases, and goes by its topic. */
-    private static List<List<KeptLease>> together(List<KeptLease> due) {
+    /** Groups leases into calls. Retries get one call for each topic, so a failing topic cannot delay other topics. */
+    private static List<List<KeptLease>> groupIntoCalls(List<KeptLease> due) {
         List<List<KeptLease>> calls = new ArrayList<>();
-        List<KeptLease> open = new ArrayList<>();
+        List<KeptLease> sharedCall = new ArrayList<>();
         for (List<KeptLease> ofTopic : byTopic(due)) {
-            if (ofTopic.stream().anyMatch(KeptLease::isAskedAgain)) {
+            if (ofTopic.stream().anyMatch(KeptLease::isRetrying)) {
                 calls.add(ofTopic);
                 continue;
             }
-            if (open.isEmpty() || open.size() + ofTopic.size() > TOGETHER) {
-                open = new ArrayList<>();
-                calls.add(open);
+            if (sharedCall.isEmpty() || sharedCall.size() + ofTopic.size() > MAX_LEASES_PER_CALL) {
+                sharedCall = new ArrayList<>();
+                calls.add(sharedCall);
             }
-            open.addAll(ofTopic);
+            sharedCall.addAll(ofTopic);
         }
         return calls;
     }
@@ -231,84 +232,78 @@ public final class LeaseKeeper implements AutoCloseable {
         return byTopic.values();
     }
 
-    private void renew(List<KeptLease> some, long sent) {
+    private void renew(List<KeptLease> leases, long sentNanos) {
         try {
-            var unused = some.get(0)
+            var unused = leases.get(0)
                     .map()
-                    .keepAliveAsync(some.stream().map(KeptLease::lease).toList())
+                    .keepAliveAsync(leases.stream().map(KeptLease::lease).toList())
                     .whenComplete((gone, failure) -> {
                         if (failure == null) {
-                            renewed(some, Set.copyOf(gone), sent);
+                            onRenewed(leases, Set.copyOf(gone), sentNanos);
                         } else {
-                            failed(some, failure);
+                            onRenewalFailed(leases, failure);
                         }
                     });
         } catch (RuntimeException e) {
-            failed(some, e);
+            onRenewalFailed(leases, e);
         }
     }
 
-    /** If it was about several topics, each is asked for by itself: something may be wrong with one of them only. */
-    private void failed(List<KeptLease> some, Throwable failure) {
-        log.debug("{} leases could not be renewed", some.size(), failure);
-        Collection<List<KeptLease>> topics = byTopic(some);
+    /** Retries a call that spanned topics separately for each topic, because only one topic may be failing. */
+    private void onRenewalFailed(List<KeptLease> leases, Throwable failure) {
+        log.debug("Failed to renew {} leases", leases.size(), failure);
+        Collection<List<KeptLease>> topics = byTopic(leases);
         if (topics.size() > 1) {
-            long sent = now();
-            topics.forEach(ofTopic -> renew(ofTopic, sent));
+            long sentNanos = now();
+            topics.forEach(ofTopic -> renew(ofTopic, sentNanos));
         }
     }
 
-    private static void tell(KeptLease lost) {
+    private static void notifyLoss(KeptLease lost) {
         try {
-            lost.tell();
+            lost.notifyLoss();
         } catch (RuntimeException e) {
-            LogEvent.LEASE_LOSS_UNTOLD.on(log).setCause(e).log("the loss of a lease could not be told");
+            LogEvent.LEASE_LOSS_UNTOLD.on(log).setCause(e).log("The callback for a lost lease failed");
         }
     }
 
-    /**
-     * Renews a lease now.
-     *
-     * @param executor for the answer, see {@link SyncMap#keepAliveAsync(Collection, Executor)}; {@code null} for threads
-     *     of the service
-     * @return completes with whether it is valid; fails if the store did not answer, as {@link SyncMap#keepAliveAsync} does
-     */
+    /** Implements {@link LeasedEntry#renewNow}. */
     public CompletableFuture<Boolean> renew(KeptLease kept, @Nullable Executor executor) {
-        long sent = now();
+        long sentNanos = now();
         List<Lease> asked = List.of(kept.lease());
         CompletableFuture<List<Lease>> answer =
                 executor == null ? kept.map().keepAliveAsync(asked) : kept.map().keepAliveAsync(asked, executor);
         return answer.thenApply(gone -> {
-            renewed(List.of(kept), Set.copyOf(gone), sent);
+            onRenewed(List.of(kept), Set.copyOf(gone), sentNanos);
             return kept.isValid();
         });
     }
 
-    private void renewed(List<KeptLease> asked, Set<Lease> gone, long sent) {
+    private void onRenewed(List<KeptLease> asked, Set<Lease> gone, long sentNanos) {
         List<KeptLease> lost = new ArrayList<>();
         synchronized (this) {
             long now = now();
             for (KeptLease kept : asked) {
-                if (!kept.isKept()) {
+                if (!kept.isActive()) {
                     continue;
                 }
-                if (kept.isOver(now)) {
-                    drop(kept, LossReason.EXPIRED); // too late: somebody may have been told already that it is over
+                if (kept.isExpired(now)) {
+                    drop(kept, LossReason.EXPIRED); // The holder may already have seen the expiry.
                     lost.add(kept);
                 } else if (gone.contains(kept.lease())) {
                     drop(kept, LossReason.GONE);
                     lost.add(kept);
                 } else {
                     queue.remove(kept);
-                    kept.renewed(sent);
+                    kept.onRenewed(sentNanos);
                     kept.setDue(kept.validUntil() - kept.lengthNanos() * 2 / 3);
                     if (!closed) {
                         queue.add(kept);
                     }
                 }
             }
-            arm();
+            updateTimer();
         }
-        lost.forEach(LeaseKeeper::tell);
+        lost.forEach(LeaseKeeper::notifyLoss);
     }
 }

@@ -1,14 +1,14 @@
 package io.distsync.lease;
 
-/** Why something that was held on a lease is not held any more. */
+/** The reason why a holder lost its lease. */
 public enum LossReason {
 
-    /** It was not renewed in time, by the clock of this process; the store may grant it to somebody else from now on. */
+    /** The lease was not renewed in time, by the clock of this process. The store may admit another holder. */
     EXPIRED,
 
-    /** The store does not have it any more: it expired or was deleted there, or the store lost it. */
+    /** The store no longer has the entry: it expired, it was deleted, or the store lost data. */
     GONE,
 
-    /** It was held for as long as was asked for at most. */
+    /** The configured maximum hold time has elapsed. */
     MAXIMUM_HOLD
 }

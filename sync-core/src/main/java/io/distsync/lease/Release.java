@@ -1,14 +1,14 @@
 package io.distsync.lease;
 
-/** What giving back something held came to. */
+/** The result of releasing a lock or a permit. */
 public enum Release {
 
     /**
-     * It was held until now, and is free with the last of its grants, or when its lease is over if the store cannot be
-     * reached. Nobody else had it in the meantime.
+     * The caller held the lock or permit without interruption. It becomes free when its last grant is released or, if
+     * the store is unreachable, when its lease expires.
      */
     RELEASED,
 
-    /** It was lost before, or given back already. Somebody else may have had it in the meantime. */
+    /** The grant was already lost or released. Another holder may have acquired the lock or permit since then. */
     ALREADY_LOST
 }

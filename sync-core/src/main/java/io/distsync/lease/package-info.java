@@ -1,4 +1,4 @@
-/** Leases that are kept alive: what locks, semaphores, elections and registrations have in common. */
+/** Leased entries and their renewal, shared by locks, semaphores, elections, registrations and leased counters. */
 @NullMarked
 package io.distsync.lease;
 

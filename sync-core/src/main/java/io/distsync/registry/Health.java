@@ -1,14 +1,14 @@
 package io.distsync.registry;
 
 /**
- * What the health checks of an instance have shown.
+ * The health of an instance, derived from its checks.
  *
- * @param up the verdict
- * @param against how many checks in a row have contradicted it
+ * @param up whether the instance counts as healthy
+ * @param contradictions the number of consecutive checks that contradicted {@code up}
  */
-record Health(boolean up, int against) {
+record Health(boolean up, int contradictions) {
 
-    /** Nothing is known yet: one success is enough. */
+    /** Returns the initial state: down, but one successful check is enough to mark the instance up. */
     static Health unknown(HealthCheckOptions options) {
         return new Health(false, options.healthyThreshold() - 1);
     }
@@ -18,6 +18,6 @@ record Health(boolean up, int against) {
             return new Health(up, 0);
         }
         int needed = up ? options.unhealthyThreshold() : options.healthyThreshold();
-        return against + 1 >= needed ? new Health(success, 0) : new Health(up, against + 1);
+        return contradictions + 1 >= needed ? new Health(success, 0) : new Health(up, contradictions + 1);
     }
 }

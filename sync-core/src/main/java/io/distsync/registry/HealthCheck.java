@@ -4,33 +4,35 @@ import java.time.Duration;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Finds out whether an instance can serve. Called by the node that registers it, one call at a time, on a thread made for it:
- * it may block, and the next check waits until it has returned.
+ * Checks whether an instance can serve requests. The registering node runs the check on a callback thread. A check may
+ * block; the next check starts only after it has returned.
  */
 @FunctionalInterface
 public interface HealthCheck {
 
     /**
-     * Checks once.
+     * Runs one check.
      *
-     * @param timeout after this time the check counts as failed, whatever becomes of it; should be heeded all the same
-     * @return completes if the instance can serve, and fails with the reason if it cannot; throwing means the same
+     * @param timeout the time after which the check counts as failed; the implementation should stop by then
+     * @return a stage that completes if the instance is healthy and fails otherwise. A thrown exception also counts as
+     *     a failure
      */
     CompletionStage<?> check(ServiceInstance instance, Duration timeout) throws Exception;
 
-    /** Whether the port takes TCP connections. */
+    /** Returns a check that succeeds if the port accepts a TCP connection. */
     static HealthCheck tcp() {
         return new TcpHealthCheck();
     }
 
     /**
-     * Whether a GET for this path is answered with a status of 2xx. Redirects are not followed, proxies not used, and the
-     * body is not read. HTTPS if the instance is {@link ServiceInstance#secure()}, with the trust of this JVM.
+     * Returns a check that succeeds if a GET request for the path returns a 2xx status. The check follows no redirects,
+     * uses no proxy and does not read the body. For a {@linkplain ServiceInstance#secure() secure} instance, it uses
+     * HTTPS with the JVM's trust store.
      *
-     * <p>The host has to be one that a URI may have: registering fails if it has an underscore, for example.
+     * <p>The host must be valid in a URI. For example, registration fails if the host contains an underscore.
      *
-     * @param path begins with a slash; may have a query
-     * @throws IllegalArgumentException if it does not, or is no path
+     * @param path a path that starts with a slash, optionally with a query
+     * @throws IllegalArgumentException if the path is malformed or does not start with a slash
      */
     static HealthCheck http(String path) {
         return new HttpHealthCheck(path);

@@ -3,12 +3,12 @@ package io.distsync.registry;
 import io.distsync.log.Text;
 import java.time.Duration;
 
-/** How often an instance is checked, and what follows from it. Immutable; the {@code with} methods return copies. */
+/** The timing and thresholds of a health check. Immutable; the {@code with} methods return copies. */
 public final class HealthCheckOptions {
 
     private static final Duration SHORTEST = Duration.ofMillis(10);
     private static final Duration LONGEST = Duration.ofDays(1);
-    private static final int MOST = 1_000;
+    private static final int MAX_THRESHOLD = 1_000;
     private static final HealthCheckOptions DEFAULTS =
             new HealthCheckOptions(Duration.ofSeconds(10), Duration.ofSeconds(2), 2, 3);
 
@@ -24,33 +24,38 @@ public final class HealthCheckOptions {
         this.unhealthyThreshold = unhealthyThreshold;
     }
 
-    /** A check each 10 seconds with a timeout of 2; down after 3 failures in a row, up again after 2 successes. */
+    /**
+     * Returns options with an interval of 10 seconds and a timeout of 2 seconds. An instance is marked down after 3
+     * consecutive failures, and up after 2 consecutive successes.
+     */
     public static HealthCheckOptions defaults() {
         return DEFAULTS;
     }
 
     /**
-     * The time between the end of one check and the beginning of the next.
+     * Returns a copy with the given time between the end of one check and the start of the next.
      *
-     * @throws IllegalArgumentException if it is shorter than 10 ms or longer than a day
+     * @throws IllegalArgumentException if the interval is shorter than 10 ms or longer than a day
      */
     public HealthCheckOptions withInterval(Duration value) {
         return new HealthCheckOptions(inRange("interval", value), timeout, healthyThreshold, unhealthyThreshold);
     }
 
     /**
-     * After this time a check counts as failed.
+     * Returns a copy with the given time after which a check counts as failed.
      *
-     * @throws IllegalArgumentException if it is shorter than 10 ms or longer than a day
+     * @throws IllegalArgumentException if the timeout is shorter than 10 ms or longer than a day
      */
     public HealthCheckOptions withTimeout(Duration value) {
         return new HealthCheckOptions(interval, inRange("timeout", value), healthyThreshold, unhealthyThreshold);
     }
 
     /**
-     * How many checks in a row turn an instance: successes one that is down, failures one that is up.
+     * Returns a copy with the given thresholds.
      *
-     * @throws IllegalArgumentException if one of them is not from 1 to 1,000
+     * @param healthy the number of consecutive successes that mark an instance up
+     * @param unhealthy the number of consecutive failures that mark an instance down
+     * @throws IllegalArgumentException if a threshold is not from 1 to 1,000
      */
     public HealthCheckOptions withThresholds(int healthy, int unhealthy) {
         return new HealthCheckOptions(interval, timeout, inRange("healthy", healthy), inRange("unhealthy", unhealthy));
@@ -72,18 +77,18 @@ public final class HealthCheckOptions {
         return unhealthyThreshold;
     }
 
-    private static Duration inRange(String what, Duration value) {
+    private static Duration inRange(String property, Duration value) {
         if (value.compareTo(SHORTEST) < 0 || value.compareTo(LONGEST) > 0) {
-            throw new IllegalArgumentException("the " + what + " of a health check must be from " + Text.of(SHORTEST)
-                    + " to " + Text.of(LONGEST) + ", but is " + Text.of(value));
+            throw new IllegalArgumentException("the " + property + " of a health check must be from "
+                    + Text.of(SHORTEST) + " to " + Text.of(LONGEST) + ", but is " + Text.of(value));
         }
         return value;
     }
 
-    private static int inRange(String what, int value) {
-        if (value < 1 || value > MOST) {
-            throw new IllegalArgumentException(
-                    "the " + what + " threshold of a health check must be from 1 to " + MOST + ", but is " + value);
+    private static int inRange(String property, int value) {
+        if (value < 1 || value > MAX_THRESHOLD) {
+            throw new IllegalArgumentException("the " + property + " threshold of a health check must be from 1 to "
+                    + MAX_THRESHOLD + ", but is " + value);
         }
         return value;
     }

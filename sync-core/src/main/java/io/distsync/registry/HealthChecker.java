@@ -12,13 +12,13 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Checks one instance again and again, and tells when the verdict turns. */
+/** Checks one instance periodically and reports each change of its health. */
 final class HealthChecker implements AutoCloseable {
 
     /*
-     * Threads. The check itself runs on a thread for callbacks; its answer comes on any thread, or its timeout on the
-     * scheduler's, whichever is first. The next check is begun when there is an answer and the call has returned, so there is
-     * one at a time, and "health" and "failing" have one writer. The monitor guards the timer.
+     * Threads. The check runs on a callback thread. Its result arrives on any thread, unless the scheduler times it out
+     * first. The next check is scheduled only after the result has arrived and the call has returned, so "health" and
+     * "failing" have one writer at a time. The monitor guards the timer.
      */
 
     private static final Logger log = LoggerFactory.getLogger(HealthChecker.class);
@@ -26,7 +26,7 @@ final class HealthChecker implements AutoCloseable {
     private final HealthCheck check;
     private final HealthCheckOptions options;
     private final Supplier<ServiceInstance> instance;
-    private final Consumer<Boolean> onVerdict;
+    private final Consumer<Boolean> onHealthChange;
     private final Scheduler scheduler;
     private final Callbacks callbacks;
     private Health health;
@@ -38,81 +38,81 @@ final class HealthChecker implements AutoCloseable {
             HealthCheck check,
             HealthCheckOptions options,
             Supplier<ServiceInstance> instance,
-            Consumer<Boolean> onVerdict,
+            Consumer<Boolean> onHealthChange,
             Scheduler scheduler,
             Callbacks callbacks) {
         this.check = check;
         this.options = options;
         this.instance = instance;
-        this.onVerdict = onVerdict;
+        this.onHealthChange = onHealthChange;
         this.scheduler = scheduler;
         this.callbacks = callbacks;
         this.health = Health.unknown(options);
     }
 
-    /** Begins a check. */
-    void begin() {
-        CompletableFuture<@Nullable Void> answer = new CompletableFuture<>();
+    /** Starts a check, which schedules the next check when it ends. */
+    void start() {
+        CompletableFuture<@Nullable Void> result = new CompletableFuture<>();
         CompletableFuture<@Nullable Void> returned = new CompletableFuture<>();
-        Scheduler.Cancellable alarm;
+        Scheduler.Cancellable timeoutTimer;
         synchronized (this) {
             if (closed) {
                 return;
             }
-            alarm = scheduler.schedule(
-                    () -> answer.completeExceptionally(
-                            new TimeoutException("no answer within " + Text.of(options.timeout()))),
+            timeoutTimer = scheduler.schedule(
+                    () -> result.completeExceptionally(
+                            new TimeoutException("no response within " + Text.of(options.timeout()))),
                     options.timeout());
-            timer = alarm;
+            timer = timeoutTimer;
         }
-        callbacks.run(() -> call(answer, returned));
-        CompletableFuture<Void> judged = answer.handle((none, failure) -> {
-            alarm.cancel();
-            judge(failure);
+        callbacks.run(() -> call(result, returned));
+        CompletableFuture<Void> recorded = result.handle((none, failure) -> {
+            timeoutTimer.cancel();
+            recordResult(failure);
             return null;
         });
-        var unused = CompletableFuture.allOf(judged, returned).thenRun(this::beginLater);
+        var unused = CompletableFuture.allOf(recorded, returned).thenRun(this::scheduleNext);
     }
 
-    private void call(CompletableFuture<@Nullable Void> answer, CompletableFuture<@Nullable Void> returned) {
+    private void call(CompletableFuture<@Nullable Void> result, CompletableFuture<@Nullable Void> returned) {
         try {
             var unused = check.check(instance.get(), options.timeout()).whenComplete((any, failure) -> {
                 if (failure == null) {
-                    answer.complete(null);
+                    result.complete(null);
                 } else {
-                    answer.completeExceptionally(failure);
+                    result.completeExceptionally(failure);
                 }
             });
         } catch (Exception e) {
-            answer.completeExceptionally(e);
+            result.completeExceptionally(e);
         } finally {
             returned.complete(null);
         }
     }
 
-    private void judge(@Nullable Throwable failure) {
+    private void recordResult(@Nullable Throwable failure) {
         Health before = health;
         health = before.after(failure == null, options);
         if (failure != null) {
             (failing ? log.atDebug() : LogEvent.REGISTRY_CHECK_FAILED.on(log))
                     .setCause(failure)
                     .log(
-                            "instance '{}' failed a health check",
+                            "Instance '{}' failed a health check",
                             Text.printable(instance.get().id()));
         }
         failing = failure != null;
         if (health.up() != before.up()) {
-            onVerdict.accept(health.up());
+            onHealthChange.accept(health.up());
         }
     }
 
-    private synchronized void beginLater() {
+    private synchronized void scheduleNext() {
         if (!closed) {
-            timer = scheduler.schedule(this::begin, options.interval());
+            timer = scheduler.schedule(this::start, options.interval());
         }
     }
 
-    /** Begins no more checks; the answer to one under way may still be told. */
+    /** Stops scheduling checks. A running check may still report its result. */
     @Override
     public synchronized void close() {
         closed = true;

@@ -16,8 +16,8 @@ import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Asks by HTTP/1.1. The client's own thread is the JDK's, and ends when this object is not used any more; those that work for it
- * end when they had nothing to do for a second.
+ * A health check over HTTP/1.1. The JDK ends the client's selector thread when this object becomes unreachable. The
+ * worker threads end after one idle second.
  */
 final class HttpHealthCheck implements HealthCheck {
 
@@ -36,7 +36,7 @@ final class HttpHealthCheck implements HealthCheck {
         if (!path.startsWith("/")) {
             throw new IllegalArgumentException("the path of a health check must begin with a slash: '" + path + "'");
         }
-        URI.create("http://localhost" + path); // or it is no path
+        URI.create("http://localhost" + path); // Rejects a malformed path.
         this.path = path;
     }
 
@@ -56,13 +56,13 @@ final class HttpHealthCheck implements HealthCheck {
         HttpRequest request =
                 HttpRequest.newBuilder(target(instance)).timeout(timeout).build();
         return client.sendAsync(request, HttpResponse.BodyHandlers.ofInputStream())
-                .thenCompose(HttpHealthCheck::judge);
+                .thenCompose(HttpHealthCheck::checkStatus);
     }
 
     /**
-     * What is asked.
+     * Returns the URI to request.
      *
-     * @throws IllegalArgumentException if the host is none that a URI may have
+     * @throws IllegalArgumentException if the host is not valid in a URI
      */
     URI target(ServiceInstance instance) {
         String host = instance.host();
@@ -76,21 +76,21 @@ final class HttpHealthCheck implements HealthCheck {
                 return uri;
             }
         } catch (URISyntaxException e) {
-            throw new IllegalArgumentException("not to be checked by HTTP: '" + target + "'", e);
+            throw new IllegalArgumentException("the URI of an HTTP health check is malformed: '" + target + "'", e);
         }
         throw new IllegalArgumentException(
-                "the host of an instance that is checked by HTTP must be one of a URI, but is '" + host + "'");
+                "an HTTP health check needs a host that is valid in a URI, but the host is '" + host + "'");
     }
 
-    private static CompletionStage<?> judge(HttpResponse<InputStream> response) {
+    private static CompletionStage<?> checkStatus(HttpResponse<InputStream> response) {
         try {
-            response.body().close(); // without reading it, however long it is
+            response.body().close(); // The body may be arbitrarily long, so it is not read.
         } catch (IOException e) {
             return CompletableFuture.failedFuture(e);
         }
         return response.statusCode() / 100 == SUCCESS
                 ? CompletableFuture.completedFuture(null)
                 : CompletableFuture.failedFuture(
-                        new IOException(response.uri() + " answered with status " + response.statusCode()));
+                        new IOException(response.uri() + " responded with status " + response.statusCode()));
     }
 }

@@ -3,29 +3,29 @@ package io.distsync.registry;
 import java.util.Objects;
 import java.util.function.Predicate;
 
-/** Filters for {@link ServiceSnapshot#matching}; combined by {@link Predicate#and}. */
+/** Filters for {@link ServiceSnapshot#matching}. Combine them with {@link Predicate#and}. */
 public final class InstanceFilters {
 
     private InstanceFilters() {}
 
-    /** Is {@link InstanceStatus#UP} and has a weight. */
+    /** Matches instances that are {@link InstanceStatus#UP} and have a positive weight. */
     public static Predicate<ServiceInstance> available() {
         return instance -> instance.status() == InstanceStatus.UP && instance.weight() > 0;
     }
 
-    /** Belongs to the pool. */
+    /** Matches instances in the pool. */
     public static Predicate<ServiceInstance> pool(String pool) {
         Objects.requireNonNull(pool, "pool");
         return instance -> instance.pool().equals(pool);
     }
 
-    /** Runs in the zone. */
+    /** Matches instances in the zone. */
     public static Predicate<ServiceInstance> zone(String zone) {
         Objects.requireNonNull(zone, "zone");
         return instance -> instance.zone().equals(zone);
     }
 
-    /** Has this value under this key of its metadata. */
+    /** Matches instances whose metadata maps the key to the value. */
     public static Predicate<ServiceInstance> metadata(String key, String value) {
         Objects.requireNonNull(key, "key");
         Objects.requireNonNull(value, "value");

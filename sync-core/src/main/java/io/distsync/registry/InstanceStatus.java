@@ -1,14 +1,14 @@
 package io.distsync.registry;
 
-/** Whether an instance takes calls. */
+/** Whether an instance accepts calls. */
 public enum InstanceStatus {
 
-    /** It does. */
+    /** The instance accepts calls. */
     UP,
 
-    /** It finishes what it has begun, and is not to be given anything new. */
+    /** The instance finishes its current calls and should receive no new calls. */
     DRAINING,
 
-    /** It is there, but says of itself, or a health check says of it, that it cannot serve. */
+    /** The instance is registered but cannot serve calls, according to itself or to its health check. */
     DOWN
 }

@@ -56,7 +56,7 @@ final class Registrant {
     private final AtomicReference<ServiceInstance> wanted;
 
     private final List<Watcher<RegistrationStatus>> watchers = new CopyOnWriteArrayList<>();
-    private final CompletableFuture<Void> over = new CompletableFuture<>();
+    private final CompletableFuture<Void> whenEnded = new CompletableFuture<>();
 
     private volatile RegistrationState state = RegistrationState.NEW;
 
@@ -80,7 +80,7 @@ final class Registrant {
 
     private Scheduler.@Nullable Cancellable timer;
 
-    private final Askers askers = new Askers();
+    private final PendingCallers askers = new PendingCallers();
 
     Registrant(SyncRegistry registry, SyncMap<Stored> map, ServiceInstance instance, RegistrationOptions options) {
         this.registry = registry;
@@ -97,11 +97,11 @@ final class Registrant {
                 : registry.checker(check, options.healthCheckOptions(), this::wanted, this::judged);
     }
 
-    /** Registers; completes with how that went. */
-    CompletableFuture<RegistrationStatus> begin() {
+    /** Starts the registration and returns its status after the first attempt. */
+    CompletableFuture<RegistrationStatus> start() {
         CompletableFuture<RegistrationStatus> begun = tell();
         if (checker != null) {
-            checker.begin();
+            checker.start();
         }
         return begun;
     }
@@ -118,12 +118,12 @@ final class Registrant {
     Subscription onStatus(Consumer<RegistrationStatus> listener) {
         return new Watcher<RegistrationStatus>(
                         registry.callbacks(), null, this::status, (before, after) -> listener.accept(after), watchers)
-                .begin();
+                .start();
     }
 
     CompletableFuture<RegistrationStatus> update(UnaryOperator<ServiceInstance> update) {
         ServiceInstance unused = wanted.updateAndGet(
-                before -> checked(Objects.requireNonNull(update.apply(before), "the result of the update")));
+                before -> validate(Objects.requireNonNull(update.apply(before), "the result of the update")));
         return tell();
     }
 
@@ -132,9 +132,9 @@ final class Registrant {
         take(RegistrationState::closed);
     }
 
-    /** Completes, on any thread, when it has ended and nothing is left to be told to the store. */
-    CompletableFuture<Void> over() {
-        return over;
+    /** Returns a future that completes on any thread when the registration has ended and has no write left. */
+    CompletableFuture<Void> whenEnded() {
+        return whenEnded;
     }
 
     /** For how long the store keeps it without a heartbeat; zero if it does not have it for certain. */
@@ -154,12 +154,12 @@ final class Registrant {
         return healthy || instance.status() != InstanceStatus.UP ? instance : instance.withStatus(InstanceStatus.DOWN);
     }
 
-    private ServiceInstance checked(ServiceInstance changed) {
+    private ServiceInstance validate(ServiceInstance changed) {
         if (!changed.service().equals(service) || !changed.id().equals(id)) {
             throw new IllegalArgumentException("an update must not change service or id of an instance: '" + service
                     + "', '" + id + "' to '" + changed.service() + "', '" + changed.id() + "'");
         }
-        return SyncRegistry.checked(changed, options);
+        return SyncRegistry.validate(changed, options);
     }
 
     // --- what happens -----------------------------------------------------------------------------------------------
@@ -202,8 +202,8 @@ final class Registrant {
     }
 
     /** Takes what has happened, and does what follows. */
-    private void take(UnaryOperator<RegistrationState> happening) {
-        step(happening, false);
+    private void take(UnaryOperator<RegistrationState> event) {
+        step(event, false);
     }
 
     /** The same for what the store has answered. */
@@ -211,21 +211,21 @@ final class Registrant {
         step(answer, true);
     }
 
-    private void step(UnaryOperator<RegistrationState> happening, boolean answer) {
+    private void step(UnaryOperator<RegistrationState> event, boolean answer) {
         Next next;
         List<CompletableFuture<RegistrationStatus>> settled = List.of();
         RegistrationStatus status;
         synchronized (this) {
             asking &= !answer;
-            state = happening.apply(state);
+            state = event.apply(state);
             status = state.status();
-            next = asking ? Next.REST : state.next();
+            next = asking ? Next.IDLE : state.next();
             if (next == Next.WRITE || next == Next.DELETE) {
                 asking = true;
                 ServiceInstance now = wanted();
                 sentWanted = now;
                 sent = told(now);
-                askers.writing();
+                askers.startWrite();
             } else if (!asking) {
                 settled = askers.takeAll();
             }
@@ -244,12 +244,12 @@ final class Registrant {
 
     /** The timer that the state needs, and no other. */
     private void arrange(Next next) {
-        boolean wait = next == Next.WRITE_SOON || next == Next.WRITE_AGAIN;
+        boolean wait = next == Next.WRITE_AFTER_JITTER || next == Next.WRITE_AFTER_BACKOFF;
         if (wait && timer == null) {
-            Duration delay = next == Next.WRITE_SOON
+            Duration delay = next == Next.WRITE_AFTER_JITTER
                     ? upTo(options.jitter())
                     : PAUSE.dividedBy(2).plus(upTo(PAUSE.dividedBy(2)));
-            timer = registry.later(delay, this::due);
+            timer = registry.schedule(delay, this::due);
         } else if (!wait && timer != null) {
             timer.cancel();
             timer = null;
@@ -291,7 +291,7 @@ final class Registrant {
                     })
                     .whenComplete((outcome, failure) -> {
                         if (failure != null) {
-                            notWritten(failure);
+                            writeFailed(failure);
                         } else if (outcome instanceof CommitOutcome.Conflict<Stored> conflict) {
                             met(conflict);
                         } else {
@@ -299,7 +299,7 @@ final class Registrant {
                         }
                     });
         } catch (RuntimeException e) {
-            notWritten(e);
+            writeFailed(e);
         }
     }
 
@@ -338,21 +338,21 @@ final class Registrant {
         }
     }
 
-    private void notWritten(Throwable failure) {
+    private void writeFailed(Throwable failure) {
         if (failure instanceof ServiceClosedException
                 || failure instanceof RejectedException
                 || failure instanceof IllegalArgumentException) {
             refused(failure);
         } else if (failure instanceof UndecodableStateException) {
             // A write decodes only the entry it conflicts with, and this process can decode its own.
-            metAnother(RegistrationState::replaced);
+            foundOtherEntry(RegistrationState::replaced);
         } else {
             log.debug(
                     "instance '{}' of service '{}' could not be told to the store",
                     printable(id),
                     printable(service),
                     failure);
-            answered(RegistrationState::notWritten);
+            answered(RegistrationState::writeFailed);
         }
     }
 
@@ -377,7 +377,7 @@ final class Registrant {
         if (forGood) {
             answered(RegistrationState::ended);
         } else {
-            answered(before -> updated ? before.notWritten().due() : before.notWritten());
+            answered(before -> updated ? before.writeFailed().due() : before.writeFailed());
         }
     }
 
@@ -385,15 +385,15 @@ final class Registrant {
     private void met(CommitOutcome.Conflict<Stored> conflict) {
         Versioned<Stored> current = conflict.failed().get(0).current();
         if (current == null || !current.present()) {
-            answered(RegistrationState::metNothing);
+            answered(RegistrationState::foundNoEntry);
         } else if (current.value().registration().equals(lease.id())) {
-            answered(before -> before.metItself(current.version()));
+            answered(before -> before.foundOwnEntry(current.version()));
         } else {
-            metAnother(before -> before.metAnother(current.version()));
+            foundOtherEntry(before -> before.foundOtherEntry(current.version()));
         }
     }
 
-    private void metAnother(UnaryOperator<RegistrationState> answer) {
+    private void foundOtherEntry(UnaryOperator<RegistrationState> answer) {
         answered(before -> {
             RegistrationState after = answer.apply(before);
             if (after.status() == RegistrationStatus.REPLACED) {
@@ -443,7 +443,7 @@ final class Registrant {
             checker.close();
         }
         map.close();
-        over.complete(null);
+        whenEnded.complete(null);
     }
 
     private void letGo() {

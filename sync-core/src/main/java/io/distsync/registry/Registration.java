@@ -11,11 +11,11 @@ import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 
 /**
- * An instance that is registered, and kept so: its lease is renewed, and should its entry be lost, it is registered again. Safe
- * to share between threads.
+ * The registration of one instance. It renews its lease, and registers the instance again if the entry is lost.
+ * Thread-safe.
  *
- * <p>What it is to say is known here, and the store is told as soon as it can be. So an update never fails because the store
- * is away.
+ * <p>The registration keeps the desired instance in memory and writes it as soon as possible. An update therefore never
+ * fails because the store is unavailable.
  */
 public final class Registration implements AutoCloseable {
 
@@ -27,36 +27,36 @@ public final class Registration implements AutoCloseable {
         registrant = new Registrant(registry, map, instance, options);
     }
 
-    /** The instance as it is, or is about to be, in the store: as it is wanted, but DOWN instead of UP if checks fail. */
+    /** Returns the instance as the store has it or will have it. While health checks fail, DOWN replaces UP. */
     public ServiceInstance instance() {
         return registrant.instance();
     }
 
-    /** Where it stands. */
+    /** Returns the current status. */
     public RegistrationStatus status() {
         return registrant.status();
     }
 
     /**
-     * Calls back with the status, and with each one that it changes to, on a thread made for it, one call at a time. What
-     * changes while the listener is busy is told as one.
+     * Registers a listener that receives the current status and then each new status. Calls run on callback threads and
+     * never overlap. Changes during a call are coalesced into one further call.
      */
     public Subscription onStatus(Consumer<RegistrationStatus> listener) {
         return registrant.onStatus(Objects.requireNonNull(listener, "listener"));
     }
 
     /**
-     * Changes what the instance says of itself: weight, metadata, status. Waits until the store has it, or has failed to
-     * answer; then it is told later.
+     * Updates the instance, for example its weight, metadata or status. Waits until the store has applied the update or
+     * the attempt has failed. After a failed attempt, retries continue in the background.
      *
-     * @param update must be pure: it may run more than once. Service and id must stay
-     * @return {@link RegistrationStatus#REGISTERED} if the store has it; {@link RegistrationStatus#RETRYING} if it will be
-     *     told; another one if the registration is over, and nothing happens
-     * @throws IllegalArgumentException if the result is of another service or id, has too much metadata, or a host
-     *     that the health check cannot ask; not applied
-     * @throws RejectedException if the store does not take it; not applied
-     * @throws io.distsync.error.OutcomeUnknownException if the waiting thread was interrupted, whose flag stays set then; the
-     *     store is told all the same
+     * @param update a pure function, which may run more than once and must not change the service or the id
+     * @return {@link RegistrationStatus#REGISTERED} if the store has the update, or {@link RegistrationStatus#RETRYING}
+     *     if it will be written later. Any other status means that the registration has ended and writes nothing
+     * @throws IllegalArgumentException if the result has another service or id, too much metadata, or a host that is
+     *     invalid for the health check; the update is not applied
+     * @throws RejectedException if the store rejects the update; it is not applied
+     * @throws io.distsync.error.OutcomeUnknownException if the thread is interrupted; the interrupt flag stays set and
+     *     the update is still written
      * @throws io.distsync.error.ServiceClosedException if the registry or the service is closed
      */
     public RegistrationStatus update(UnaryOperator<ServiceInstance> update) {
@@ -66,31 +66,34 @@ public final class Registration implements AutoCloseable {
                 "the update of instance '" + instance().id() + "'");
     }
 
-    /** {@link #update} without waiting. What depends on the future runs on threads made for it. */
+    /** Performs {@link #update} asynchronously. The future completes on a callback thread. */
     public CompletableFuture<RegistrationStatus> updateAsync(UnaryOperator<ServiceInstance> update) {
         return registrant.update(update);
     }
 
-    /** Takes no more calls from now on: an {@link #update} to {@link InstanceStatus#DRAINING}, and fails as that. To be closed later. */
+    /**
+     * Sets the status to {@link InstanceStatus#DRAINING}, so the instance receives no new calls. Returns and throws
+     * like {@link #update}. The registration must still be closed.
+     */
     public RegistrationStatus drain() {
         return update(instance -> instance.withStatus(InstanceStatus.DRAINING));
     }
 
     /**
-     * Takes the instance off the list, and waits for the store to know, for five seconds at most. Never throws. If the store
-     * cannot be told, the instance goes when its lease is over.
+     * Deregisters the instance and waits at most five seconds for the store. Never throws. If the store is unreachable,
+     * the instance stays listed until its lease expires.
      */
     @Override
     public void close() {
         CloseAwaiter.await(closeAsync());
     }
 
-    /** The same without waiting; the future never fails, and what depends on it runs on threads made for it. */
+    /** Performs {@link #close} asynchronously. The future completes on a callback thread and never fails. */
     public CompletableFuture<Void> closeAsync() {
-        CompletableFuture<Void> told = new CompletableFuture<>();
+        CompletableFuture<Void> closed = new CompletableFuture<>();
         registrant.close();
-        var unused = over().thenRun(() -> registry.callbacks().run(() -> told.complete(null)));
-        return told;
+        var unused = whenEnded().thenRun(() -> registry.callbacks().run(() -> closed.complete(null)));
+        return closed;
     }
 
     @Override
@@ -99,24 +102,24 @@ public final class Registration implements AutoCloseable {
                 + instance().service() + "', " + status();
     }
 
-    // --- for the registry -------------------------------------------------------------------------------------------
+    // The registry uses the following methods.
 
-    /** Registers; completes with how that went. */
-    CompletableFuture<RegistrationStatus> begin() {
-        return registrant.begin();
+    /** Starts the registration and returns its status after the first attempt. */
+    CompletableFuture<RegistrationStatus> start() {
+        return registrant.start();
     }
 
-    /** Ends it; nobody is there to be told. */
+    /** Closes a registration whose caller has stopped waiting. */
     void withdraw() {
         registrant.close();
     }
 
-    /** Completes, on any thread, when it has ended and nothing is left to be told to the store. */
-    CompletableFuture<Void> over() {
-        return registrant.over();
+    /** Returns a future that completes on any thread when the registration has ended and has no write left. */
+    CompletableFuture<Void> whenEnded() {
+        return registrant.whenEnded();
     }
 
-    /** For tests: for how long the store keeps it without a heartbeat; zero if it does not have it for certain. */
+    /** Returns how long the entry stays valid without a heartbeat, or zero if it is not valid. Visible for tests. */
     Duration remaining() {
         return registrant.remaining();
     }

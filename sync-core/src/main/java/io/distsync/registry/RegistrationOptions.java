@@ -7,7 +7,7 @@ import java.time.Duration;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** How an instance is kept registered. Immutable; the {@code with} methods return copies. */
+/** The options of a registration. Immutable; the {@code with} methods return copies. */
 public final class RegistrationOptions {
 
     private static final RegistrationOptions DEFAULTS =
@@ -29,16 +29,15 @@ public final class RegistrationOptions {
         this.healthCheckOptions = healthCheckOptions;
     }
 
-    /** A lease of 15 seconds, renewed each five, and no health check. */
+    /** Returns options with a lease of 15 seconds and no health check. */
     public static RegistrationOptions defaults() {
         return DEFAULTS;
     }
 
     /**
-     * The same with another lease: how long an instance that has crashed is listed. It is renewed when a third of it has
-     * passed.
+     * Returns a copy with the given lease, which limits how long a crashed instance stays listed. Renewal is automatic.
      *
-     * @throws IllegalArgumentException if it is shorter than 100 ms or longer than a year
+     * @throws IllegalArgumentException if the lease is shorter than 100 ms or longer than a year
      */
     public RegistrationOptions withLease(Duration value) {
         return new RegistrationOptions(
@@ -46,11 +45,11 @@ public final class RegistrationOptions {
     }
 
     /**
-     * The same with another jitter: an instance whose entry is lost registers again after a random part of it, so that not
-     * all do at once. A third of the lease if it is not set, and never more than half: views keep what they knew before for
-     * one lease only.
+     * Returns a copy with the given jitter. After losing its entry, an instance waits a random time up to the jitter,
+     * so instances do not all register at once. The default is a third of the lease. The jitter is capped at half of
+     * the lease, because views retain a missing instance for only one lease.
      *
-     * @throws IllegalArgumentException if it is negative or longer than a year
+     * @throws IllegalArgumentException if the jitter is negative or longer than a year
      */
     public RegistrationOptions withJitter(Duration value) {
         if (value.isNegative() || value.compareTo(Limits.MAX_LEASE) > 0) {
@@ -61,15 +60,16 @@ public final class RegistrationOptions {
     }
 
     /**
-     * The same with a health check, run by the node that registers. The instance is {@link InstanceStatus#DOWN} until its first
-     * check succeeds; if that fails, until as many in a row have succeeded as {@code options} say.
+     * Returns a copy with a health check, which the registering node runs. The instance starts as {@link
+     * InstanceStatus#DOWN} and is marked up if the first check succeeds. Otherwise it must reach the healthy threshold
+     * of {@code options}.
      */
     public RegistrationOptions withHealthCheck(HealthCheck check, HealthCheckOptions options) {
         return new RegistrationOptions(
                 lease, jitter, Objects.requireNonNull(check, "check"), Objects.requireNonNull(options, "options"));
     }
 
-    /** The same with a health check each ten seconds. */
+    /** Returns a copy with a health check that uses {@link HealthCheckOptions#defaults()}. */
     public RegistrationOptions withHealthCheck(HealthCheck check) {
         return withHealthCheck(check, HealthCheckOptions.defaults());
     }
@@ -79,9 +79,9 @@ public final class RegistrationOptions {
     }
 
     Duration jitter() {
-        Duration most = lease.dividedBy(2);
-        Duration asked = jitter == null ? lease.dividedBy(3) : jitter;
-        return asked.compareTo(most) < 0 ? asked : most;
+        Duration max = lease.dividedBy(2);
+        Duration requested = jitter == null ? lease.dividedBy(3) : jitter;
+        return requested.compareTo(max) < 0 ? requested : max;
     }
 
     @Nullable

@@ -4,93 +4,97 @@ import io.distsync.version.Version;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where a registration stands with the store, and what is to be done about it: a pure function of what happens to it. The
- * writes it asks for are made one at a time, and each expects what is known of the entry; so a registration never takes an
- * entry from another one that came later.
+ * The immutable state machine of a registration. Each method returns the state after an event. After the first
+ * successful write, each write checks the known version, so a registration never overwrites a newer registration.
  *
- * @param status what users are told
- * @param expected the entry's version as last known, absent included; {@code null} before the first answer, when any entry
- *     is to be replaced
- * @param next what to do, unless a write is under way
+ * @param status the status that the application sees
+ * @param expected the last known version of the entry, which may be absent; {@code null} before the first reply, when a
+ *     write replaces any entry
+ * @param next the action to take once no write is in flight
  */
 record RegistrationState(
         RegistrationStatus status, @Nullable Version expected, Next next) {
 
     enum Next {
-        /** Nothing, until something happens. */
-        REST,
+        /** Waits for an event. */
+        IDLE,
         WRITE,
-        /** A write, but not at the same time as all the others who lost their entries for the same reason. */
-        WRITE_SOON,
-        /** The store has failed: another write in a while. */
-        WRITE_AGAIN,
+        /** Writes after a random delay, because many instances may have lost their entries together. */
+        WRITE_AFTER_JITTER,
+        /** Retries a failed write after a back-off. */
+        WRITE_AFTER_BACKOFF,
         DELETE,
-        /** It is over. */
+        /** Releases the local resources. */
         END
     }
 
     static final RegistrationState NEW = new RegistrationState(RegistrationStatus.RETRYING, null, Next.WRITE);
 
-    /** The store has it. */
+    /** The store applied the write. */
     RegistrationState written(Version version) {
         return isClosed()
                 ? new RegistrationState(status, version, Next.DELETE)
-                : new RegistrationState(RegistrationStatus.REGISTERED, version, Next.REST);
+                : new RegistrationState(RegistrationStatus.REGISTERED, version, Next.IDLE);
     }
 
-    /** The entry is not there. */
-    RegistrationState metNothing() {
+    /** A conflict showed that the entry is absent. */
+    RegistrationState foundNoEntry() {
         return isClosed() ? ended() : new RegistrationState(RegistrationStatus.RETRYING, Version.ABSENT, Next.WRITE);
     }
 
-    /** The entry is this registration's, of another version than was thought. */
-    RegistrationState metItself(Version version) {
+    /** A conflict showed this registration's own entry with an unexpected version. */
+    RegistrationState foundOwnEntry(Version version) {
         return new RegistrationState(status, version, isClosed() ? Next.DELETE : Next.WRITE);
     }
 
-    /** The entry is of somebody else: who came later, or, if history was rewound, who came before and is replaced again. */
-    RegistrationState metAnother(Version version) {
+    /**
+     * A conflict showed the entry of another registration. A newer entry wins. An older entry means that the history
+     * was rewound, so this registration replaces it again.
+     */
+    RegistrationState foundOtherEntry(Version version) {
         if (expected != null && !version.isNewerThan(expected)) {
-            return metItself(version);
+            return foundOwnEntry(version);
         }
         return replaced();
     }
 
-    /** The entry is that of a newer registration. */
+    /** The entry belongs to a newer registration. */
     RegistrationState replaced() {
         return isClosed() ? ended() : new RegistrationState(RegistrationStatus.REPLACED, expected, Next.END);
     }
 
-    /** A write has failed, or was not answered. */
-    RegistrationState notWritten() {
+    /** The write failed, or its outcome is unknown. */
+    RegistrationState writeFailed() {
         return isClosed()
                 ? new RegistrationState(status, expected, Next.DELETE)
-                : new RegistrationState(RegistrationStatus.RETRYING, expected, Next.WRITE_AGAIN);
+                : new RegistrationState(RegistrationStatus.RETRYING, expected, Next.WRITE_AFTER_BACKOFF);
     }
 
-    /** The lease is over, by the clock of this process or by what the store says. */
+    /** The lease expired locally, or the store no longer has it. */
     RegistrationState lost() {
-        return status.isFinal() ? this : new RegistrationState(RegistrationStatus.RETRYING, expected, Next.WRITE_SOON);
+        return status.isFinal()
+                ? this
+                : new RegistrationState(RegistrationStatus.RETRYING, expected, Next.WRITE_AFTER_JITTER);
     }
 
-    /** It is to say something else from now on. What is not in the store says so with its next write anyway. */
+    /** The instance changed. A registration that is retrying includes the change in its scheduled write. */
     RegistrationState changed() {
         return status == RegistrationStatus.REGISTERED ? new RegistrationState(status, expected, Next.WRITE) : this;
     }
 
-    /** The wait for a write is over. */
+    /** The delay before a write has elapsed. */
     RegistrationState due() {
-        return next == Next.WRITE_SOON || next == Next.WRITE_AGAIN
+        return next == Next.WRITE_AFTER_JITTER || next == Next.WRITE_AFTER_BACKOFF
                 ? new RegistrationState(status, expected, Next.WRITE)
                 : this;
     }
 
-    /** Nobody wants it any more. */
+    /** The application closed the registration. */
     RegistrationState closed() {
         return status.isFinal() ? this : new RegistrationState(RegistrationStatus.CLOSED, expected, Next.DELETE);
     }
 
-    /** There is nothing left to do; what the store may still have goes with its lease. */
+    /** No write is left. Any entry that remains in the store expires with its lease. */
     RegistrationState ended() {
         return new RegistrationState(RegistrationStatus.CLOSED, expected, Next.END);
     }

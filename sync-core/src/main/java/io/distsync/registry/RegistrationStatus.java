@@ -1,21 +1,21 @@
 package io.distsync.registry;
 
-/** Where a registration stands. */
+/** The status of a registration. */
 public enum RegistrationStatus {
 
-    /** The store has it as it is meant to be, as far as this process knows. */
+    /** The store has the current instance, as far as this process knows. */
     REGISTERED,
 
-    /** The store does not have it, or not as it is meant to be, or has not answered. That goes on until it has. */
+    /** The entry is missing, outdated or unconfirmed. The registration retries until a write succeeds. */
     RETRYING,
 
-    /** Somebody registered the same id later. This one is over, and has nothing to do with the entry any more. */
+    /** A newer registration has taken the same id. This registration has ended and no longer writes the entry. */
     REPLACED,
 
-    /** It was closed, or could never be made. It is over. */
+    /** The registration has ended because it was closed or its first write was rejected. */
     CLOSED;
 
-    /** Whether nothing comes after this. */
+    /** Returns whether the status can no longer change. */
     boolean isFinal() {
         return this == REPLACED || this == CLOSED;
     }

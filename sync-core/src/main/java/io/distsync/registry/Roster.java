@@ -15,42 +15,43 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * The instances that a view lists. Takes what the feed brings, with the time; knows no clock and no thread.
+ * Decides which instances a view lists. The caller supplies the feed's events and the time. Not thread-safe.
  *
- * <p>An instance whose entry is missing is gone, with one exception: after an outage of the store, or a loss of its data, the
- * instance may be alive and about to register again. It stays listed until the store has been back for one lease of it.
+ * <p>An instance is normally removed together with its entry. After an outage or a loss of data, however, the instance
+ * may be alive and about to register again. It stays listed as a <em>suspect</em> until the store has been available
+ * for one lease of that instance.
  *
- * <p>A snapshot of the history that the view already follows shows no loss, however many changes the view has skipped.
+ * <p>A snapshot that continues the known history does not indicate a loss of data, even if the view skipped changes.
  */
 final class Roster {
 
-    private record Held(ServiceInstance instance, long leaseNanos, boolean doubtful) {
+    private record Listing(ServiceInstance instance, long leaseNanos, boolean suspect) {
 
-        Held doubted() {
-            return new Held(instance, leaseNanos, true);
+        Listing asSuspect() {
+            return new Listing(instance, leaseNanos, true);
         }
     }
 
-    private final Map<String, Held> held = new TreeMap<>();
+    private final Map<String, Listing> listings = new TreeMap<>();
 
-    /** The last change that is known. */
+    /** The version of the last known change. */
     private Version position = Version.ABSENT;
 
     private FeedState state = FeedState.RESYNCING;
 
-    private boolean away;
+    private boolean unavailable;
 
-    /** Whether the store was ever away or lost data, and since when it has been back. */
-    private boolean interrupted;
+    /** Whether the store has ever been unavailable or lost data. */
+    private boolean hadOutage;
 
-    private long backSince;
-    private int doubts;
+    private long recoveredAt;
+    private int suspectCount;
 
-    /** These are in the store, and no others. True if the list is another one than before. */
+    /** Applies a snapshot and returns whether the list changed. */
     boolean snapshot(Collection<MapEntry<Stored>> entries, Version head, long now) {
         if (!position.isAbsent() && !continues(head)) {
-            interrupted = true;
-            backSince = now;
+            hadOutage = true;
+            recoveredAt = now;
         }
         position = head;
         boolean changed = false;
@@ -59,20 +60,20 @@ final class Roster {
             present.add(entry.key());
             changed |= present(entry.key(), entry.value());
         }
-        for (String id : List.copyOf(held.keySet())) {
+        for (String id : List.copyOf(listings.keySet())) {
             if (!present.contains(id)) {
-                changed |= missing(id, now);
+                changed |= onMissing(id, now);
             }
         }
         return changed;
     }
 
-    /** Whether the store has the history that is known, and not an older or a new one. */
+    /** Returns whether the head continues the known history, without a rewind or a new epoch. */
     private boolean continues(Version head) {
         return head.epoch() == position.epoch() && !position.isNewerThan(head);
     }
 
-    /** This has happened in the store. True if the list is another one than before. */
+    /** Applies changes and returns whether the list changed. */
     boolean changes(List<MapChange<Stored>> changes, long now) {
         boolean changed = false;
         for (MapChange<Stored> change : changes) {
@@ -80,7 +81,7 @@ final class Roster {
             if (change.versioned().present()) {
                 changed |= present(change.key(), change.versioned().value());
             } else if (change.cause() == Change.Cause.EXPIRED) {
-                changed |= missing(change.key(), now);
+                changed |= onMissing(change.key(), now);
             } else {
                 changed |= remove(change.key());
             }
@@ -88,85 +89,86 @@ final class Roster {
         return changed;
     }
 
-    /** What was told so far is current from now on, or not. */
+    /** Records a new state of the feed. */
     void state(FeedState next, long now) {
         state = next;
         if (next == FeedState.STALE) {
-            away = true;
-            interrupted = true;
-        } else if (next == FeedState.CURRENT && away) {
-            away = false;
-            backSince = now;
+            unavailable = true;
+            hadOutage = true;
+        } else if (next == FeedState.CURRENT && unavailable) {
+            unavailable = false;
+            recoveredAt = now;
         }
     }
 
-    /** Lets those go who have had time enough to come back. True if there were any. */
-    boolean settle(long now) {
+    /** Removes the suspects whose grace period has ended, and returns whether the list changed. */
+    boolean evictSuspects(long now) {
         boolean changed = false;
-        for (Map.Entry<String, Held> each : List.copyOf(held.entrySet())) {
-            if (!away && each.getValue().doubtful && gone(each.getValue(), now)) {
-                changed |= remove(each.getKey());
+        for (Map.Entry<String, Listing> listing : List.copyOf(listings.entrySet())) {
+            if (!unavailable && listing.getValue().suspect && isPastGracePeriod(listing.getValue(), now)) {
+                changed |= remove(listing.getKey());
             }
         }
         return changed;
     }
 
-    /** Whether somebody is listed who may be gone. */
-    boolean hasDoubts() {
-        return doubts > 0;
+    boolean hasSuspects() {
+        return suspectCount > 0;
     }
 
     FeedState state() {
         return state;
     }
 
-    /** When to {@link #settle}; empty if nothing is in doubt, or nothing can be decided now. */
-    OptionalLong nanosToSettle(long now) {
-        if (away || doubts == 0) {
+    /**
+     * Returns the time until {@link #evictSuspects} is due. It is empty if there is no suspect or the store is unavailable.
+     */
+    OptionalLong nanosUntilEviction(long now) {
+        if (unavailable || suspectCount == 0) {
             return OptionalLong.empty();
         }
-        return held.values().stream()
-                .filter(Held::doubtful)
-                .mapToLong(each -> Math.max(0, backSince + each.leaseNanos - now))
+        return listings.values().stream()
+                .filter(Listing::suspect)
+                .mapToLong(listing -> Math.max(0, recoveredAt + listing.leaseNanos - now))
                 .min();
     }
 
-    /** In the order of their ids. */
+    /** Returns the instances sorted by id. */
     List<ServiceInstance> instances() {
-        return held.values().stream().map(Held::instance).toList();
+        return listings.values().stream().map(Listing::instance).toList();
     }
 
     private boolean present(String id, Stored stored) {
-        Held now = new Held(
+        Listing now = new Listing(
                 stored.instance(), Duration.ofMillis(stored.leaseMillis()).toNanos(), false);
-        Held before = held.put(id, now);
-        if (before != null && before.doubtful) {
-            doubts--;
+        Listing before = listings.put(id, now);
+        if (before != null && before.suspect) {
+            suspectCount--;
         }
         return before == null || !before.instance.equals(now.instance);
     }
 
-    private boolean missing(String id, long now) {
-        Held before = held.get(id);
-        if (before == null || before.doubtful) {
+    private boolean onMissing(String id, long now) {
+        Listing before = listings.get(id);
+        if (before == null || before.suspect) {
             return false;
         }
-        if (!away && gone(before, now)) {
+        if (!unavailable && isPastGracePeriod(before, now)) {
             return remove(id);
         }
-        held.put(id, before.doubted());
-        doubts++;
+        listings.put(id, before.asSuspect());
+        suspectCount++;
         return false;
     }
 
-    private boolean gone(Held each, long now) {
-        return !interrupted || now - backSince - each.leaseNanos >= 0;
+    private boolean isPastGracePeriod(Listing listing, long now) {
+        return !hadOutage || now - recoveredAt - listing.leaseNanos >= 0;
     }
 
     private boolean remove(String id) {
-        Held before = held.remove(id);
-        if (before != null && before.doubtful) {
-            doubts--;
+        Listing before = listings.remove(id);
+        if (before != null && before.suspect) {
+            suspectCount--;
         }
         return before != null;
     }

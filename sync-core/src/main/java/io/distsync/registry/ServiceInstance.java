@@ -5,18 +5,18 @@ import java.util.Objects;
 import java.util.UUID;
 
 /**
- * One running instance of a service, as it was registered. Immutable; the {@code with} methods return copies.
+ * One running instance of a service. Immutable; the {@code with} methods return copies.
  *
- * @param service name of the service; every instance of it has the same
- * @param id tells the instances of a service apart
- * @param host where it is reached
- * @param port where it is reached; 0 if it has none
- * @param secure whether it is reached by TLS
- * @param weight share of the calls it is to get, relative to the others; 0 for none
- * @param pool part of the service that it belongs to, for callers who want that part only; may be empty
- * @param zone where it runs, for callers who want one nearby; may be empty
- * @param metadata whatever else callers are to know
- * @param status whether it takes calls
+ * @param service the name of the service
+ * @param id an id that is unique within the service
+ * @param host the host name or address
+ * @param port the port, or 0 if the instance has none
+ * @param secure whether the instance uses TLS
+ * @param weight the share of calls relative to other instances; 0 for no calls
+ * @param pool the group within the service, by which callers can filter; may be empty
+ * @param zone the location, for callers that prefer a nearby instance; may be empty
+ * @param metadata additional information for callers
+ * @param status whether the instance accepts calls
  */
 public record ServiceInstance(
         String service,
@@ -30,7 +30,7 @@ public record ServiceInstance(
         Map<String, String> metadata,
         InstanceStatus status) {
 
-    /** As much weight as an instance can have. */
+    /** The maximum weight of an instance. */
     public static final int MAX_WEIGHT = 1_000;
 
     private static final int DEFAULT_WEIGHT = 1;
@@ -48,7 +48,7 @@ public record ServiceInstance(
         metadata = Map.copyOf(metadata);
     }
 
-    /** An instance that takes calls, with a random id and a weight of 1. */
+    /** Creates an instance with status UP, a random id and a weight of 1. */
     public static ServiceInstance of(String service, String host, int port) {
         return new ServiceInstance(
                 service,
@@ -72,9 +72,9 @@ public record ServiceInstance(
     }
 
     /**
-     * The same with another share of the calls.
+     * Returns a copy with the given weight.
      *
-     * @throws IllegalArgumentException if it is not from 0 to {@link #MAX_WEIGHT}
+     * @throws IllegalArgumentException if the weight is not from 0 to {@link #MAX_WEIGHT}
      */
     public ServiceInstance withWeight(int value) {
         return new ServiceInstance(service, id, host, port, secure, value, pool, zone, metadata, status);
@@ -96,16 +96,16 @@ public record ServiceInstance(
         return new ServiceInstance(service, id, host, port, secure, weight, pool, zone, metadata, value);
     }
 
-    private static void requireText(String what, String value) {
+    private static void requireText(String property, String value) {
         if (value.isBlank()) {
-            throw new IllegalArgumentException("the " + what + " of an instance must not be empty");
+            throw new IllegalArgumentException("the " + property + " of an instance must not be empty");
         }
     }
 
-    private static void requireRange(String what, int value, int max) {
+    private static void requireRange(String property, int value, int max) {
         if (value < 0 || value > max) {
             throw new IllegalArgumentException(
-                    "the " + what + " of an instance must be from 0 to " + max + ", but is " + value);
+                    "the " + property + " of an instance must be from 0 to " + max + ", but is " + value);
         }
     }
 }

@@ -8,8 +8,8 @@ import java.util.Optional;
 import java.util.function.Predicate;
 
 /**
- * The instances of a service as they were known at one moment. Immutable. A view has another snapshot if and only if the
- * instances have changed, so what is derived from one can be kept for as long as the view shows this very object.
+ * An immutable list of the instances of a service. A view replaces its snapshot only when the instances change, so
+ * callers can cache derived data for as long as the view returns the same object.
  */
 public final class ServiceSnapshot {
 
@@ -27,7 +27,7 @@ public final class ServiceSnapshot {
         this.available = sorted.stream().filter(InstanceFilters.available()).toList();
     }
 
-    /** A snapshot of these instances: for tests of what stands on it. */
+    /** Creates a snapshot of the given instances, typically for a test. */
     public static ServiceSnapshot of(String service, Collection<ServiceInstance> instances) {
         return of(service, Version.ABSENT, instances);
     }
@@ -41,22 +41,22 @@ public final class ServiceSnapshot {
         return service;
     }
 
-    /** The last change when this became known; {@link Version#ABSENT} if nothing is known yet. */
+    /** Returns the version of the last change in this snapshot, or {@link Version#ABSENT} before the first load. */
     public Version version() {
         return version;
     }
 
-    /** All instances, whatever their status, in the order of their ids: the same on every node. */
+    /** Returns all instances regardless of status. They are sorted by id, so every node sees the same order. */
     public List<ServiceInstance> all() {
         return all;
     }
 
-    /** Those that are {@link InstanceStatus#UP} and have a weight, in the order of their ids. */
+    /** Returns the instances that are {@link InstanceStatus#UP} and have a positive weight, sorted by id. */
     public List<ServiceInstance> available() {
         return available;
     }
 
-    /** The instance with this id, if it is listed. */
+    /** Returns the instance with the given id, if it is listed. */
     public Optional<ServiceInstance> find(String id) {
         int low = 0;
         int high = all.size() - 1;
@@ -76,7 +76,7 @@ public final class ServiceSnapshot {
         return Optional.empty();
     }
 
-    /** Those instances, of all, that the filter takes ({@link InstanceFilters}), in the order of their ids. */
+    /** Returns all instances that match the filter, sorted by id. See {@link InstanceFilters}. */
     public List<ServiceInstance> matching(Predicate<? super ServiceInstance> filter) {
         return all.stream().filter(filter).toList();
     }

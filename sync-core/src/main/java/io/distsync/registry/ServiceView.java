@@ -26,34 +26,34 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The instances of one service, followed live; shared by everybody in the process who asks for the service. Lookups are one
- * read of a field, without I/O, locks or waiting.
+ * A live view of the instances of one service, shared by all users of the registry. Lookups read an immutable snapshot,
+ * without I/O or locks.
  *
- * <p>While the store is away the last known list stays, and {@link #status()} says since when. After that, and after the
- * store lost what it had, an instance that is missing stays listed for one lease more, because it may be about to register
- * again; until then the status is {@link FeedStatus.Resyncing}.
+ * <p>While the store is unavailable, the view keeps the last known list and {@link #status()} reports since when it is
+ * stale. After an outage or a loss of data, a missing instance stays listed for one more lease, because it may be about
+ * to register again. During that time the status is {@link FeedStatus.Resyncing}.
  */
 public final class ServiceView {
 
     /*
-     * Threads. The map's listener tells what happens, one call at a time, and the scheduler settles doubts. The monitor
-     * guards the roster and what follows from it; "snapshot" and "status" are volatile for those who only look. Neither the
-     * store nor code of users is called under the monitor.
+     * Threads. The map listener delivers events one at a time, and the scheduler evicts suspects. The monitor guards
+     * the roster and the state derived from it, and is never held during a call to the store or to application code.
+     * "snapshot" and "status" are volatile, so readers need no lock.
      */
 
     private final SyncRegistry registry;
     private final String service;
     private final SyncMap<Stored> map;
-    private final Subscription following;
+    private final Subscription subscription;
     private final List<Watcher<ServiceSnapshot>> watchers = new CopyOnWriteArrayList<>();
     private final List<CompletableFuture<ServiceView>> awaiting = new ArrayList<>();
     private final Roster roster = new Roster();
-    private final ServiceSnapshot unknown;
+    private final ServiceSnapshot initialSnapshot;
     private volatile ServiceSnapshot snapshot;
     private volatile FeedStatus status;
 
-    /** Since when the list may not be what the store has; {@code null} if it is. */
-    private @Nullable Instant behind;
+    /** The time when the view stopped being current, or {@code null} while it is current. */
+    private @Nullable Instant outdatedSince;
 
     private Scheduler.@Nullable Cancellable timer;
     private boolean closed;
@@ -62,58 +62,59 @@ public final class ServiceView {
         this.registry = registry;
         this.service = service;
         this.map = map;
-        unknown = ServiceSnapshot.of(service, List.of());
-        snapshot = unknown;
-        behind = registry.instant();
-        status = new FeedStatus.Resyncing(behind);
-        following = map.follow(Scope.entries(), Version.ABSENT, new Feed());
+        initialSnapshot = ServiceSnapshot.of(service, List.of());
+        snapshot = initialSnapshot;
+        outdatedSince = registry.instant();
+        status = new FeedStatus.Resyncing(outdatedSince);
+        subscription = map.follow(Scope.entries(), Version.ABSENT, new Feed());
     }
 
     public String service() {
         return service;
     }
 
-    /** The instances as they are known now: the same object until they change. */
+    /** Returns the current snapshot, which stays the same object until the instances change. */
     public ServiceSnapshot snapshot() {
         return snapshot;
     }
 
-    /** All instances; see {@link ServiceSnapshot#all()}. */
+    /** Returns all instances; see {@link ServiceSnapshot#all()}. */
     public List<ServiceInstance> all() {
         return snapshot.all();
     }
 
-    /** Those that may be given calls; see {@link ServiceSnapshot#available()}. */
+    /** Returns the instances that accept calls; see {@link ServiceSnapshot#available()}. */
     public List<ServiceInstance> available() {
         return snapshot.available();
     }
 
-    /** The instance with this id; see {@link ServiceSnapshot#find}. */
+    /** Returns the instance with the given id; see {@link ServiceSnapshot#find}. */
     public Optional<ServiceInstance> find(String id) {
         return snapshot.find(id);
     }
 
-    /** Those that the filter takes; see {@link ServiceSnapshot#matching}. */
+    /** Returns the instances that match the filter; see {@link ServiceSnapshot#matching}. */
     public List<ServiceInstance> matching(Predicate<? super ServiceInstance> filter) {
         return snapshot.matching(filter);
     }
 
-    /** Whether the list is what the store has, and if not, since when. */
+    /** Returns whether the view is current and, if not, since when. */
     public FeedStatus status() {
         return status;
     }
 
     /**
-     * Completes when the view is current for the first time from now on, at once if it is. Fails with {@link
-     * ServiceClosedException} if the registry is closed before. What depends on it runs on threads made for it.
+     * Returns a future that completes on a callback thread when the view becomes current. If the view is already
+     * current, the future is complete. It fails with {@link ServiceClosedException} if the registry closes first.
      */
     public CompletableFuture<ServiceView> whenCurrent() {
         CompletableFuture<ServiceView> future = new CompletableFuture<>();
         synchronized (this) {
             if (closed) {
-                return CompletableFuture.failedFuture(registry.refusal("service '" + service + "' is not followed"));
+                return CompletableFuture.failedFuture(
+                        registry.closedException("service '" + service + "' has no live view"));
             }
-            if (behind != null) {
+            if (outdatedSince != null) {
                 awaiting.add(future);
                 return future;
             }
@@ -123,94 +124,94 @@ public final class ServiceView {
     }
 
     /**
-     * Tells the listener how the instances have changed: what it was told before (at first, an empty list) and what they are
-     * now. Calls do not overlap and run on threads made for them. What changes while the listener is busy is told as one.
+     * Registers a listener that receives the previously delivered snapshot and the current snapshot. In the first call,
+     * the previous snapshot is empty. Calls run on callback threads and never overlap. Changes during a call are
+     * coalesced into one further call.
      */
     public Subscription onChange(BiConsumer<? super ServiceSnapshot, ? super ServiceSnapshot> listener) {
         Objects.requireNonNull(listener, "listener");
-        return new Watcher<>(registry.callbacks(), unknown, this::snapshot, listener, watchers).begin();
+        return new Watcher<>(registry.callbacks(), initialSnapshot, this::snapshot, listener, watchers).start();
     }
 
     void close() {
-        List<CompletableFuture<ServiceView>> left;
+        List<CompletableFuture<ServiceView>> pending;
         synchronized (this) {
             closed = true;
-            status = new FeedStatus.Stale(behind == null ? registry.instant() : behind);
+            status = new FeedStatus.Stale(outdatedSince == null ? registry.instant() : outdatedSince);
             cancelTimer();
-            left = List.copyOf(awaiting);
+            pending = List.copyOf(awaiting);
             awaiting.clear();
         }
-        ServiceClosedException failure = registry.refusal("service '" + service + "' is not followed any more");
-        left.forEach(future -> registry.callbacks().run(() -> future.completeExceptionally(failure)));
-        following.close();
+        ServiceClosedException failure =
+                registry.closedException("service '" + service + "' no longer has a live view");
+        pending.forEach(future -> registry.callbacks().run(() -> future.completeExceptionally(failure)));
+        subscription.close();
         watchers.forEach(Watcher::close);
         map.close();
     }
-
-    // --- what the feed tells ----------------------------------------------------------------------------------------
 
     private final class Feed implements MapListener<Stored> {
 
         @Override
         public void onSnapshot(List<MapEntry<Stored>> entries, Version head) {
-            take(head, () -> roster.snapshot(entries, head, registry.now()));
+            applyEvent(head, () -> roster.snapshot(entries, head, registry.now()));
         }
 
         @Override
         public void onChanges(List<MapChange<Stored>> changes) {
             Version head = changes.get(changes.size() - 1).versioned().version();
-            take(head, () -> roster.changes(changes, registry.now()));
+            applyEvent(head, () -> roster.changes(changes, registry.now()));
         }
 
         @Override
         public void onState(FeedState state) {
-            take(snapshot.version(), () -> {
+            applyEvent(snapshot.version(), () -> {
                 roster.state(state, registry.now());
                 return false;
             });
         }
     }
 
-    private void settle() {
-        take(snapshot.version(), () -> roster.settle(registry.now()));
+    private void evictSuspects() {
+        applyEvent(snapshot.version(), () -> roster.evictSuspects(registry.now()));
     }
 
-    /** Lets something happen to the roster, and shows what has become of it. */
-    private void take(Version version, BooleanSupplier happening) {
-        List<CompletableFuture<ServiceView>> due;
+    /** Applies an event to the roster and publishes the resulting snapshot and status. */
+    private void applyEvent(Version version, BooleanSupplier event) {
+        List<CompletableFuture<ServiceView>> ready;
         boolean changed;
         synchronized (this) {
             if (closed) {
                 return;
             }
-            changed = happening.getAsBoolean();
+            changed = event.getAsBoolean();
             if (changed) {
                 snapshot = ServiceSnapshot.of(service, version, roster.instances());
             }
-            due = show();
+            ready = updateStatus();
             cancelTimer();
-            OptionalLong wait = roster.nanosToSettle(registry.now());
+            OptionalLong wait = roster.nanosUntilEviction(registry.now());
             if (wait.isPresent()) {
-                timer = registry.later(Duration.ofNanos(wait.getAsLong()), this::settle);
+                timer = registry.schedule(Duration.ofNanos(wait.getAsLong()), this::evictSuspects);
             }
         }
         if (changed) {
             watchers.forEach(Watcher::wake);
         }
-        due.forEach(future -> registry.callbacks().run(() -> future.complete(this)));
+        ready.forEach(future -> registry.callbacks().run(() -> future.complete(this)));
     }
 
-    /** Sets the status; returns who has waited for it to be current. */
-    private List<CompletableFuture<ServiceView>> show() {
-        if (roster.state() == FeedState.CURRENT && !roster.hasDoubts()) {
-            behind = null;
+    /** Updates the status and returns the {@link #whenCurrent} futures that can complete. */
+    private List<CompletableFuture<ServiceView>> updateStatus() {
+        if (roster.state() == FeedState.CURRENT && !roster.hasSuspects()) {
+            outdatedSince = null;
             status = new FeedStatus.Current();
-            List<CompletableFuture<ServiceView>> due = List.copyOf(awaiting);
+            List<CompletableFuture<ServiceView>> ready = List.copyOf(awaiting);
             awaiting.clear();
-            return due;
+            return ready;
         }
-        Instant since = behind == null ? registry.instant() : behind;
-        behind = since;
+        Instant since = outdatedSince == null ? registry.instant() : outdatedSince;
+        outdatedSince = since;
         status = roster.state() == FeedState.STALE ? new FeedStatus.Stale(since) : new FeedStatus.Resyncing(since);
         return List.of();
     }

@@ -1,9 +1,9 @@
 package io.distsync.registry;
 
 /**
- * What the store has of an instance, under its id.
+ * The stored value of an instance. Its key is the instance id.
  *
- * @param registration tells registrations of the same id apart; also the id of the lease
+ * @param registration the lease id, which distinguishes registrations of the same instance id
  * @param leaseMillis how long the entry lives without a heartbeat
  */
 record Stored(String registration, long leaseMillis, ServiceInstance instance) {}

@@ -33,29 +33,29 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Who serves what in a whole cluster. An instance registers and stays listed for as long as it renews its lease; every node
- * has the list of each service it asked for in memory. Safe to share between threads.
+ * A cluster-wide service registry. An instance stays listed for as long as it renews its lease. Each node keeps an
+ * in-memory view of every service that it has looked up. Thread-safe.
  *
  * <pre>{@code
  * Registration registration = registry.register(ServiceInstance.of("orders", "10.0.0.7", 8080));
  * List<ServiceInstance> orders = registry.instances("orders").available();
  * }</pre>
  *
- * <p><b>What is promised.</b> A change is seen within one delay of the feed. An instance that crashed is listed until its
- * lease is over and the store has noticed; one that is closed goes at once. A heartbeat changes nothing that is told to
- * anybody. While the store is away, lists stay as they are and say so.
+ * <p><b>Guarantees.</b> Views show a change as soon as the feed delivers it. A closed instance is removed immediately,
+ * and a crashed instance is removed when the store expires its lease. Heartbeats cause no notifications. While the
+ * store is unavailable, views keep their lists and report that they are stale.
  *
- * <p>Any text but the empty one is the name of a service. A view stays open until the registry is closed: names of services are to
- * be bounded.
+ * <p>A service name is any non-empty string. A view stays open until the registry is closed, so the number of service
+ * names must be bounded.
  */
 public final class SyncRegistry implements AutoCloseable {
 
     /*
-     * Threads. A scheduler's thread keeps the time; checks, listeners and what depends on futures run on threads made for
-     * them; everything else happens on callers' and the service's threads.
+     * Threads. The scheduler runs timers. Callback threads run health checks and listeners, and complete futures. All
+     * other work runs on the threads of callers and of the service.
      */
 
-    /** As much as the keys and values of an instance's metadata may have in all, in characters. */
+    /** The maximum total length of the keys and values of an instance's metadata, in characters. */
     public static final int MAX_METADATA = 65_536;
 
     private final SyncService service;
@@ -78,90 +78,90 @@ public final class SyncRegistry implements AutoCloseable {
         keeper = new LeaseKeeper(time, scheduler);
     }
 
-    /** A registry of a service, with defaults. The service stays the caller's to close, after the registry. */
+    /** Creates a registry with default settings. The caller closes the registry first and then the service. */
     public static SyncRegistry using(SyncService service) {
         return builder(service).build();
     }
 
-    /** A registry of a service, with settings. */
+    /** Returns a builder for a registry that uses the service. */
     public static Builder builder(SyncService service) {
         return new Builder(Objects.requireNonNull(service, "service"));
     }
 
     // --- registering ------------------------------------------------------------------------------------------------
 
-    /** {@link #register(ServiceInstance, RegistrationOptions)} with the defaults. */
+    /** Calls {@link #register(ServiceInstance, RegistrationOptions)} with the default options. */
     public Registration register(ServiceInstance instance) {
         return register(instance, defaults);
     }
 
     /**
-     * Lists an instance, and keeps it listed until the registration is closed. If the id is listed already, the newer
-     * registration wins, whatever process it is of: the older one becomes {@link RegistrationStatus#REPLACED}.
+     * Lists an instance until the registration is closed. If any process has already registered the id, the newer
+     * registration wins and the older becomes {@link RegistrationStatus#REPLACED}.
      *
-     * <p>Waits for the first answer of the store. If there is none, that is no failure: the registration is {@link
-     * RegistrationStatus#RETRYING}, and goes on by itself.
+     * <p>Waits for the result of the first write. If the store does not reply, the returned registration has the status
+     * {@link RegistrationStatus#RETRYING} and retries in the background.
      *
-     * @throws IllegalArgumentException if the name of the service is empty, the id is longer than a key may be, there is too
-     *     much metadata, or the health check cannot ask such a host
-     * @throws io.distsync.error.RejectedException if the store will never take it
-     * @throws OutcomeUnknownException if the waiting thread was interrupted, whose flag stays set then; the instance is taken
-     *     off the list again
+     * @throws IllegalArgumentException if the service name is empty, the id exceeds the maximum key length, the
+     *     metadata is too large, or the host is invalid for the health check
+     * @throws io.distsync.error.RejectedException if the store rejects the instance permanently
+     * @throws OutcomeUnknownException if the thread is interrupted; the interrupt flag stays set and the instance is
+     *     deregistered
      * @throws ServiceClosedException if the registry or the service is closed
      */
     public Registration register(ServiceInstance instance, RegistrationOptions options) {
         Registration registration = open(instance, options);
         RegistrationStatus unused = await(
-                registration.begin(),
+                registration.start(),
                 registration::withdraw,
                 "the registration of instance '" + instance.id() + "', which is withdrawn");
         return registration;
     }
 
-    /** {@link #registerAsync(ServiceInstance, RegistrationOptions)} with the defaults. */
+    /** Calls {@link #registerAsync(ServiceInstance, RegistrationOptions)} with the default options. */
     public CompletableFuture<Registration> registerAsync(ServiceInstance instance) {
         return registerAsync(instance, defaults);
     }
 
     /**
-     * {@link #register(ServiceInstance, RegistrationOptions)} without waiting. What depends on the future runs on threads made
-     * for it. Whoever completes it otherwise, by cancelling or by a timeout, does not get the registration, and the instance is
-     * taken off the list.
+     * Performs {@link #register(ServiceInstance, RegistrationOptions)} asynchronously. The future completes on a
+     * callback thread. If the caller cancels or completes the future first, for example with a timeout, the instance is
+     * deregistered.
      */
     public CompletableFuture<Registration> registerAsync(ServiceInstance instance, RegistrationOptions options) {
         Registration registration = open(instance, options);
-        CompletableFuture<Registration> asked = new CompletableFuture<>();
-        var unused = asked.whenComplete((given, failure) -> {
+        CompletableFuture<Registration> result = new CompletableFuture<>();
+        var unused = result.whenComplete((given, failure) -> {
             if (given != registration) {
                 registration.withdraw();
             }
         });
-        var unusedToo = registration.begin().whenComplete((status, failure) -> {
+        var unusedToo = registration.start().whenComplete((status, failure) -> {
             if (failure == null) {
-                asked.complete(registration);
+                result.complete(registration);
             } else {
-                asked.completeExceptionally(failure);
+                result.completeExceptionally(failure);
             }
         });
-        return asked;
+        return result;
     }
 
     private Registration open(ServiceInstance instance, RegistrationOptions options) {
         Objects.requireNonNull(options, "options");
-        Limits.checkKey(checked(instance, options).id());
+        Limits.checkKey(validate(instance, options).id());
         Topic<Stored> topic = topic(instance.service());
         requireOpen("instance '" + instance.id() + "' was not registered");
         Registration registration = new Registration(this, service.map(topic), instance, options);
         registrations.add(registration);
-        var unused = registration.over().thenRun(() -> registrations.remove(registration));
-        if (closed) { // or close() sees it
+        var unused = registration.whenEnded().thenRun(() -> registrations.remove(registration));
+        if (closed) { // A concurrent close() may have missed the registration.
             registrations.remove(registration);
-            throw refusal("instance '" + instance.id() + "' was not registered");
+            throw closedException("instance '" + instance.id() + "' was not registered");
         }
         return registration;
     }
 
-    static ServiceInstance checked(ServiceInstance instance, RegistrationOptions options) {
+    static ServiceInstance validate(ServiceInstance instance, RegistrationOptions options) {
         int size = instance.metadata().entrySet().stream()
                 .mapToInt(entry -> entry.getKey().length() + entry.getValue().length())
                 .sum();
@@ -178,8 +178,8 @@ public final class SyncRegistry implements AutoCloseable {
     // --- looking up -------------------------------------------------------------------------------------------------
 
     /**
-     * The live view of a service. The first call for a name begins to follow it and returns at once, with an empty list that
-     * is not current yet ({@link ServiceView#whenCurrent()}); every later one returns the same view.
+     * Returns the live view of a service. The first call for a name subscribes and returns immediately, so the view is
+     * empty until it has loaded ({@link ServiceView#whenCurrent()}). Later calls return the same view.
      *
      * @throws IllegalArgumentException if the name is empty
      * @throws ServiceClosedException if the registry or the service is closed
@@ -189,7 +189,7 @@ public final class SyncRegistry implements AutoCloseable {
         return known == null ? openView(service) : known;
     }
 
-    /** What the views of these services show now, by the names of the services; see {@link #instances(String)}. */
+    /** Returns the current snapshot of each service by name; see {@link #instances(String)}. */
     public Map<String, ServiceSnapshot> instances(Collection<String> services) {
         Map<String, ServiceSnapshot> all = new LinkedHashMap<>();
         services.forEach(each -> all.put(each, instances(each).snapshot()));
@@ -199,33 +199,33 @@ public final class SyncRegistry implements AutoCloseable {
     private ServiceView openView(String name) {
         Topic<Stored> topic = topic(name);
         synchronized (views) {
-            requireOpen("service '" + name + "' is not followed");
+            requireOpen("service '" + name + "' has no live view");
             return views.computeIfAbsent(name, same -> new ServiceView(this, name, service.map(topic)));
         }
     }
 
-    /** The services that are followed here, by name. */
+    /** Returns the open views by service name. */
     public Map<String, ServiceView> views() {
         return new TreeMap<>(views);
     }
 
-    /** The registrations made here that are not over. */
+    /** Returns the registrations of this registry that have not ended. */
     public Set<Registration> registrations() {
         return Set.copyOf(registrations);
     }
 
     /**
-     * Reads the instances from the store (linearizable, for each 1,000 of them), without following the service. An instance that
-     * this process cannot decode is left out and reported by the log and {@link io.distsync.SyncMetrics#undecodable}; so it is in
-     * views.
+     * Reads the instances from the store without opening a view. Each page of 1,000 instances is linearizable. As in
+     * views, an instance that cannot be decoded is skipped, logged and reported to {@link
+     * io.distsync.SyncMetrics#undecodable}.
      *
-     * @throws io.distsync.error.SyncException if the store does not answer
+     * @throws io.distsync.error.SyncException if the store does not reply
      */
     public ServiceSnapshot fetch(String service) {
-        return await(fetchAsync(service), () -> {}, "the look at service '" + service + "'");
+        return await(fetchAsync(service), () -> {}, "the lookup of service '" + service + "'");
     }
 
-    /** {@link #fetch} without waiting. What depends on the future runs on threads made for it. */
+    /** Performs {@link #fetch} asynchronously. The future completes on a callback thread. */
     public CompletableFuture<ServiceSnapshot> fetchAsync(String name) {
         Topic<Stored> topic = topic(name);
         requireOpen("service '" + name + "' was not read");
@@ -254,12 +254,11 @@ public final class SyncRegistry implements AutoCloseable {
         return Topic.of(TopicName.of(prefix, name), Stored.class);
     }
 
-    // --- the end ----------------------------------------------------------------------------------------------------
+    // --- closing ----------------------------------------------------------------------------------------------------
 
     /**
-     * Takes the instances registered here off their lists, and waits for the store to know, for five seconds at most; then for
-     * each listener of a view that is still running, as long at most. Views keep the last known list, stale. Closing twice is
-     * harmless.
+     * Deregisters all instances of this registry. Waits at most five seconds for the store, and then at most five
+     * seconds for each running view listener. Views keep their last list and become stale. This method is idempotent.
      */
     @Override
     public void close() {
@@ -277,16 +276,16 @@ public final class SyncRegistry implements AutoCloseable {
         callbacks.close();
     }
 
-    private void requireOpen(String what) {
+    private void requireOpen(String description) {
         if (closed) {
-            throw refusal(what);
+            throw closedException(description);
         }
     }
 
     // --- for registrations and views --------------------------------------------------------------------------------
 
-    ServiceClosedException refusal(String what) {
-        return new ServiceClosedException("the registry is closed; " + Text.printable(what));
+    ServiceClosedException closedException(String description) {
+        return new ServiceClosedException("the registry is closed; " + Text.printable(description));
     }
 
     LeaseKeeper keeper() {
@@ -301,8 +300,8 @@ public final class SyncRegistry implements AutoCloseable {
             HealthCheck check,
             HealthCheckOptions options,
             Supplier<ServiceInstance> instance,
-            Consumer<Boolean> onVerdict) {
-        return new HealthChecker(check, options, instance, onVerdict, scheduler, callbacks);
+            Consumer<Boolean> onHealthChange) {
+        return new HealthChecker(check, options, instance, onHealthChange, scheduler, callbacks);
     }
 
     long now() {
@@ -313,27 +312,27 @@ public final class SyncRegistry implements AutoCloseable {
         return time.instant();
     }
 
-    Scheduler.Cancellable later(Duration delay, Runnable task) {
+    Scheduler.Cancellable schedule(Duration delay, Runnable task) {
         return scheduler.schedule(task, delay);
     }
 
-    /** Waits for an answer that comes, at the latest when the service gives up. */
-    static <T> T await(CompletableFuture<T> answer, Runnable onInterrupt, String what) {
+    /** Waits for the result. The timeout of the service bounds the wait. */
+    static <T> T await(CompletableFuture<T> future, Runnable onInterrupt, String description) {
         try {
-            return answer.get();
+            return future.get();
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             onInterrupt.run();
-            throw new OutcomeUnknownException("interrupted while waiting for " + Text.printable(what), e);
+            throw new OutcomeUnknownException("interrupted while waiting for " + Text.printable(description), e);
         } catch (ExecutionException e) {
             Throwable cause = Objects.requireNonNull(e.getCause());
             throw cause instanceof RuntimeException failure
                     ? failure
-                    : new NotAppliedException("no answer: " + Text.printable(what), cause);
+                    : new NotAppliedException("failed to complete " + Text.printable(description), cause);
         }
     }
 
-    /** Settings of a registry. */
+    /** A builder for {@link SyncRegistry}. */
     public static final class Builder {
 
         private final SyncService service;
@@ -346,25 +345,25 @@ public final class SyncRegistry implements AutoCloseable {
             this.service = service;
         }
 
-        /** Put before the name of a service to get that of its topic; {@code registry:} if it is not set. */
+        /** Sets the prefix of the topic names. The default is {@code registry:}. */
         public Builder prefix(String value) {
             prefix = Objects.requireNonNull(value, "prefix");
             return this;
         }
 
-        /** How instances are registered for which nothing is said. */
+        /** Sets the options for instances that register without options. */
         public Builder defaults(RegistrationOptions value) {
             defaults = Objects.requireNonNull(value, "defaults");
             return this;
         }
 
-        /** The clock that leases are judged by. */
+        /** Sets the clock that measures leases. */
         public Builder time(TimeSource value) {
             time = Objects.requireNonNull(value, "time");
             return this;
         }
 
-        /** What keeps the time; stays the caller's to close. If not set, there is a thread for it. */
+        /** Sets the scheduler for timers, which the caller must close. The default is a dedicated thread. */
         public Builder scheduler(Scheduler value) {
             scheduler = Objects.requireNonNull(value, "scheduler");
             return this;

@@ -7,7 +7,7 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-/** Connects, and hangs up. Blocks the thread it is given. */
+/** A health check that opens and closes a TCP connection. It blocks the calling thread. */
 final class TcpHealthCheck implements HealthCheck {
 
     @Override

@@ -51,7 +51,7 @@ final class Watcher<T> implements Subscription {
         this.all = all;
     }
 
-    Watcher<T> begin() {
+    Watcher<T> start() {
         all.add(this);
         wake();
         return this;

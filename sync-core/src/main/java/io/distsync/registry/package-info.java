@@ -1,4 +1,4 @@
-/** Instances of services: who is there, how each fares, and which one gets the next call. */
+/** Service registration, discovery and health checks. */
 @NullMarked
 package io.distsync.registry;
 

@@ -556,7 +556,7 @@ public abstract class ElectionConformance extends RecipeConformance {
         first.term(1);
         Standing second = join(b, options());
         String place = stored(a)
-                .read(Selection.first(Succession.LINE, 1))
+                .read(Selection.first(Succession.QUEUE_PREFIX, 1))
                 .entries()
                 .get(0)
                 .key();

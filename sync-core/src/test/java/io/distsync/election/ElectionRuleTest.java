@@ -6,15 +6,15 @@ import io.distsync.MapChange;
 import io.distsync.MapEntry;
 import io.distsync.Versioned;
 import io.distsync.backend.Change.Cause;
-import io.distsync.election.ElectionRule.Await;
+import io.distsync.election.ElectionRule.AwaitReplica;
 import io.distsync.election.ElectionRule.Campaign;
-import io.distsync.election.ElectionRule.End;
+import io.distsync.election.ElectionRule.EndTerm;
+import io.distsync.election.ElectionRule.Idle;
 import io.distsync.election.ElectionRule.Join;
 import io.distsync.election.ElectionRule.Leave;
-import io.distsync.election.ElectionRule.Rest;
 import io.distsync.election.ElectionRule.Self;
 import io.distsync.election.ElectionRule.Vacate;
-import io.distsync.election.Succession.Place;
+import io.distsync.election.Succession.Entry;
 import io.distsync.testsupport.random.RandomTrials;
 import io.distsync.version.Version;
 import java.time.Duration;
@@ -36,17 +36,17 @@ class ElectionRuleTest {
         return new Version(1, revision, revision * 31);
     }
 
-    private static Place place(String id, long revision, int priority) {
+    private static Entry place(String id, long revision, int priority) {
         return place(id, revision, priority, -1, 0);
     }
 
-    private static Place place(String id, long revision, int priority, long failBackMillis, long seenAt) {
-        return new Place(version(revision), new Member(id, "", priority, failBackMillis, 0), seenAt);
+    private static Entry place(String id, long revision, int priority, long failBackMillis, long seenAt) {
+        return new Entry(version(revision), new Member(id, "", priority, failBackMillis, 0), seenAt);
     }
 
-    private static Succession succession(@Nullable Place leader, Place... line) {
-        Map<Place, String> keys = new TreeMap<>(Comparator.comparing(Place::version));
-        for (Place place : line) {
+    private static Succession succession(@Nullable Entry leader, Entry... line) {
+        Map<Entry, String> keys = new TreeMap<>(Comparator.comparing(Entry::version));
+        for (Entry place : line) {
             keys.put(place, Succession.key(place.member().id()));
         }
         if (leader != null) {
@@ -62,8 +62,8 @@ class ElectionRuleTest {
         return new MapChange<>(key, stored, Version.ABSENT, Cause.WRITE);
     }
 
-    private static Self waiting(String id, @Nullable Long seat) {
-        return new Self(id, 0, null, seat == null ? null : version(seat), null);
+    private static Self waiting(String id, @Nullable Long queueVersion) {
+        return new Self(id, 0, null, queueVersion == null ? null : version(queueVersion), null);
     }
 
     private static Self leading(String id, int priority, long term) {
@@ -89,19 +89,19 @@ class ElectionRuleTest {
 
     @Test
     void onlyTheFirstCampaignsAndOnlyWithoutALeader() {
-        Place a = place("a", 1, 0);
-        Place b = place("b", 2, 0);
-        Place high = place("high", 9, 5);
+        Entry a = place("a", 1, 0);
+        Entry b = place("b", 2, 0);
+        Entry high = place("high", 9, 5);
         assertThat(ElectionRule.next(waiting("a", 1L), succession(null, a, b), 0))
                 .isEqualTo(new Campaign(version(1)));
         assertThat(ElectionRule.next(waiting("b", 2L), succession(null, a, b), 0))
-                .isEqualTo(new Rest(null));
+                .isEqualTo(new Idle(null));
         assertThat(ElectionRule.next(waiting("a", 1L), succession(null, a, b, high), 0))
-                .isEqualTo(new Rest(null));
+                .isEqualTo(new Idle(null));
         assertThat(ElectionRule.next(waiting("high", 9L), succession(null, a, b, high), 0))
                 .isEqualTo(new Campaign(version(9)));
         assertThat(ElectionRule.next(waiting("a", 1L), succession(place("c", 3, 0), a), 0))
-                .isEqualTo(new Rest(null));
+                .isEqualTo(new Idle(null));
     }
 
     @Test
@@ -112,7 +112,7 @@ class ElectionRuleTest {
 
     @Test
     void termThatIsHeldByNobodyIsGivenBack() {
-        Place mine = place("a", 7, 0);
+        Entry mine = place("a", 7, 0);
         assertThat(ElectionRule.next(waiting("a", null), succession(mine), 0)).isEqualTo(new Vacate(version(7), true));
         assertThat(ElectionRule.next(unwilling("a", null), succession(mine), 0))
                 .isEqualTo(new Vacate(version(7), false));
@@ -122,16 +122,16 @@ class ElectionRuleTest {
     void whoDoesNotWantToLeadLeaves() {
         assertThat(ElectionRule.next(unwilling("a", null), succession(null, place("a", 1, 0)), 0))
                 .isEqualTo(new Leave(version(1)));
-        assertThat(ElectionRule.next(unwilling("a", null), succession(null), 0)).isEqualTo(new Rest(null));
+        assertThat(ElectionRule.next(unwilling("a", null), succession(null), 0)).isEqualTo(new Idle(null));
     }
 
     @Test
     void nothingIsDecidedOnWhatIsOld() {
-        assertThat(ElectionRule.next(waiting("a", 1L), null, 0)).isEqualTo(new Await());
-        assertThat(ElectionRule.next(leading("a", 0, 1), null, 0)).isEqualTo(new Await());
+        assertThat(ElectionRule.next(waiting("a", 1L), null, 0)).isEqualTo(new AwaitReplica());
+        assertThat(ElectionRule.next(leading("a", 0, 1), null, 0)).isEqualTo(new AwaitReplica());
         assertThat(ElectionRule.next(unwilling("a", 1L), null, 0))
                 .as("which needs no look")
-                .isEqualTo(new End(RevocationReason.UNHEALTHY));
+                .isEqualTo(new EndTerm(RevocationReason.UNHEALTHY));
     }
 
     // --- leading ----------------------------------------------------------------------------------------------------
@@ -139,27 +139,27 @@ class ElectionRuleTest {
     @Test
     void leaderRestsWhileItsEntryIsThere() {
         assertThat(ElectionRule.next(leading("a", 0, 7), succession(place("a", 7, 0), place("b", 3, 0)), 0))
-                .isEqualTo(new Rest(null));
+                .isEqualTo(new Idle(null));
         assertThat(ElectionRule.next(leading("a", 0, 7), succession(null), 0))
-                .isEqualTo(new End(RevocationReason.GONE));
+                .isEqualTo(new EndTerm(RevocationReason.GONE));
         assertThat(ElectionRule.next(leading("a", 0, 7), succession(place("b", 8, 0)), 0))
-                .isEqualTo(new End(RevocationReason.GONE));
+                .isEqualTo(new EndTerm(RevocationReason.GONE));
     }
 
     @Test
     void leaderGivesWayToWhoAskedForItAndHasWaited() {
-        Place leader = place("a", 7, 1);
-        Place asked = place("b", 9, 2, 3_000, 10 * SECOND);
+        Entry leader = place("a", 7, 1);
+        Entry asked = place("b", 9, 2, 3_000, 10 * SECOND);
         assertThat(ElectionRule.next(leading("a", 1, 7), succession(leader, asked), 11 * SECOND))
-                .isEqualTo(new Rest(2 * SECOND));
+                .isEqualTo(new Idle(2 * SECOND));
         assertThat(ElectionRule.next(leading("a", 1, 7), succession(leader, asked), 13 * SECOND))
-                .isEqualTo(new End(RevocationReason.FAIL_BACK));
+                .isEqualTo(new EndTerm(RevocationReason.FAIL_BACK));
         assertThat(ElectionRule.next(leading("a", 1, 7), succession(leader, place("b", 9, 2)), 13 * SECOND))
                 .as("who did not ask")
-                .isEqualTo(new Rest(null));
+                .isEqualTo(new Idle(null));
         assertThat(ElectionRule.next(leading("a", 2, 7), succession(leader, asked), 13 * SECOND))
                 .as("an equal")
-                .isEqualTo(new Rest(null));
+                .isEqualTo(new Idle(null));
     }
 
     @Test
@@ -218,9 +218,9 @@ class ElectionRuleTest {
             private final int priority;
             private final Succession view = new Succession();
             private Version floor = Version.ABSENT;
-            private @Nullable Version seat;
+            private @Nullable Version queueVersion;
             private @Nullable Version term;
-            private @Nullable RevocationReason against;
+            private @Nullable RevocationReason ineligibility;
 
             Node(String id, int priority) {
                 this.id = id;
@@ -243,12 +243,12 @@ class ElectionRuleTest {
             }
 
             boolean step() {
-                Self self = new Self(id, priority, against, seat, term);
+                Self self = new Self(id, priority, ineligibility, queueVersion, term);
                 ElectionRule.Step step = ElectionRule.next(self, floor.isNewerThan(view.head()) ? null : view, now);
-                if (step instanceof Rest || step instanceof Await) {
+                if (step instanceof Idle || step instanceof AwaitReplica) {
                     return false;
                 }
-                if (step instanceof End) {
+                if (step instanceof EndTerm) {
                     term = null; // and is told at once
                     return true;
                 }
@@ -261,18 +261,18 @@ class ElectionRuleTest {
             private void write(ElectionRule.Step step) {
                 String key = Succession.key(id);
                 if (step instanceof Join) {
-                    seat = put(key);
+                    queueVersion = put(key);
                 } else if (step instanceof Leave leave) {
-                    seat = null;
-                    delete(key, leave.place());
+                    queueVersion = null;
+                    delete(key, leave.queueVersion());
                 } else if (step instanceof Vacate vacate) {
                     if (delete(Succession.LEADER, vacate.term()) && vacate.join()) {
-                        seat = put(key);
+                        queueVersion = put(key);
                     }
                 } else if (step instanceof Campaign campaign
                         && !store.containsKey(Succession.LEADER)
-                        && delete(key, campaign.place())) {
-                    seat = null;
+                        && delete(key, campaign.queueVersion())) {
+                    queueVersion = null;
                     term = put(Succession.LEADER);
                     assertThat(term.isNewerThan(lastTerm)).as("tokens grow").isTrue();
                     lastTerm = term;
@@ -312,7 +312,7 @@ class ElectionRuleTest {
                 case 0 -> node.look();
                 case 1 -> node.listen();
                 case 2, 3 -> node.step();
-                case 4 -> node.against = node.against == null ? RevocationReason.UNHEALTHY : null;
+                case 4 -> node.ineligibility = node.ineligibility == null ? RevocationReason.UNHEALTHY : null;
                 case 5 -> expire(node);
                 default -> node.term = null; // lost by its own clock; the store has it still
             }
@@ -324,7 +324,7 @@ class ElectionRuleTest {
             for (String key : Arrays.asList(Succession.key(node.id), Succession.LEADER)) {
                 Versioned<Member> there = store.get(key);
                 if (there != null && there.value().id().equals(node.id)) {
-                    node.seat = null;
+                    node.queueVersion = null;
                     node.term = null;
                     delete(key, there.version());
                 }
@@ -348,7 +348,7 @@ class ElectionRuleTest {
                 assertThat(writes).as("each settles with a few writes").isLessThanOrEqualTo(4 * nodes.size());
             }
             List<Node> willing =
-                    nodes.stream().filter(node -> node.against == null).toList();
+                    nodes.stream().filter(node -> node.ineligibility == null).toList();
             assertThat(willing.stream().filter(node -> node.term != null)).hasSize(Math.min(1, willing.size()));
             assertThat(store).hasSize(willing.size());
         }

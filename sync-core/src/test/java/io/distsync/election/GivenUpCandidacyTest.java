@@ -63,7 +63,7 @@ class GivenUpCandidacyTest {
     }
 
     private static boolean joins(Commit commit) {
-        return puts(commit, Succession.LINE);
+        return puts(commit, Succession.QUEUE_PREFIX);
     }
 
     private static boolean leads(Commit commit) {
@@ -145,7 +145,7 @@ class GivenUpCandidacyTest {
                 .build()) {
             Candidate candidate = new Candidate(slow, "x", OPTIONS, told, stored());
             CompletableFuture<Void> gone = candidate.leave();
-            candidate.begin();
+            candidate.start();
             assertThat(alarms.pendingTasks()).as("alarms").isZero();
             busy.complete(null);
             assertThat(gone).succeedsWithin(RecordingListener.BOUND);

@@ -96,7 +96,7 @@ class ManyCandidatesTest {
         otherElections.join("x", OPTIONS, new RecordingListener()); // leads
         eventually().until(() -> stored(others).get(Succession.LEADER).isPresent());
         Candidate waiting = new Candidate(elections, "x", OPTIONS, new RecordingListener(), watched(seen, changes));
-        waiting.begin();
+        waiting.start();
         for (int i = 0; i < candidates; i++) {
             otherElections.join("x", OPTIONS, new RecordingListener());
         }

@@ -199,7 +199,7 @@ class HealthCheckTest {
                 HealthChecker checker = checker((instance, timeout) -> calls.incrementAndGet() == 1
                         ? CompletableFuture.completedFuture(null)
                         : new CompletableFuture<>())) {
-            checker.begin();
+            checker.start();
             eventually().until(() -> verdicts.equals(List.of(true)));
             eventually().until(() -> time.pendingTasks() == 1);
             time.advance(Duration.ofSeconds(10));
@@ -223,7 +223,7 @@ class HealthCheckTest {
                     }
                     return CompletableFuture.completedFuture(null);
                 })) {
-            checker.begin();
+            checker.start();
             eventually().until(() -> time.pendingTasks() == 1 && calls.get() == 1);
             time.advance(Duration.ofSeconds(10));
             eventually().until(() -> calls.get() == 2);
@@ -248,7 +248,7 @@ class HealthCheckTest {
                     }
                     return CompletableFuture.completedFuture(null);
                 })) {
-            checker.begin();
+            checker.start();
             eventually().until(() -> time.pendingTasks() == 1 && verdicts.equals(List.of(true)));
             time.advance(Duration.ofSeconds(10));
             eventually().until(() -> verdicts.equals(List.of(true, false)));

@@ -15,7 +15,7 @@ class RegistrationStateTest {
     private static final Version V2 = new Version(1, 2, 12);
     private static final RegistrationState REGISTERED = RegistrationState.NEW.written(V1);
     private static final RegistrationState CLOSED = REGISTERED.closed();
-    private static final RegistrationState REPLACED = REGISTERED.metAnother(V2);
+    private static final RegistrationState REPLACED = REGISTERED.foundOtherEntry(V2);
 
     private static void assertState(
             RegistrationState state, RegistrationStatus status, @Nullable Version expected, Next next) {
@@ -26,60 +26,61 @@ class RegistrationStateTest {
     void firstWriteTakesWhateverIsThere() {
         assertThat(RegistrationState.NEW.expected()).isNull();
         assertThat(RegistrationState.NEW.next()).isEqualTo(Next.WRITE);
-        assertState(REGISTERED, RegistrationStatus.REGISTERED, V1, Next.REST);
+        assertState(REGISTERED, RegistrationStatus.REGISTERED, V1, Next.IDLE);
     }
 
     @Test
     void firstWriteWithoutAnAnswerIsRepeatedAsItWas() {
-        RegistrationState waiting = RegistrationState.NEW.notWritten();
-        assertThat(waiting.next()).isEqualTo(Next.WRITE_AGAIN);
+        RegistrationState waiting = RegistrationState.NEW.writeFailed();
+        assertThat(waiting.next()).isEqualTo(Next.WRITE_AFTER_BACKOFF);
         assertThat(waiting.due()).isEqualTo(RegistrationState.NEW);
     }
 
     @Test
     void lostEntryIsWrittenAfterAWhileIfItIsStillWhatItWas() {
         RegistrationState lost = REGISTERED.lost();
-        assertState(lost, RegistrationStatus.RETRYING, V1, Next.WRITE_SOON);
+        assertState(lost, RegistrationStatus.RETRYING, V1, Next.WRITE_AFTER_JITTER);
         assertState(lost.due(), RegistrationStatus.RETRYING, V1, Next.WRITE);
     }
 
     @Test
     void entryThatIsGoneIsMadeAnewOnlyIfThereIsNoOther() {
-        assertState(REGISTERED.lost().due().metNothing(), RegistrationStatus.RETRYING, Version.ABSENT, Next.WRITE);
+        assertState(REGISTERED.lost().due().foundNoEntry(), RegistrationStatus.RETRYING, Version.ABSENT, Next.WRITE);
     }
 
     @Test
     void entryThatIsThereAfterAllIsWrittenOver() {
-        assertState(REGISTERED.lost().due().metItself(V2), RegistrationStatus.RETRYING, V2, Next.WRITE);
+        assertState(REGISTERED.lost().due().foundOwnEntry(V2), RegistrationStatus.RETRYING, V2, Next.WRITE);
     }
 
     @Test
     void entryOfAnotherIsLeftAlone() {
-        assertState(REGISTERED.lost().due().metAnother(V2), RegistrationStatus.REPLACED, V1, Next.END);
-        assertState(REGISTERED.changed().metAnother(V2), RegistrationStatus.REPLACED, V1, Next.END);
+        assertState(REGISTERED.lost().due().foundOtherEntry(V2), RegistrationStatus.REPLACED, V1, Next.END);
+        assertState(REGISTERED.changed().foundOtherEntry(V2), RegistrationStatus.REPLACED, V1, Next.END);
     }
 
     @Test
     void entryOfWhoCameBeforeIsReplacedAgain() {
         RegistrationState newer = RegistrationState.NEW.written(V2);
-        assertState(newer.lost().due().metAnother(V1), RegistrationStatus.RETRYING, V1, Next.WRITE);
-        assertState(newer.closed().metAnother(V1), RegistrationStatus.CLOSED, V1, Next.DELETE);
-        assertThat(REGISTERED.lost().due().metNothing().metAnother(V1).status()).isEqualTo(RegistrationStatus.REPLACED);
-        assertThat(RegistrationState.NEW.closed().metAnother(V1).next()).isEqualTo(Next.END);
+        assertState(newer.lost().due().foundOtherEntry(V1), RegistrationStatus.RETRYING, V1, Next.WRITE);
+        assertState(newer.closed().foundOtherEntry(V1), RegistrationStatus.CLOSED, V1, Next.DELETE);
+        assertThat(REGISTERED.lost().due().foundNoEntry().foundOtherEntry(V1).status())
+                .isEqualTo(RegistrationStatus.REPLACED);
+        assertThat(RegistrationState.NEW.closed().foundOtherEntry(V1).next()).isEqualTo(Next.END);
     }
 
     @Test
     void storeThatIsBackIsToldWhatItMissed() {
-        RegistrationState failed = REGISTERED.changed().notWritten();
-        assertState(failed, RegistrationStatus.RETRYING, V1, Next.WRITE_AGAIN);
-        assertState(failed.due().written(V2), RegistrationStatus.REGISTERED, V2, Next.REST);
+        RegistrationState failed = REGISTERED.changed().writeFailed();
+        assertState(failed, RegistrationStatus.RETRYING, V1, Next.WRITE_AFTER_BACKOFF);
+        assertState(failed.due().written(V2), RegistrationStatus.REGISTERED, V2, Next.IDLE);
     }
 
     @Test
     void changeIsWrittenAtOnceUnlessAWriteIsToCome() {
         assertState(REGISTERED.changed(), RegistrationStatus.REGISTERED, V1, Next.WRITE);
         assertThat(REGISTERED.lost().changed()).isEqualTo(REGISTERED.lost());
-        assertThat(RegistrationState.NEW.notWritten().changed()).isEqualTo(RegistrationState.NEW.notWritten());
+        assertThat(RegistrationState.NEW.writeFailed().changed()).isEqualTo(RegistrationState.NEW.writeFailed());
     }
 
     @Test
@@ -91,14 +92,14 @@ class RegistrationStateTest {
     @Test
     void whatIsAnsweredAfterClosingIsStillDeleted() {
         assertState(CLOSED.written(V2), RegistrationStatus.CLOSED, V2, Next.DELETE);
-        assertState(CLOSED.metItself(V2), RegistrationStatus.CLOSED, V2, Next.DELETE);
-        assertThat(CLOSED.notWritten().next()).isEqualTo(Next.DELETE);
+        assertState(CLOSED.foundOwnEntry(V2), RegistrationStatus.CLOSED, V2, Next.DELETE);
+        assertThat(CLOSED.writeFailed().next()).isEqualTo(Next.DELETE);
     }
 
     @Test
     void closedOneHasNothingToDoIfTheEntryIsNotItsOwn() {
-        assertThat(CLOSED.metNothing()).isEqualTo(CLOSED.ended());
-        assertThat(CLOSED.metAnother(V2)).isEqualTo(CLOSED.ended());
+        assertThat(CLOSED.foundNoEntry()).isEqualTo(CLOSED.ended());
+        assertThat(CLOSED.foundOtherEntry(V2)).isEqualTo(CLOSED.ended());
         assertThat(CLOSED.ended().next()).isEqualTo(Next.END);
     }
 
@@ -106,9 +107,9 @@ class RegistrationStateTest {
     void whatIsOverStaysSo() {
         List<UnaryOperator<RegistrationState>> happenings = List.of(
                 RegistrationState::lost, RegistrationState::changed, RegistrationState::due, RegistrationState::closed);
-        for (UnaryOperator<RegistrationState> happening : happenings) {
-            assertThat(happening.apply(REPLACED)).isEqualTo(REPLACED);
-            assertThat(happening.apply(CLOSED.ended())).isEqualTo(CLOSED.ended());
+        for (UnaryOperator<RegistrationState> event : happenings) {
+            assertThat(event.apply(REPLACED)).isEqualTo(REPLACED);
+            assertThat(event.apply(CLOSED.ended())).isEqualTo(CLOSED.ended());
         }
     }
 }

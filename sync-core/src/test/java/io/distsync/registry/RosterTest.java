@@ -86,7 +86,7 @@ class RosterTest {
         assertThat(gone(1, "b", Cause.DELETE)).isTrue();
         assertThat(gone(1, "c", Cause.EXPIRED)).isFalse();
         assertThat(ids()).isEmpty();
-        assertThat(roster.hasDoubts()).isFalse();
+        assertThat(roster.hasSuspects()).isFalse();
     }
 
     @Test
@@ -94,15 +94,15 @@ class RosterTest {
         snapshot(0, "a", "b");
         assertThat(snapshot(new Version(2, 1, 1), 5)).isFalse();
         assertThat(ids()).containsExactly("a", "b");
-        assertThat(roster.hasDoubts()).isTrue();
-        assertThat(roster.nanosToSettle(at(6))).hasValue(at(9));
+        assertThat(roster.hasSuspects()).isTrue();
+        assertThat(roster.nanosUntilEviction(at(6))).hasValue(at(9));
 
         assertThat(written(7, "a")).as("the same instance as before").isFalse();
-        assertThat(roster.settle(at(14))).isFalse();
-        assertThat(roster.settle(at(15))).isTrue();
+        assertThat(roster.evictSuspects(at(14))).isFalse();
+        assertThat(roster.evictSuspects(at(15))).isTrue();
         assertThat(ids()).containsExactly("a");
-        assertThat(roster.hasDoubts()).isFalse();
-        assertThat(roster.nanosToSettle(at(15))).isEmpty();
+        assertThat(roster.hasSuspects()).isFalse();
+        assertThat(roster.nanosUntilEviction(at(15))).isEmpty();
     }
 
     @Test
@@ -111,7 +111,7 @@ class RosterTest {
         written(0, "b");
         assertThat(snapshot(Version.ABSENT, 5)).isFalse();
         assertThat(ids()).containsExactly("a", "b");
-        assertThat(roster.nanosToSettle(at(5))).hasValue(at(10));
+        assertThat(roster.nanosUntilEviction(at(5))).hasValue(at(10));
     }
 
     @Test
@@ -119,7 +119,7 @@ class RosterTest {
         snapshot(0, "a", "b");
         assertThat(snapshot(new Version(1, 5_000, 9), 1, "b")).isTrue();
         assertThat(ids()).containsExactly("b");
-        assertThat(roster.hasDoubts()).isFalse();
+        assertThat(roster.hasSuspects()).isFalse();
         assertThat(gone(2, "b", Cause.EXPIRED)).isTrue();
         assertThat(ids()).isEmpty();
     }
@@ -130,12 +130,12 @@ class RosterTest {
         roster.state(FeedState.STALE, at(1));
         roster.state(FeedState.RESYNCING, at(100));
         assertThat(gone(100, "a", Cause.EXPIRED)).isFalse();
-        assertThat(roster.nanosToSettle(at(100))).as("not current yet").isEmpty();
-        assertThat(roster.settle(at(200))).isFalse();
+        assertThat(roster.nanosUntilEviction(at(100))).as("not current yet").isEmpty();
+        assertThat(roster.evictSuspects(at(200))).isFalse();
         roster.state(FeedState.CURRENT, at(101));
         assertThat(gone(102, "b", Cause.EXPIRED)).as("the sweep came late").isFalse();
         assertThat(ids()).containsExactly("a", "b");
-        assertThat(roster.settle(at(111))).isTrue();
+        assertThat(roster.evictSuspects(at(111))).isTrue();
         assertThat(ids()).isEmpty();
     }
 
@@ -154,7 +154,7 @@ class RosterTest {
         assertThat(gone(1, "a", Cause.EXPIRED)).isTrue();
         roster.state(FeedState.CURRENT, at(1));
         assertThat(ids()).isEmpty();
-        assertThat(roster.nanosToSettle(at(1))).isEmpty();
+        assertThat(roster.nanosUntilEviction(at(1))).isEmpty();
     }
 
     @Test
@@ -165,7 +165,7 @@ class RosterTest {
         assertThat(gone(6, "a", Cause.DELETE)).isTrue();
         assertThat(gone(6, "b", Cause.DELETE)).isTrue();
         assertThat(ids()).isEmpty();
-        assertThat(roster.hasDoubts()).isFalse();
+        assertThat(roster.hasSuspects()).isFalse();
     }
 
     @Test
@@ -174,7 +174,7 @@ class RosterTest {
         outage(1, 5);
         gone(6, "a", Cause.EXPIRED);
         outage(14, 20);
-        assertThat(roster.settle(at(29))).isFalse();
-        assertThat(roster.settle(at(30))).isTrue();
+        assertThat(roster.evictSuspects(at(29))).isFalse();
+        assertThat(roster.evictSuspects(at(30))).isTrue();
     }
 }

@@ -34,7 +34,7 @@ class WatcherTest {
     }
 
     private Watcher<String> watch(BiConsumer<String, String> listener) {
-        return new Watcher<>(callbacks, "", () -> newest, listener, all).begin();
+        return new Watcher<>(callbacks, "", () -> newest, listener, all).start();
     }
 
     private void change(String to) {

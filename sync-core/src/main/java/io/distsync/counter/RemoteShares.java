@@ -11,25 +11,23 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 
-/** What all other nodes have added, as the feed tells. */
-final class OthersShares implements MapListener<Long> {
+/** The shares of all other nodes, kept current by the feed. */
+final class RemoteShares implements MapListener<Long> {
 
-    /*
-     * Threads. Calls of the feed never overlap and have the entries to themselves; anybody reads the totals.
-     */
+    /* Threads. Only listener calls access the entries, and they never overlap. Any thread may read the totals. */
 
     static final char SEPARATOR = '/';
 
     private final String self;
-    private final Consumer<Map<String, Long>> own;
+    private final Consumer<Map<String, Long>> snapshotListener;
     private final Map<String, Long> entries = new HashMap<>();
     private final ConcurrentHashMap<String, AtomicLong> totals = new ConcurrentHashMap<>();
-    private final AtomicLong all = new AtomicLong();
+    private final AtomicLong grandTotal = new AtomicLong();
 
-    /** @param own is told, with a snapshot, what it has of this node */
-    OthersShares(String self, Consumer<Map<String, Long>> own) {
+    /** @param snapshotListener receives all shares of each snapshot by entry key, including the shares of this node */
+    RemoteShares(String self, Consumer<Map<String, Long>> snapshotListener) {
         this.self = SEPARATOR + self;
-        this.own = own;
+        this.snapshotListener = snapshotListener;
     }
 
     long total(String key) {
@@ -38,20 +36,20 @@ final class OthersShares implements MapListener<Long> {
     }
 
     long total() {
-        return all.get();
+        return grandTotal.get();
     }
 
     @Override
     public void onSnapshot(List<MapEntry<Long>> snapshot, Version head) {
-        Map<String, Long> now = new HashMap<>();
-        snapshot.forEach(entry -> now.put(entry.key(), entry.value()));
-        for (String gone : List.copyOf(entries.keySet())) {
-            if (!now.containsKey(gone)) {
-                set(gone, 0);
+        Map<String, Long> stored = new HashMap<>();
+        snapshot.forEach(entry -> stored.put(entry.key(), entry.value()));
+        for (String entryKey : List.copyOf(entries.keySet())) {
+            if (!stored.containsKey(entryKey)) {
+                set(entryKey, 0);
             }
         }
-        now.forEach(this::set);
-        own.accept(now);
+        stored.forEach(this::set);
+        snapshotListener.accept(stored);
     }
 
     @Override
@@ -68,7 +66,7 @@ final class OthersShares implements MapListener<Long> {
         Long before = value == 0 ? entries.remove(entry) : entries.put(entry, value);
         long difference = value - (before == null ? 0 : before);
         String key = entry.substring(0, Math.max(0, entry.lastIndexOf(SEPARATOR)));
-        all.addAndGet(difference);
+        grandTotal.addAndGet(difference);
         AtomicLong total = totals.computeIfAbsent(key, same -> new AtomicLong());
         if (total.addAndGet(difference) == 0) {
             totals.remove(key);

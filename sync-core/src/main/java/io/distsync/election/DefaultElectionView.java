@@ -13,15 +13,15 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Consumer;
 
-/** Follows an election without being a candidate. */
-final class Observer implements ElectionView {
+/** An election view that reads the leader from a replica of the election's topic. */
+final class DefaultElectionView implements ElectionView {
 
     private final SyncElections elections;
     private final String election;
     private final SyncMap<Member> map;
     private final MapReplica<Member> replica;
 
-    Observer(SyncElections elections, String election, SyncMap<Member> map) {
+    DefaultElectionView(SyncElections elections, String election, SyncMap<Member> map) {
         this.elections = elections;
         this.election = election;
         this.map = map;
@@ -54,15 +54,15 @@ final class Observer implements ElectionView {
     @Override
     public void close() {
         map.close();
-        elections.left(this);
+        elections.remove(this);
     }
 
-    /** Its fields are those of the thread that tells the listener. */
+    /** Forwards changes of the leader entry. Calls never overlap, so the fields need no lock. */
     private static final class LeaderListener implements MapListener<Member> {
 
         private final Consumer<Optional<Leader>> listener;
-        private Optional<Leader> told = Optional.empty();
-        private boolean begun;
+        private Optional<Leader> lastDelivered = Optional.empty();
+        private boolean hasDelivered;
 
         LeaderListener(Consumer<Optional<Leader>> listener) {
             this.listener = listener;
@@ -70,7 +70,7 @@ final class Observer implements ElectionView {
 
         @Override
         public void onSnapshot(List<MapEntry<Member>> entries, Version head) {
-            tell(entries.stream()
+            deliver(entries.stream()
                     .filter(entry -> entry.key().equals(Succession.LEADER))
                     .findAny()
                     .map(entry -> Leader.of(entry.versioned())));
@@ -81,15 +81,15 @@ final class Observer implements ElectionView {
             changes.stream()
                     .filter(change -> change.key().equals(Succession.LEADER))
                     .reduce((earlier, later) -> later)
-                    .ifPresent(change -> tell(Optional.of(change.versioned())
+                    .ifPresent(change -> deliver(Optional.of(change.versioned())
                             .filter(now -> now.present())
                             .map(Leader::of)));
         }
 
-        private void tell(Optional<Leader> leader) {
-            if (!begun || !leader.equals(told)) {
-                begun = true;
-                told = leader;
+        private void deliver(Optional<Leader> leader) {
+            if (!hasDelivered || !leader.equals(lastDelivered)) {
+                hasDelivered = true;
+                lastDelivered = leader;
                 listener.accept(leader);
             }
         }

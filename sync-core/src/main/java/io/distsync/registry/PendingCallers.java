@@ -4,39 +4,37 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
-/** Who waits for the store to be told: by the write that is under way, or by the next one. */
-final class Askers {
+/** The callers that wait for a write of a registration: either the write in flight or the next write. */
+final class PendingCallers {
 
-    /*
-     * Threads. None of its own: the monitor of the registrant guards it, and nobody is answered here.
-     */
+    /* Threads. Only the registrant accesses the lists, one task at a time. It also completes the futures. */
 
     private List<CompletableFuture<RegistrationStatus>> current = new ArrayList<>();
     private List<CompletableFuture<RegistrationStatus>> next = new ArrayList<>();
 
-    /** One more, who waits for the next write. */
+    /** Adds a caller that waits for the next write. */
     CompletableFuture<RegistrationStatus> add() {
-        CompletableFuture<RegistrationStatus> asker = new CompletableFuture<>();
-        next.add(asker);
-        return asker;
+        CompletableFuture<RegistrationStatus> caller = new CompletableFuture<>();
+        next.add(caller);
+        return caller;
     }
 
-    /** The next write begins: it tells what all of them wait for. */
-    void writing() {
+    /** Assigns all waiting callers to the write that is about to be sent. */
+    void startWrite() {
         current.addAll(next);
         next = new ArrayList<>();
     }
 
-    /** Those that the current write is about, who are to be answered now. */
+    /** Removes and returns the callers of the current write. */
     List<CompletableFuture<RegistrationStatus>> takeCurrent() {
         List<CompletableFuture<RegistrationStatus>> taken = current;
         current = new ArrayList<>();
         return taken;
     }
 
-    /** Everybody, to be answered now. */
+    /** Removes and returns all callers. */
     List<CompletableFuture<RegistrationStatus>> takeAll() {
-        writing();
+        startWrite();
         return takeCurrent();
     }
 }

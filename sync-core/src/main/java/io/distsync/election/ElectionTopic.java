@@ -36,14 +36,14 @@ import org.slf4j.LoggerFactory;
  * <p>The replica brings each change. As a fallback, the candidate reads the head of the topic twice in a lease, which costs the
  * same however many candidates wait. It reads the entries only if the replica has missed something.
  */
-final class Entries {
+final class ElectionTopic {
 
     /*
      * Threads. Only tasks of the mailbox use the succession and the fields that are not final; answers, changes and alarms go
      * through it.
      */
 
-    private static final Logger log = LoggerFactory.getLogger(Entries.class);
+    private static final Logger log = LoggerFactory.getLogger(ElectionTopic.class);
 
     private static final Duration RETRY = Duration.ofMillis(100);
 
@@ -90,7 +90,7 @@ final class Entries {
      * @param changed called in the mailbox when something has changed, or a write was answered
      * @param serviceClosed called in the mailbox when there is no use in going on
      */
-    Entries(
+    ElectionTopic(
             SyncElections elections,
             Mailbox mailbox,
             SyncMap<Member> map,
@@ -107,7 +107,7 @@ final class Entries {
         name = Text.printable(TopicName.given(map.topic().name()));
     }
 
-    void begin() {
+    void start() {
         try {
             var unused = replica.onChange(new Changes()); // ends with the map
         } catch (ServiceClosedException e) {
@@ -207,7 +207,7 @@ final class Entries {
         public void onChanges(List<MapChange<Member>> changes) {
             mailbox.post(() -> {
                 succession.apply(changes, elections.now());
-                if (changes.stream().anyMatch(Entries::endsTerm)) {
+                if (changes.stream().anyMatch(ElectionTopic::endsTerm)) {
                     goOn(); // a leader whose entry cannot be decoded may have been the reason for a pause
                 }
                 changed.run();
