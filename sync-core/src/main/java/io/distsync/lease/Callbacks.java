@@ -40,7 +40,7 @@ public final class Callbacks implements AutoCloseable {
             try {
                 task.run();
             } catch (RuntimeException e) {
-                LogEvent.CALLBACK_FAILED.on(log).setCause(e).log("A callback failed");
+                logFailure(e);
             }
         };
         try {
@@ -49,6 +49,11 @@ public final class Callbacks implements AutoCloseable {
             log.trace("The callback pool is closed; running the callback on the calling thread", e);
             guarded.run();
         }
+    }
+
+    /** Logs an exception that no caller can receive. Also serves as the error handler of a recipe's mailbox. */
+    public static void logFailure(Throwable failure) {
+        LogEvent.CALLBACK_FAILED.on(log).setCause(failure).log("A callback failed");
     }
 
     /** Shuts the pool down without waiting for running callbacks. */

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 public final class KeptLease {
 
     /*
-     * Threads. The keeper's monitor guards all mutable fields. "validUntil" and "state" are also volatile, so a
+     * Threads. The keeper's monitor guards all mutable fields. "confirmedNanos" and "state" are also volatile, so a
      * validity check needs no lock.
      */
 
@@ -27,14 +27,17 @@ public final class KeptLease {
     private final long number;
     private final SyncMap<?> map;
     private final Lease lease;
-    private final long lengthNanos;
+    private final RenewalSchedule schedule;
     private final Consumer<LossReason> onLost;
     private volatile State state = State.ACTIVE;
-    private volatile long validUntil;
+
+    /** The send time of the last successful write or renewal. */
+    private volatile long confirmedNanos;
+
     private @Nullable LossReason reason;
 
     /** The number of renewals sent since the last successful renewal. */
-    private int asked;
+    private int attempts;
 
     /** The time of the next renewal or of the expiry, whichever is earlier. */
     private long due;
@@ -44,16 +47,17 @@ public final class KeptLease {
             long number,
             SyncMap<?> map,
             Lease lease,
-            long lengthNanos,
+            RenewalSchedule schedule,
             long sentNanos,
             Consumer<LossReason> onLost) {
         this.keeper = keeper;
         this.number = number;
         this.map = map;
         this.lease = lease;
-        this.lengthNanos = lengthNanos;
+        this.schedule = schedule;
         this.onLost = onLost;
-        this.validUntil = sentNanos + lengthNanos;
+        this.confirmedNanos = sentNanos;
+        this.due = schedule.renewAt(sentNanos);
     }
 
     /** Returns whether this process still holds the lease. Reads only the clock. */
@@ -69,7 +73,9 @@ public final class KeptLease {
 
     /** Returns how long the lease stays valid without a renewal, or zero if it is not valid. */
     public Duration remaining() {
-        return isValid() ? Duration.ofNanos(Math.max(0, validUntil - keeper.now())) : Duration.ZERO;
+        return isValid()
+                ? Duration.ofNanos(Math.max(0, schedule.expiresAt(confirmedNanos) - keeper.now()))
+                : Duration.ZERO;
     }
 
     /**
@@ -93,24 +99,26 @@ public final class KeptLease {
     }
 
     boolean isExpired(long now) {
-        return now - validUntil >= 0;
+        return now - schedule.expiresAt(confirmedNanos) >= 0;
     }
 
-    void asked() {
-        asked++;
+    void onRenewalSent(long sentNanos) {
+        attempts++;
+        due = schedule.retryAt(confirmedNanos, sentNanos);
     }
 
     /** Returns whether an earlier renewal failed or is still in flight. */
     boolean isRetrying() {
-        return asked > 1;
+        return attempts > 1;
     }
 
     /** Extends the validity after a successful renewal that was sent at the given time. */
     void onRenewed(long sentNanos) {
-        asked = 0;
-        if (sentNanos + lengthNanos - validUntil > 0) {
-            validUntil = sentNanos + lengthNanos;
+        attempts = 0;
+        if (sentNanos - confirmedNanos > 0) {
+            confirmedNanos = sentNanos;
         }
+        due = schedule.renewAt(confirmedNanos);
     }
 
     void markReleased() {
@@ -137,28 +145,16 @@ public final class KeptLease {
         return lease;
     }
 
-    long lengthNanos() {
-        return lengthNanos;
-    }
-
-    long validUntil() {
-        return validUntil;
-    }
-
     /** Orders leases by due time, and then by creation. */
     int compareDue(KeptLease other) {
         return due == other.due ? Long.compare(number, other.number) : Long.signum(due - other.due);
     }
 
     boolean isDue(long now) {
-        return due - now <= 0;
+        return due - now <= schedule.groupingWindowNanos();
     }
 
     long due() {
         return due;
-    }
-
-    void setDue(long nanos) {
-        due = nanos;
     }
 }

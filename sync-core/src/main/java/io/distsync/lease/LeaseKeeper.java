@@ -1,5 +1,6 @@
 package io.distsync.lease;
 
+import io.distsync.InternalMapCalls;
 import io.distsync.SyncMap;
 import io.distsync.backend.Lease;
 import io.distsync.log.LogEvent;
@@ -23,7 +24,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Renews the leases of one recipe according to their schedule and reports losses. Leases that are due at about the same
+ * Renews the leases of one recipe according to their {@link RenewalSchedule} and reports losses. Leases that are due at about the same
  * time share one call to the store, even across topics. A lost lease is never renewed again, even if the store still
  * has its entry.
  *
@@ -42,14 +43,8 @@ public final class LeaseKeeper implements AutoCloseable {
 
     private static final Logger log = LoggerFactory.getLogger(LeaseKeeper.class);
 
-    /** One per cent: more than clocks differ, less than anybody misses. */
-    private static final int MARGIN = 100;
-
     /** The maximum number of leases in a call that spans topics. The leases of one topic are never split. */
     private static final int MAX_LEASES_PER_CALL = 256;
-
-    /** What is due within this part of its length is renewed together with what is due now. */
-    private static final int SLACK = 24;
 
     private final TimeSource time;
     private final Scheduler scheduler;
@@ -90,11 +85,11 @@ public final class LeaseKeeper implements AutoCloseable {
      * @param onLost runs at most once, on the thread that detects the loss, and must not block
      */
     public KeptLease keep(SyncMap<?> map, Lease lease, Duration ttl, long sentNanos, Consumer<LossReason> onLost) {
-        long length = Duration.ofMillis(Limits.checkLease(ttl)).toNanos();
+        RenewalSchedule schedule =
+                new RenewalSchedule(Duration.ofMillis(Limits.checkLease(ttl)).toNanos());
         synchronized (this) {
-            KeptLease kept = new KeptLease(this, leaseCount++, map, lease, length - length / MARGIN, sentNanos, onLost);
+            KeptLease kept = new KeptLease(this, leaseCount++, map, lease, schedule, sentNanos, onLost);
             if (!closed) {
-                kept.setDue(sentNanos + length / 3);
                 queue.add(kept);
                 updateTimer();
             }
@@ -185,8 +180,7 @@ public final class LeaseKeeper implements AutoCloseable {
                 return; // A timer with an earlier deadline has replaced this timer.
             }
             timer = null;
-            while (!queue.isEmpty()
-                    && queue.first().isDue(sentNanos + queue.first().lengthNanos() / SLACK)) {
+            while (!queue.isEmpty() && queue.first().isDue(sentNanos)) {
                 KeptLease kept = queue.pollFirst();
                 if (kept.isExpired(sentNanos)) {
                     kept.markLost(LossReason.EXPIRED);
@@ -196,9 +190,7 @@ public final class LeaseKeeper implements AutoCloseable {
                 }
             }
             for (KeptLease kept : due) {
-                long again = sentNanos + kept.lengthNanos() / 6;
-                kept.asked();
-                kept.setDue(again - kept.validUntil() < 0 ? again : kept.validUntil());
+                kept.onRenewalSent(sentNanos);
                 queue.add(kept);
             }
             updateTimer();
@@ -270,20 +262,18 @@ public final class LeaseKeeper implements AutoCloseable {
     /** Implements {@link LeasedEntry#renewNow}. */
     public CompletableFuture<Boolean> renew(KeptLease kept, @Nullable Executor executor) {
         long sentNanos = now();
-        List<Lease> asked = List.of(kept.lease());
-        CompletableFuture<List<Lease>> answer =
-                executor == null ? kept.map().keepAliveAsync(asked) : kept.map().keepAliveAsync(asked, executor);
-        return answer.thenApply(gone -> {
-            onRenewed(List.of(kept), Set.copyOf(gone), sentNanos);
-            return kept.isValid();
-        });
+        return InternalMapCalls.keepAliveAsync(kept.map(), List.of(kept.lease()), executor)
+                .thenApply(gone -> {
+                    onRenewed(List.of(kept), Set.copyOf(gone), sentNanos);
+                    return kept.isValid();
+                });
     }
 
-    private void onRenewed(List<KeptLease> asked, Set<Lease> gone, long sentNanos) {
+    private void onRenewed(List<KeptLease> leases, Set<Lease> gone, long sentNanos) {
         List<KeptLease> lost = new ArrayList<>();
         synchronized (this) {
             long now = now();
-            for (KeptLease kept : asked) {
+            for (KeptLease kept : leases) {
                 if (!kept.isActive()) {
                     continue;
                 }
@@ -296,7 +286,6 @@ public final class LeaseKeeper implements AutoCloseable {
                 } else {
                     queue.remove(kept);
                     kept.onRenewed(sentNanos);
-                    kept.setDue(kept.validUntil() - kept.lengthNanos() * 2 / 3);
                     if (!closed) {
                         queue.add(kept);
                     }

@@ -32,8 +32,9 @@ import org.jspecify.annotations.Nullable;
 public final class LeasedEntry<V> {
 
     /*
-     * Threads. The recipe creates writes, reports their results and releases the entry in its mailbox, and receives
-     * losses there. Any thread may call the other methods. The entry never blocks and never switches threads.
+     * Threads. One thread at a time creates writes, reports their results and releases the entry, usually in the
+     * recipe's mailbox. Losses always arrive in that mailbox, and release() may overlap with their handling. Any thread
+     * may call the other methods. The entry never blocks and never switches threads.
      */
 
     /**
