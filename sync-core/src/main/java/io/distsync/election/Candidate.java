@@ -1,9 +1,9 @@
 package io.distsync.election;
 
 import io.distsync.CommitBuilder;
-import io.distsync.CommitOutcome.Committed;
-import io.distsync.LeaseOptions;
 import io.distsync.SyncMap;
+import io.distsync.concurrent.Mailbox;
+import io.distsync.concurrent.Timers;
 import io.distsync.election.ElectionRule.Campaign;
 import io.distsync.election.ElectionRule.EndTerm;
 import io.distsync.election.ElectionRule.Idle;
@@ -13,9 +13,10 @@ import io.distsync.election.ElectionRule.Self;
 import io.distsync.election.ElectionRule.Step;
 import io.distsync.election.ElectionRule.Vacate;
 import io.distsync.lease.CloseAwaiter;
-import io.distsync.lease.KeptLease;
+import io.distsync.lease.LeasedEntry;
 import io.distsync.lease.LossReason;
 import io.distsync.log.LogEvent;
+import io.distsync.time.Scheduler;
 import io.distsync.version.Version;
 import java.time.Duration;
 import java.util.Objects;
@@ -29,52 +30,44 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A candidate of this process. It does what {@link ElectionRule} says, one step at a time, whenever something has changed. In the
- * store it is one leased entry: in the line, or, put there by the commit that takes it out of the line, as the leader.
+ * A local candidate. After each event, it asks {@link ElectionRule} for the next step and performs that step. The
+ * candidate has at most one entry in the store: a queue entry while it waits, or the leader entry while it leads.
  */
 final class Candidate implements Candidacy {
 
     /*
-     * Threads. Everything that is neither final nor volatile is the mailbox's: answers of the store, changes, alarms, and what
-     * users ask for go through it, in order, and none of it blocks. At most one write is under way, and one call to the listener;
-     * while either is, no step is taken, but a term may end. The listener and the health check run on threads made for them.
+     * Threads. Replies, changes, timers and calls of the application all become tasks of the mailbox, which guards the
+     * mutable fields. No task blocks. Steps pause while a write is in flight, and from the end of a term until "revoked"
+     * returns. A term may end at any time. The listener and the health check run on callback threads.
      */
 
     private static final Logger log = LoggerFactory.getLogger(Candidate.class);
-
-    /** Before another try to go away, when there was no thread for it. */
-    private static final Duration PAUSE = Duration.ofSeconds(1);
-
-    /** A place in the line. */
-    private record Seat(Version version, KeptLease lease) {}
-
-    private interface Callback {
-        void runCallback() throws Exception;
-    }
+    private static final Duration NO_THREAD_RETRY_DELAY = Duration.ofSeconds(1);
 
     private final SyncElections elections;
     private final String name;
     private final CandidateOptions options;
-    private final LeadershipListener listener;
     private final String id = UUID.randomUUID().toString();
-    private final Mailbox mailbox;
-    private final ElectionTopic entries;
+    private final String queueKey = Succession.key(id);
+    private final Mailbox mailbox = Mailbox.direct(
+            failure -> LogEvent.ELECTION_FAILED.on(log).setCause(failure).log("An election step failed"));
+    private final Timers timers;
+    private final ElectionTopic topic;
+    private final LeadershipNotifier notifier;
     private final @Nullable CandidateHealth health;
     private final CompletableFuture<Void> decided = new CompletableFuture<>();
-    private final CompletableFuture<Void> gone = new CompletableFuture<>();
+    private final CompletableFuture<Void> removed = new CompletableFuture<>();
 
-    /** From the election until {@code revoked} has returned. */
+    /** The current term, from the election until {@code revoked} has returned. */
     private volatile @Nullable Term term;
 
-    private volatile @Nullable Thread inCallback;
-
-    private @Nullable Seat seat;
-    private boolean inElected;
+    private @Nullable LeasedEntry<Member> queueEntry;
+    private Scheduler.@Nullable Cancellable idleTimer;
+    private boolean electedIsRunning;
+    private boolean electedFailedRecently;
     private boolean healthy;
-    private boolean pausing;
-    private boolean closed;
-    private boolean ended;
-    private Mailbox.@Nullable Alarm alarm;
+    private boolean leaving;
+    private boolean stopped;
 
     Candidate(
             SyncElections elections,
@@ -85,29 +78,28 @@ final class Candidate implements Candidacy {
         this.elections = elections;
         this.name = name;
         this.options = options;
-        this.listener = listener;
-        mailbox = elections.mailbox();
-        entries = new ElectionTopic(elections, mailbox, map, options.lease(), this::step, this::end);
+        timers = new Timers(mailbox, elections.scheduler());
+        topic = new ElectionTopic(elections, mailbox, map, options.lease(), this::step, this::stop);
+        notifier = new LeadershipNotifier(elections, name, listener, mailbox);
         health = options.health() == null
                 ? null
-                : new CandidateHealth(elections, mailbox, options.health(), options.healthInterval(), this::checked);
+                : new CandidateHealth(
+                        elections, mailbox, timers, options.health(), options.healthInterval(), this::onHealthResult);
         healthy = health == null;
     }
 
     void start() {
         mailbox.post(() -> {
-            if (ended) { // it was given up before it began
+            if (stopped) {
                 return;
             }
             if (health != null) {
                 health.start();
             }
-            entries.start();
+            topic.start();
             step();
         });
     }
-
-    // --- what users ask ---------------------------------------------------------------------------------------------
 
     @Override
     public String election() {
@@ -131,285 +123,234 @@ final class Candidate implements Candidacy {
 
     ElectionStatus status() {
         return new ElectionStatus(
-                name, entries.leader(), term().map(LeaderTerm::token).orElse(null));
+                name, topic.leader(), term().map(LeaderTerm::token).orElse(null));
     }
 
     @Override
     public void resign() {
         mailbox.post(() -> {
             if (term != null) {
-                end(term, RevocationReason.RESIGNED);
+                endTerm(term, RevocationReason.RESIGNED);
             }
         });
     }
 
     @Override
     public void close() {
-        CompletableFuture<Void> remove = leave();
-        if (Thread.currentThread() != inCallback) {
-            CloseAwaiter.await(remove);
+        CompletableFuture<Void> left = leave();
+        if (!notifier.isListenerThread()) {
+            CloseAwaiter.await(left);
         }
     }
 
-    /** Ends the term and leaves the line; the future completes when the store knows. */
+    /** Ends the term and leaves the queue. The future completes after the store has deleted the entry. */
     CompletableFuture<Void> leave() {
         mailbox.post(() -> {
-            closed = true;
-            entries.goOn();
+            leaving = true;
+            topic.endBackoff();
             step();
         });
-        return gone;
+        return removed;
     }
 
-    /** Does nothing any more; what the store has of it is left to the lease. */
+    /** Stops the candidate without waiting for the store to delete its entry. */
     CompletableFuture<Void> abandon() {
-        mailbox.post(this::end);
-        return gone;
+        mailbox.post(this::stop);
+        return removed;
     }
 
     // --- steps ------------------------------------------------------------------------------------------------------
 
     private void step() {
-        if (ended || entries.isWriting() || (term != null && term.endReason() != null)) {
+        if (stopped || topic.isBusy() || (term != null && term.endReason() != null)) {
             return;
         }
-        if (alarm != null) {
-            alarm.cancel();
-            alarm = null;
+        if (idleTimer != null) {
+            idleTimer.cancel();
+            idleTimer = null;
         }
-        Self self = new Self(
-                id,
-                options.priority(),
-                ineligibility(),
-                seat == null ? null : seat.version(),
-                term == null ? null : term.version());
-        Succession succession = entries.succession();
+        Succession succession = topic.succession();
         if (term != null || (succession != null && succession.leader() != null && !succession.isLedBy(id))) {
             decided.complete(null);
         }
-        take(ElectionRule.next(self, succession, elections.now()));
+        perform(ElectionRule.next(self(), succession, elections.now()));
     }
 
-    private void take(Step step) {
-        if (step instanceof Idle rest) {
-            rest(rest.timeoutNanos());
-        } else if (step instanceof Join) {
-            String lease = UUID.randomUUID().toString();
-            entries.write(commit -> join(commit, lease), (joined, sent) -> joined(joined, 0, lease, sent));
-        } else if (step instanceof Leave leave) {
-            letGoOfSeat();
-            entries.write(commit -> commit.expect(key(), leave.queueVersion()).delete(key()), (remove, sent) -> {});
-        } else if (step instanceof Campaign campaign) {
-            campaign(campaign.queueVersion());
-        } else if (step instanceof Vacate vacate) {
-            vacate(vacate);
-        } else if (step instanceof EndTerm end) {
-            end(Objects.requireNonNull(term), end.reason());
-        }
+    private Self self() {
+        Version queueVersion = queueEntry != null && queueEntry.isValid() ? queueEntry.version() : null;
+        Version termVersion = term == null ? null : term.entry().version();
+        return new Self(id, options.priority(), ineligibility(), queueVersion, termVersion);
     }
 
-    private void rest(@Nullable Long timeoutNanos) {
-        if (closed) {
-            end();
-        } else if (timeoutNanos != null) {
-            alarm = mailbox.postLater(Duration.ofNanos(timeoutNanos), this::step);
-        }
-    }
-
-    private void campaign(Version queueVersion) {
-        String lease = UUID.randomUUID().toString();
-        entries.write(
-                commit -> commit.expect(key(), queueVersion)
-                        .expectAbsent(Succession.LEADER)
-                        .delete(key())
-                        .put(Succession.LEADER, member(), LeaseOptions.lease(lease, options.lease())),
-                (won, sent) -> won(version(won, 1), lease, sent));
-    }
-
-    private void won(Version version, String leaseId, long sent) {
-        letGoOfSeat();
-        if (ineligibility() != null) {
-            return; // the next step gives it back
-        }
-        Term begun = new Term(elections, name, version);
-        begun.hold(entries.keep(Succession.LEADER, leaseId, sent, reason -> endReason(begun, reason(reason))));
-        if (!begun.isValid()) {
-            return; // the answer was late
-        }
-        term = begun;
-        LogEvent.ELECTION_WON.on(log).log("election '{}': this node leads from now on, token {}", name, begun.token());
-        inElected = true;
-        tell("elected", () -> listener.elected(begun), failed -> elected(begun, failed));
-    }
-
-    private void vacate(Vacate vacate) {
-        String lease = UUID.randomUUID().toString();
-        entries.write(
-                commit -> {
-                    commit.expect(Succession.LEADER, vacate.term()).delete(Succession.LEADER);
-                    if (vacate.join()) {
-                        join(commit, lease);
-                    }
-                },
-                (vacated, sent) -> {
-                    if (vacate.join()) {
-                        joined(vacated, 1, lease, sent);
-                    }
-                });
-    }
-
-    private void join(CommitBuilder<Member> commit, String leaseId) {
-        commit.put(key(), member(), LeaseOptions.lease(leaseId, options.lease()));
-    }
-
-    private void joined(Committed<Member> joined, int index, String leaseId, long sent) {
-        letGoOfSeat();
-        Version version = version(joined, index);
-        seat = new Seat(version, entries.keep(key(), leaseId, sent, reason -> unseated(version)));
-    }
-
-    private void unseated(Version version) {
-        if (seat != null && seat.version().equals(version)) {
-            seat = null;
-            step();
-        }
-    }
-
-    private void letGoOfSeat() {
-        if (seat != null) {
-            boolean unused = seat.lease().letGo();
-            seat = null;
-        }
-    }
-
-    // --- terms ------------------------------------------------------------------------------------------------------
-
-    private void end(Term which, RevocationReason reason) {
-        if (reason == RevocationReason.GONE) {
-            boolean unused = which.lease().lose(LossReason.GONE); // which tells
-        } else if (which.lease().letGo()) {
-            endReason(which, reason);
-        }
-    }
-
-    private void endReason(Term which, RevocationReason reason) {
-        if (term == which && which.endReason() == null) {
-            LogEvent.ELECTION_TERM_ENDED
-                    .on(log)
-                    .log("election '{}': this node does not lead any more: {}", name, reason);
-            which.end(reason);
-            if (!inElected) {
-                revoke(which, reason);
-            }
-        }
-    }
-
-    private void elected(Term which, boolean failed) {
-        inElected = false;
-        if (failed) {
-            pausing = true;
-            mailbox.postLater(options.lease(), () -> {
-                pausing = false;
-                step();
-            });
-        }
-        RevocationReason reason = which.endReason();
-        if (reason != null) {
-            revoke(which, reason);
-        } else {
-            step();
-        }
-    }
-
-    private void revoke(Term which, RevocationReason reason) {
-        tell("revoked", () -> listener.revoked(which, reason), failed -> {
-            term = null;
-            step();
-        });
-    }
-
-    private void tell(String what, Callback callback, Consumer<Boolean> returned) {
-        boolean called = elections.runCallback(() -> {
-            boolean failed = false;
-            inCallback = Thread.currentThread();
-            try {
-                callback.runCallback();
-            } catch (Throwable e) {
-                LogEvent.ELECTION_LISTENER_FAILED.on(log).setCause(e).log("election '{}': {} failed", name, what);
-                failed = true;
-            }
-            inCallback = null;
-            boolean threw = failed;
-            mailbox.post(() -> returned.accept(threw));
-        });
-        if (!called) {
-            LogEvent.ELECTION_LISTENER_NOT_CALLED.on(log).log("election '{}': {} could not be called", name, what);
-            mailbox.post(() -> returned.accept(true));
-        }
-    }
-
-    private static RevocationReason reason(LossReason reason) {
-        return reason == LossReason.GONE ? RevocationReason.GONE : RevocationReason.EXPIRED;
-    }
-
-    /** Why it does not want to lead now, if it does not. */
+    /** Returns the reason why this candidate must not lead, or {@code null} if it is eligible. */
     private @Nullable RevocationReason ineligibility() {
-        if (closed || elections.isClosed()) {
+        if (leaving || elections.isClosed()) {
             return RevocationReason.CLOSED;
         }
-        if (pausing) {
+        if (electedFailedRecently) {
             return RevocationReason.FAILED;
         }
         return healthy ? null : RevocationReason.UNHEALTHY;
     }
 
-    private void checked(boolean result) {
-        if (healthy != result) {
-            healthy = result;
-            LogEvent.ELECTION_HEALTH_TURNED
-                    .on(log)
-                    .log("election '{}': this candidate is {}", name, result ? "healthy" : "not healthy");
-            step();
+    private void perform(Step step) {
+        if (step instanceof Idle idle) {
+            idle(idle.timeoutNanos());
+        } else if (step instanceof Join) {
+            join(commit -> {});
+        } else if (step instanceof Leave leave) {
+            releaseQueueEntry();
+            topic.commit(deletion(queueKey, leave.queueVersion()));
+        } else if (step instanceof Campaign campaign) {
+            campaign(campaign.queueVersion());
+        } else if (step instanceof Vacate vacate && vacate.join()) {
+            join(deletion(Succession.LEADER, vacate.term()));
+        } else if (step instanceof Vacate vacate) {
+            topic.commit(deletion(Succession.LEADER, vacate.term()));
+        } else if (step instanceof EndTerm end) {
+            endTerm(Objects.requireNonNull(term), end.reason());
         }
     }
 
-    private static Version version(Committed<Member> committed, int index) {
-        return committed.written().get(index).versioned().version();
+    private void idle(@Nullable Long timeoutNanos) {
+        if (leaving) {
+            stop();
+        } else if (timeoutNanos != null) {
+            idleTimer = timers.schedule(Duration.ofNanos(timeoutNanos), this::step);
+        }
     }
 
-    private String key() {
-        return Succession.key(id);
+    private void join(Consumer<CommitBuilder<Member>> prepare) {
+        LeasedEntry<Member> entry = topic.newEntry(queueKey, loss -> step());
+        topic.commit(prepare, entry.put(member()), () -> {
+            releaseQueueEntry();
+            queueEntry = entry;
+        });
+    }
+
+    private void campaign(Version queueVersion) {
+        Term next = new Term(elections, name, topic, this::onTermEnded);
+        topic.commit(
+                deletion(queueKey, queueVersion).andThen(commit -> commit.expectAbsent(Succession.LEADER)),
+                next.entry().put(member()),
+                () -> startTerm(next));
+    }
+
+    private static Consumer<CommitBuilder<Member>> deletion(String key, Version expected) {
+        return commit -> commit.expect(key, expected).delete(key);
     }
 
     private Member member() {
         return options.member(id, elections.owner(), elections.epochMillis());
     }
 
-    private void end() {
-        if (ended) {
+    private void releaseQueueEntry() {
+        if (queueEntry != null) {
+            queueEntry.release();
+            queueEntry = null;
+        }
+    }
+
+    private void onHealthResult(boolean result) {
+        if (healthy != result) {
+            healthy = result;
+            LogEvent.ELECTION_HEALTH_TURNED
+                    .on(log)
+                    .log("Election '{}': this candidate is {}", name, result ? "healthy" : "not healthy");
+            step();
+        }
+    }
+
+    // --- terms ------------------------------------------------------------------------------------------------------
+
+    private void startTerm(Term next) {
+        releaseQueueEntry();
+        if (ineligibility() != null || !next.isValid()) {
+            // The reply came too late. The next step deletes the leader entry.
+            next.entry().release();
             return;
         }
-        ended = true;
-        closed = true;
+        term = next;
+        LogEvent.ELECTION_WON
+                .on(log)
+                .log("Election '{}': this node became the leader with token {}", name, next.token());
+        electedIsRunning = true;
+        notifier.elected(next, () -> afterElected(next), () -> onElectedFailed(next));
+    }
+
+    private void onElectedFailed(Term current) {
+        electedFailedRecently = true;
+        timers.schedule(options.lease(), () -> {
+            electedFailedRecently = false;
+            step();
+        });
+        afterElected(current);
+    }
+
+    private void afterElected(Term current) {
+        electedIsRunning = false;
+        RevocationReason reason = current.endReason();
+        if (reason != null) {
+            revoke(current, reason);
+        } else {
+            step();
+        }
+    }
+
+    /** Ends the lease of the term. If the lease counts as lost, its loss callback calls {@link #onTermEnded}. */
+    private void endTerm(Term current, RevocationReason reason) {
+        if (reason == RevocationReason.GONE) {
+            current.entry().lose(LossReason.GONE);
+        } else if (current.entry().release()) {
+            onTermEnded(current, reason);
+        }
+    }
+
+    private void onTermEnded(Term ended, RevocationReason reason) {
+        if (term == ended && ended.endReason() == null) {
+            LogEvent.ELECTION_TERM_ENDED
+                    .on(log)
+                    .log("Election '{}': this node is no longer the leader: {}", name, reason);
+            ended.end(reason);
+            if (!electedIsRunning) {
+                revoke(ended, reason);
+            }
+        }
+    }
+
+    private void revoke(Term ended, RevocationReason reason) {
+        notifier.revoked(ended, reason, () -> {
+            term = null;
+            step();
+        });
+    }
+
+    // --- stopping ---------------------------------------------------------------------------------------------------
+
+    private void stop() {
+        if (stopped) {
+            return;
+        }
+        stopped = true;
         decided.complete(null);
-        entries.end();
-        letGoOfSeat();
+        topic.stop();
+        releaseQueueEntry();
         if (health != null) {
             health.stop();
         }
-        mailbox.cancelAlarms();
-        goAway();
+        timers.cancelAll();
+        closeTopic();
     }
 
-    /** Not in the mailbox: closing waits for the feed, which may be waiting to post. */
-    private void goAway() {
-        boolean called = elections.runCallback(() -> {
-            entries.close();
+    /** Closes the topic on a callback thread, because closing waits for the feed and must not block the mailbox. */
+    private void closeTopic() {
+        boolean started = elections.runCallback(() -> {
+            topic.close();
             elections.remove(this);
-            gone.complete(null);
+            removed.complete(null);
         });
-        if (!called) {
-            mailbox.postLater(PAUSE, this::goAway);
+        if (!started) {
+            timers.schedule(NO_THREAD_RETRY_DELAY, this::closeTopic);
         }
     }
 }

@@ -1,5 +1,7 @@
 package io.distsync.election;
 
+import io.distsync.concurrent.Mailbox;
+import io.distsync.concurrent.Timers;
 import io.distsync.log.LogEvent;
 import java.time.Duration;
 import java.util.function.BooleanSupplier;
@@ -16,6 +18,7 @@ final class CandidateHealth {
 
     private final SyncElections elections;
     private final Mailbox mailbox;
+    private final Timers timers;
     private final BooleanSupplier check;
     private final Duration interval;
     private final Consumer<Boolean> onResult;
@@ -25,11 +28,13 @@ final class CandidateHealth {
     CandidateHealth(
             SyncElections elections,
             Mailbox mailbox,
+            Timers timers,
             BooleanSupplier check,
             Duration interval,
             Consumer<Boolean> onResult) {
         this.elections = elections;
         this.mailbox = mailbox;
+        this.timers = timers;
         this.check = check;
         this.interval = interval;
         this.onResult = onResult;
@@ -40,7 +45,7 @@ final class CandidateHealth {
         if (stopped) {
             return;
         }
-        mailbox.postLater(interval, this::start);
+        timers.schedule(interval, this::start);
         if (running) {
             onResult.accept(false);
         } else {

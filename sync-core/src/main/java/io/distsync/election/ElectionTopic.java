@@ -2,22 +2,25 @@ package io.distsync.election;
 
 import io.distsync.CommitBuilder;
 import io.distsync.CommitOutcome;
-import io.distsync.CommitOutcome.Committed;
 import io.distsync.MapChange;
 import io.distsync.MapEntry;
 import io.distsync.MapListener;
 import io.distsync.MapPage;
 import io.distsync.MapReplica;
 import io.distsync.SyncMap;
-import io.distsync.backend.Lease;
 import io.distsync.backend.Selection;
+import io.distsync.concurrent.Mailbox;
+import io.distsync.concurrent.Timers;
 import io.distsync.error.RejectedException;
 import io.distsync.error.ServiceClosedException;
 import io.distsync.error.UndecodableStateException;
-import io.distsync.lease.KeptLease;
+import io.distsync.lease.EntryCommitter;
+import io.distsync.lease.LeasedEntry;
+import io.distsync.lease.LeasedEntry.Write;
 import io.distsync.lease.LossReason;
 import io.distsync.log.LogEvent;
 import io.distsync.log.Text;
+import io.distsync.time.Scheduler;
 import io.distsync.version.TopicName;
 import io.distsync.version.Version;
 import java.time.Duration;
@@ -30,175 +33,159 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The entries of an election, as a candidate knows and writes them. There is one write at a time, and no decision on entries that
- * are older than the last write.
+ * One candidate's access to the topic of its election. It sends one commit at a time, and withholds the known entries
+ * until they include the result of the last commit.
  *
- * <p>The replica brings each change. As a fallback, the candidate reads the head of the topic twice in a lease, which costs the
- * same however many candidates wait. It reads the entries only if the replica has missed something.
+ * <p>A replica delivers each change. As a fallback, this class polls the head of the topic twice per lease, at a cost
+ * that does not depend on the number of candidates. It reads all entries only if the replica has missed a change.
  */
 final class ElectionTopic {
 
-    /*
-     * Threads. Only tasks of the mailbox use the succession and the fields that are not final; answers, changes and alarms go
-     * through it.
-     */
+    /* Threads. The candidate's mailbox guards the succession and all mutable fields, and runs all callbacks. */
 
     private static final Logger log = LoggerFactory.getLogger(ElectionTopic.class);
-
-    private static final Duration RETRY = Duration.ofMillis(100);
-
-    /** What is done with the answer to a write that was committed, in the mailbox. */
-    interface Written {
-
-        /**
-         * It was committed.
-         *
-         * @param sent the monotonic time before the write was sent
-         */
-        void answered(Committed<Member> outcome, long sent);
-    }
+    private static final Duration RETRY_DELAY = Duration.ofMillis(100);
 
     private final SyncElections elections;
     private final Mailbox mailbox;
+    private final Timers timers;
     private final SyncMap<Member> map;
     private final MapReplica<Member> replica;
+    private final LeasedEntry.Context<Member> entries;
+    private final EntryCommitter<Member> committer;
     private final Duration lease;
-    private final Runnable changed;
-    private final Runnable serviceClosed;
+    private final Runnable onChange;
+    private final Runnable onServiceClosed;
     private final Succession succession = new Succession();
+    private final String printableName;
 
-    /** For the log. */
-    private final String name;
+    /** The version that the succession must reach before the candidate decides again. */
+    private Version requiredHead = Version.ABSENT;
 
-    /** No decision is made before the changes up to this one are known. */
-    private Version floor = Version.ABSENT;
+    private Version polledHead = Version.ABSENT;
+    private List<Write<Member>> writesInFlight = List.of();
+    private Scheduler.@Nullable Cancellable backoffTimer;
+    private long commitCount;
+    private boolean awaitingSnapshot;
+    private boolean rejectionLogged;
+    private boolean stopped;
 
-    /** The head of the topic when it was last read. */
-    private Version stored = Version.ABSENT;
-
-    /** Whether the replica has skipped changes, and will bring a snapshot. */
-    private boolean skipped;
-
-    private boolean writing;
-    private boolean pausing;
-    private boolean refused;
-    private long writes;
-    private boolean ended;
-
-    /**
-     * @param lease of the entries that are kept
-     * @param changed called in the mailbox when something has changed, or a write was answered
-     * @param serviceClosed called in the mailbox when there is no use in going on
-     */
+    /** @param onChange runs when the entries have changed or the next commit may be sent */
     ElectionTopic(
             SyncElections elections,
             Mailbox mailbox,
             SyncMap<Member> map,
             Duration lease,
-            Runnable changed,
-            Runnable serviceClosed) {
+            Runnable onChange,
+            Runnable onServiceClosed) {
         this.elections = elections;
         this.mailbox = mailbox;
         this.map = map;
         this.lease = lease;
-        this.changed = changed;
-        this.serviceClosed = serviceClosed;
+        this.onChange = onChange;
+        this.onServiceClosed = onServiceClosed;
+        timers = new Timers(mailbox, elections.scheduler());
+        entries = new LeasedEntry.Context<>(map, elections.keeper(), mailbox::post);
+        committer = new EntryCommitter<>(entries);
         replica = map.replica();
-        name = Text.printable(TopicName.given(map.topic().name()));
+        printableName = Text.printable(TopicName.given(map.topic().name()));
     }
 
     void start() {
         try {
-            var unused = replica.onChange(new Changes()); // ends with the map
+            var unused = replica.onChange(new ReplicaListener()); // Closing the map ends the subscription.
         } catch (ServiceClosedException e) {
-            serviceClosed.run();
+            onServiceClosed.run();
             return;
         }
-        mailbox.postLater(lease.dividedBy(2), this::check);
+        schedulePoll();
     }
 
-    /** Nothing is told any more; what is still answered counts for nothing. */
-    void end() {
-        ended = true;
+    /** Stops polling and ignores the replies that are still in flight. */
+    void stop() {
+        stopped = true;
+        writesInFlight.forEach(write -> write.entry().release());
+        timers.cancelAll();
     }
 
-    /** Ends the replica. Waits for what it is telling, so it is not called in the mailbox. */
+    /** Closes the replica. This waits for a running delivery, so it must not be called in the mailbox. */
     void close() {
         map.close();
     }
 
-    // --- what is known ----------------------------------------------------------------------------------------------
+    // --- reading ----------------------------------------------------------------------------------------------------
 
-    /** Who leads as last known, for any thread; {@code null} if nobody does. */
+    /** Returns the last known leader, or {@code null} if there is none. Any thread may call this method. */
     @Nullable
     Leader leader() {
         return replica.get(Succession.LEADER).map(Leader::of).orElse(null);
     }
 
-    /** {@code null} if nothing is known that is new enough. */
+    /** Returns the known entries, or {@code null} if they are older than the last commit. */
     @Nullable
     Succession succession() {
-        return floor.isNewerThan(succession.head()) ? null : succession;
+        return requiredHead.isNewerThan(succession.head()) ? null : succession;
     }
 
-    /** Finds out whether the replica has missed a change: one that the store had half a lease ago. */
-    private void check() {
-        if (ended) {
-            return;
-        }
-        mailbox.postLater(lease.dividedBy(2), this::check);
-        if (writing) {
+    private void schedulePoll() {
+        timers.schedule(lease.dividedBy(2), this::poll);
+    }
+
+    /** Reloads the entries if the replica has not reached the head of the previous poll, or the history was rewound. */
+    private void poll() {
+        schedulePoll();
+        if (isBusy()) {
             return;
         }
         Version known = succession.head();
-        if (stored.isNewerThan(known)) {
-            readEntries();
+        if (polledHead.isNewerThan(known)) {
+            reload();
             return;
         }
-        Version newest = floor.isNewerThan(known) ? floor : known;
+        Version newest = requiredHead.isNewerThan(known) ? requiredHead : known;
         read(() -> map.readAsync(Selection.none()), page -> {
-            stored = page.head();
-            if (!stored.equals(newest) && !stored.isNewerThan(newest)) {
-                readEntries(); // history was rewound
+            polledHead = page.head();
+            boolean rewound = !polledHead.equals(newest) && !polledHead.isNewerThan(newest);
+            if (rewound) {
+                reload();
             }
         });
     }
 
-    /** Takes the entries of the store, even if they are older than the known ones. */
-    private void readEntries() {
+    /** Replaces the known entries with the stored entries, even if the stored entries are older. */
+    private void reload() {
         read(() -> map.readAllAsync(""), page -> {
-            stored = page.head();
-            floor = stored;
-            succession.replace(page.entries(), stored, elections.now());
-            changed.run();
+            polledHead = page.head();
+            requiredHead = polledHead;
+            succession.replace(page.entries(), polledHead, elections.now());
+            onChange.run();
         });
     }
 
-    /** Reads from the store, and drops the answer if a write has begun meanwhile. */
-    private void read(Supplier<CompletableFuture<MapPage<Member>>> question, Consumer<MapPage<Member>> use) {
-        long before = writes;
+    /** Reads from the store, and drops the reply if a commit was sent in the meantime. */
+    private void read(Supplier<CompletableFuture<MapPage<Member>>> request, Consumer<MapPage<Member>> onReply) {
+        long commitsBefore = commitCount;
         try {
-            var unused = question.get()
+            var unused = request.get()
                     .whenComplete((page, failure) -> mailbox.post(() -> {
-                        if (failure == null && before == writes && !ended) {
-                            use.accept(page);
+                        if (failure == null && commitsBefore == commitCount && !stopped) {
+                            onReply.accept(page);
                         }
                     }));
         } catch (ServiceClosedException e) {
-            log.debug("election topic '{}': the service is closed", name, e);
+            log.debug("Election topic '{}': the service is closed", printableName, e);
         }
     }
 
-    /** Brings the changes into the mailbox. */
-    private final class Changes implements MapListener<Member> {
+    private final class ReplicaListener implements MapListener<Member> {
 
         @Override
-        public void onSnapshot(List<MapEntry<Member>> entries, Version head) {
+        public void onSnapshot(List<MapEntry<Member>> snapshot, Version head) {
             mailbox.post(() -> {
-                if (skipped || head.isNewerThan(succession.head())) { // or it repeats what is known
-                    skipped = false;
-                    succession.replace(entries, head, elections.now());
-                    changed.run();
+                if (awaitingSnapshot || head.isNewerThan(succession.head())) {
+                    awaitingSnapshot = false;
+                    succession.replace(snapshot, head, elections.now());
+                    onChange.run();
                 }
             });
         }
@@ -207,115 +194,103 @@ final class ElectionTopic {
         public void onChanges(List<MapChange<Member>> changes) {
             mailbox.post(() -> {
                 succession.apply(changes, elections.now());
-                if (changes.stream().anyMatch(ElectionTopic::endsTerm)) {
-                    goOn(); // a leader whose entry cannot be decoded may have been the reason for a pause
+                if (changes.stream().anyMatch(ElectionTopic::removesLeader)) {
+                    endBackoff(); // An undecodable leader entry may have caused the back-off.
                 }
-                changed.run();
+                onChange.run();
             });
         }
 
         @Override
         public void onReset(Version from, Version to) {
-            mailbox.post(() -> skipped = true);
+            mailbox.post(() -> awaitingSnapshot = true);
         }
     }
 
-    private static boolean endsTerm(MapChange<Member> change) {
+    private static boolean removesLeader(MapChange<Member> change) {
         return change.key().equals(Succession.LEADER) && !change.versioned().present();
     }
 
-    // --- what is written --------------------------------------------------------------------------------------------
+    // --- writing ----------------------------------------------------------------------------------------------------
 
-    /** Whether a write is under way, or is to be tried again in a moment. */
-    boolean isWriting() {
-        return writing;
+    LeasedEntry<Member> newEntry(String key, Consumer<LossReason> onLost) {
+        return entries.entry(key, lease, onLost);
     }
 
-    /**
-     * Commits. If that fails, or meets a history that was rewound, there is a pause, and then it is for the rule to say what to do.
-     */
-    void write(Consumer<CommitBuilder<Member>> commit, Written written) {
-        writing = true;
-        writes++;
-        Version known = succession.head();
-        long sent = elections.now();
-        try {
-            var unused = map.commitAsync(commit)
-                    .whenComplete((outcome, failure) -> mailbox.post(() -> {
-                        if (failure == null) {
-                            answered(outcome, known, written, sent);
-                        } else {
-                            failed(failure);
-                        }
-                    }));
-        } catch (RuntimeException e) {
-            failed(e);
-        }
+    /** Returns whether a commit is in flight or a back-off is running. */
+    boolean isBusy() {
+        return committer.isInFlight() || backoffTimer != null;
     }
 
-    /** @param known the last change that was known when the commit was sent */
-    private void answered(CommitOutcome<Member> outcome, Version known, Written written, long sent) {
-        refused = false;
-        floor = outcome.head();
-        if (!outcome.isCommitted() && !floor.isNewerThan(known)) {
-            goOnAfter(RETRY); // history was rewound, and the feed may not have told so yet
+    /** Sends a commit once. After a failure and a back-off, the rule decides the next step. */
+    void commit(Consumer<CommitBuilder<Member>> prepare) {
+        send(prepare, List.of(), () -> {});
+    }
+
+    /** Sends a commit that ends with the write of a leased entry; see {@link #commit(Consumer)}. */
+    void commit(Consumer<CommitBuilder<Member>> prepare, Write<Member> write, Runnable onApplied) {
+        send(prepare, List.of(write), onApplied);
+    }
+
+    private void send(Consumer<CommitBuilder<Member>> prepare, List<Write<Member>> writes, Runnable onApplied) {
+        commitCount++;
+        writesInFlight = writes;
+        Version headAtSend = succession.head();
+        committer.commit(prepare, writes, outcome -> onReply(outcome, headAtSend, onApplied), this::onFailure);
+    }
+
+    private void onReply(CommitOutcome<Member> outcome, Version headAtSend, Runnable onApplied) {
+        writesInFlight = List.of();
+        rejectionLogged = false;
+        requiredHead = outcome.head();
+        if (stopped) {
             return;
         }
-        writing = false;
-        if (ended) {
+        if (outcome.isCommitted()) {
+            onApplied.run();
+        } else if (!requiredHead.isNewerThan(headAtSend)) {
+            backOff(RETRY_DELAY); // The history was rewound, and the feed may not have reported that yet.
             return;
         }
-        if (outcome instanceof Committed<Member> committed) {
-            written.answered(committed, sent);
-        }
-        changed.run();
+        onChange.run();
     }
 
-    private void failed(Throwable failure) {
+    private void onFailure(Throwable failure) {
+        writesInFlight = List.of();
         if (failure instanceof ServiceClosedException) {
-            log.debug("election topic '{}': the service is closed", name, failure);
-            serviceClosed.run();
-            return;
-        }
-        if (failure instanceof RejectedException
-                || failure instanceof IllegalArgumentException
-                || failure instanceof UndecodableStateException) {
-            if (!refused) {
+            log.debug("Election topic '{}': the service is closed", printableName, failure);
+            onServiceClosed.run();
+        } else if (isPermanent(failure)) {
+            if (!rejectionLogged) {
                 LogEvent.ELECTION_REFUSED
                         .on(log)
                         .setCause(failure)
-                        .log("election topic '{}': the store does not take a write", name);
+                        .log("Election topic '{}': a write was rejected; retrying once per lease", printableName);
             }
-            refused = true;
-            goOnAfter(lease);
-            return;
-        }
-        log.debug("election topic '{}': a write failed", name, failure);
-        goOnAfter(RETRY);
-    }
-
-    private void goOnAfter(Duration pause) {
-        pausing = true;
-        long before = writes;
-        mailbox.postLater(pause, () -> {
-            if (before == writes) {
-                goOn();
-            }
-        });
-    }
-
-    /** Ends the pause after a write, if there is one. */
-    void goOn() {
-        if (pausing) {
-            pausing = false;
-            writing = false;
-            changed.run();
+            rejectionLogged = true;
+            backOff(lease);
+        } else {
+            log.debug("Election topic '{}': a write failed", printableName, failure);
+            backOff(RETRY_DELAY);
         }
     }
 
-    /** Renews the lease of an entry from now on; its loss is told in the mailbox. */
-    KeptLease keep(String key, String leaseId, long sent, Consumer<LossReason> onLost) {
-        Lease kept = new Lease(map.topic().name(), key, leaseId);
-        return elections.keeper().keep(map, kept, lease, sent, why -> mailbox.post(() -> onLost.accept(why)));
+    private static boolean isPermanent(Throwable failure) {
+        return failure instanceof RejectedException
+                || failure instanceof IllegalArgumentException
+                || failure instanceof UndecodableStateException;
+    }
+
+    private void backOff(Duration delay) {
+        backoffTimer = timers.schedule(delay, this::endBackoff);
+    }
+
+    /** Ends the running back-off, if any. */
+    void endBackoff() {
+        if (backoffTimer != null) {
+            backoffTimer.cancel();
+            backoffTimer = null;
+            onChange.run();
+        }
     }
 }

@@ -202,8 +202,8 @@ public final class SyncElections implements AutoCloseable {
         return time.epochMillis();
     }
 
-    Mailbox mailbox() {
-        return new Mailbox(scheduler);
+    Scheduler scheduler() {
+        return scheduler;
     }
 
     /**

@@ -1,13 +1,13 @@
 package io.distsync.election;
 
 import io.distsync.lease.FencingToken;
-import io.distsync.lease.KeptLease;
+import io.distsync.lease.LeasedEntry;
+import io.distsync.lease.LossReason;
 import io.distsync.log.Text;
-import io.distsync.version.Version;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -21,29 +21,28 @@ final class Term implements LeaderTerm {
 
     private final SyncElections elections;
     private final String election;
-    private final Version version;
-
-    private @Nullable KeptLease lease;
+    private final LeasedEntry<Member> entry;
 
     private @Nullable RevocationReason endReason;
     private final List<Consumer<RevocationReason>> callbacks = new ArrayList<>(0);
 
-    Term(SyncElections elections, String election, Version version) {
+    /** Creates a term that becomes valid when the put of its {@link #entry} is applied. */
+    Term(
+            SyncElections elections,
+            String election,
+            ElectionTopic topic,
+            BiConsumer<Term, RevocationReason> onLeaseLost) {
         this.elections = elections;
         this.election = election;
-        this.version = version;
+        entry = topic.newEntry(Succession.LEADER, loss -> onLeaseLost.accept(this, revocationReason(loss)));
     }
 
-    void hold(KeptLease value) {
-        lease = value;
+    private static RevocationReason revocationReason(LossReason loss) {
+        return loss == LossReason.GONE ? RevocationReason.GONE : RevocationReason.EXPIRED;
     }
 
-    KeptLease lease() {
-        return Objects.requireNonNull(lease);
-    }
-
-    Version version() {
-        return version;
+    LeasedEntry<Member> entry() {
+        return entry;
     }
 
     /** Records the end of the term and starts the callbacks. Must be called only once. */
@@ -69,17 +68,17 @@ final class Term implements LeaderTerm {
 
     @Override
     public FencingToken token() {
-        return FencingToken.of(version);
+        return FencingToken.of(entry.version());
     }
 
     @Override
     public boolean isValid() {
-        return lease().isValid();
+        return entry.isValid();
     }
 
     @Override
     public Duration remaining() {
-        return lease().remaining();
+        return entry.remaining();
     }
 
     @Override
