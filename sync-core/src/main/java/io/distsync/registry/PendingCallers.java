@@ -13,10 +13,8 @@ final class PendingCallers {
     private List<CompletableFuture<RegistrationStatus>> next = new ArrayList<>();
 
     /** Adds a caller that waits for the next write. */
-    CompletableFuture<RegistrationStatus> add() {
-        CompletableFuture<RegistrationStatus> caller = new CompletableFuture<>();
+    void add(CompletableFuture<RegistrationStatus> caller) {
         next.add(caller);
-        return caller;
     }
 
     /** Assigns all waiting callers to the write that is about to be sent. */

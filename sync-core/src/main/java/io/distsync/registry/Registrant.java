@@ -3,25 +3,27 @@ package io.distsync.registry;
 import static io.distsync.log.Text.printable;
 
 import io.distsync.CommitOutcome;
-import io.distsync.LeaseOptions;
 import io.distsync.SyncMap;
 import io.distsync.Versioned;
-import io.distsync.backend.Lease;
 import io.distsync.backend.Subscription;
+import io.distsync.concurrent.Backoff;
+import io.distsync.concurrent.Mailbox;
+import io.distsync.concurrent.Timers;
 import io.distsync.error.RejectedException;
 import io.distsync.error.ServiceClosedException;
 import io.distsync.error.UndecodableStateException;
-import io.distsync.lease.KeptLease;
+import io.distsync.lease.Callbacks;
+import io.distsync.lease.EntryCommitter;
+import io.distsync.lease.LeasedEntry;
+import io.distsync.lease.LeasedEntry.Write;
 import io.distsync.lease.LossReason;
 import io.distsync.log.LogEvent;
 import io.distsync.registry.RegistrationState.Next;
 import io.distsync.time.Scheduler;
 import io.distsync.version.Version;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
-import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ThreadLocalRandom;
@@ -32,125 +34,115 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Brings one instance into the store, keeps it there as it is wanted, and takes it out: what is behind a registration. */
+/**
+ * Drives one {@link Registration}. It applies each event to the {@link RegistrationState} and performs the action that
+ * the new state requires.
+ */
 final class Registrant {
 
     /*
-     * Threads. Callers, threads of the service that bring answers, the keeper's and the scheduler's. What happens goes
-     * through step(), which asks the state what to do: the monitor guards all fields that are not final, and one write is
-     * under way at a time. Neither the store nor code of users is called under the monitor.
+     * Threads. Updates, replies, losses, health changes and timers all become tasks of the mailbox, which guards the
+     * mutable fields. Callers change "desired" and close "state" directly, so they see the effect when their call
+     * returns. Listeners run, and the futures of callers complete, on callback threads.
      */
 
     private static final Logger log = LoggerFactory.getLogger(Registrant.class);
-    private static final Duration PAUSE = Duration.ofSeconds(1);
 
-    private final SyncRegistry registry;
+    /** The delay does not grow, because views retain a missing instance for only one lease after an outage. */
+    private static final Backoff RETRY_BACKOFF = new Backoff(Duration.ofSeconds(1), Duration.ofSeconds(1));
+
+    private final Callbacks callbacks;
     private final SyncMap<Stored> map;
     private final RegistrationOptions options;
     private final String service;
     private final String id;
-    private final Lease lease;
+    private final Mailbox mailbox = Mailbox.direct(Callbacks::logFailure);
+    private final Timers timers;
+    private final LeasedEntry<Stored> entry;
+    private final EntryCommitter<Stored> committer;
     private final @Nullable HealthChecker checker;
-
-    /** What the user wants it to be. */
-    private final AtomicReference<ServiceInstance> wanted;
-
+    private final PendingCallers callers = new PendingCallers();
     private final List<Watcher<RegistrationStatus>> watchers = new CopyOnWriteArrayList<>();
-    private final CompletableFuture<Void> whenEnded = new CompletableFuture<>();
+    private final CompletableFuture<Void> ended = new CompletableFuture<>();
+    private final AtomicReference<RegistrationState> state = new AtomicReference<>(RegistrationState.NEW);
 
-    private volatile RegistrationState state = RegistrationState.NEW;
+    /** The instance as the application has set it, regardless of health checks. */
+    private final AtomicReference<ServiceInstance> desired;
 
-    /** By its health checks, if there are any. */
-    private volatile boolean healthy;
-
-    private boolean asking;
-
-    /** What was wanted, and what was told, when the last write was begun. */
-    private @Nullable ServiceInstance sentWanted;
-
-    private @Nullable ServiceInstance sent;
-
-    /** What was wanted when the store took it last; {@code null} if it never did. */
+    /** The desired instance of the last applied write, or {@code null} if there was none. */
     private @Nullable ServiceInstance accepted;
 
-    private @Nullable KeptLease kept;
-
-    /** How many leases were kept: tells the loss of the last one from a late word about another. */
-    private long leases;
-
-    private Scheduler.@Nullable Cancellable timer;
-
-    private final PendingCallers askers = new PendingCallers();
+    private @Nullable ServiceInstance lastSent;
+    private Scheduler.@Nullable Cancellable writeTimer;
+    private volatile boolean healthy;
 
     Registrant(SyncRegistry registry, SyncMap<Stored> map, ServiceInstance instance, RegistrationOptions options) {
-        this.registry = registry;
         this.map = map;
         this.options = options;
+        callbacks = registry.callbacks();
         service = instance.service();
         id = instance.id();
-        wanted = new AtomicReference<>(instance);
-        lease = new Lease(map.topic().name(), id, UUID.randomUUID().toString());
+        desired = new AtomicReference<>(instance);
+        timers = new Timers(mailbox, registry.scheduler());
+        var context = new LeasedEntry.Context<>(map, registry.keeper(), mailbox::post);
+        entry = context.entry(id, options.lease(), this::onLost);
+        committer = new EntryCommitter<>(context);
         HealthCheck check = options.healthCheck();
         healthy = check == null;
         checker = check == null
                 ? null
-                : registry.checker(check, options.healthCheckOptions(), this::wanted, this::judged);
+                : registry.checker(check, options.healthCheckOptions(), this::desired, this::onHealthChange);
     }
 
-    /** Starts the registration and returns its status after the first attempt. */
     CompletableFuture<RegistrationStatus> start() {
-        CompletableFuture<RegistrationStatus> begun = tell();
+        CompletableFuture<RegistrationStatus> result = requestWrite();
         if (checker != null) {
             checker.start();
         }
-        return begun;
+        return result;
     }
 
-    /** What is, or is about to be, in the store. */
     ServiceInstance instance() {
-        return told(wanted());
+        return withHealth(desired());
     }
 
     RegistrationStatus status() {
-        return state.status();
+        return state().status();
     }
 
     Subscription onStatus(Consumer<RegistrationStatus> listener) {
         return new Watcher<RegistrationStatus>(
-                        registry.callbacks(), null, this::status, (before, after) -> listener.accept(after), watchers)
+                        callbacks, null, this::status, (before, after) -> listener.accept(after), watchers)
                 .start();
     }
 
     CompletableFuture<RegistrationStatus> update(UnaryOperator<ServiceInstance> update) {
-        ServiceInstance unused = wanted.updateAndGet(
+        desired.updateAndGet(
                 before -> validate(Objects.requireNonNull(update.apply(before), "the result of the update")));
-        return tell();
+        return requestWrite();
     }
 
-    /** Ends it. */
     void close() {
-        take(RegistrationState::closed);
+        transition(RegistrationState::closed);
     }
 
-    /** Returns a future that completes on any thread when the registration has ended and has no write left. */
     CompletableFuture<Void> whenEnded() {
-        return whenEnded;
+        return ended;
     }
 
-    /** For how long the store keeps it without a heartbeat; zero if it does not have it for certain. */
     Duration remaining() {
-        KeptLease now;
-        synchronized (this) {
-            now = kept;
-        }
-        return now == null ? Duration.ZERO : now.remaining(); // which may tell of its loss
+        return entry.remaining();
     }
 
-    private ServiceInstance wanted() {
-        return Objects.requireNonNull(wanted.get());
+    private RegistrationState state() {
+        return Objects.requireNonNull(state.get());
     }
 
-    private ServiceInstance told(ServiceInstance instance) {
+    private ServiceInstance desired() {
+        return Objects.requireNonNull(desired.get());
+    }
+
+    private ServiceInstance withHealth(ServiceInstance instance) {
         return healthy || instance.status() != InstanceStatus.UP ? instance : instance.withStatus(InstanceStatus.DOWN);
     }
 
@@ -162,298 +154,220 @@ final class Registrant {
         return SyncRegistry.validate(changed, options);
     }
 
-    // --- what happens -----------------------------------------------------------------------------------------------
+    // --- events -----------------------------------------------------------------------------------------------------
 
-    private CompletableFuture<RegistrationStatus> tell() {
-        CompletableFuture<RegistrationStatus> told;
-        synchronized (this) {
-            told = askers.add();
-        }
-        take(this::changed);
-        return told;
+    private CompletableFuture<RegistrationStatus> requestWrite() {
+        CompletableFuture<RegistrationStatus> result = new CompletableFuture<>();
+        mailbox.post(() -> {
+            callers.add(result);
+            transition(this::detectChange);
+        });
+        return result;
     }
 
-    private void judged(boolean up) {
+    private void onHealthChange(boolean up) {
         LogEvent.REGISTRY_HEALTH_TURNED
                 .on(log)
-                .log("instance '{}' of service '{}' is {} by its health check", id, service, up ? "up" : "down");
+                .log(
+                        "Instance '{}' of service '{}' is {} according to its health check",
+                        id,
+                        service,
+                        up ? "up" : "down");
         healthy = up;
-        take(this::changed);
+        mailbox.post(() -> transition(this::detectChange));
     }
 
-    private RegistrationState changed(RegistrationState before) {
-        return instance().equals(sent) ? before : before.changed();
+    private RegistrationState detectChange(RegistrationState before) {
+        return instance().equals(lastSent) ? before : before.changed();
     }
 
-    private void lost(long number, LossReason why) {
-        take(before -> {
-            if (number != leases || before.status().isFinal()) {
-                return before;
-            }
+    private void onLost(LossReason reason) {
+        if (!status().isFinal()) {
             LogEvent.REGISTRY_ENTRY_LOST
                     .on(log)
-                    .log(
-                            "the entry of instance '{}' of service '{}' is lost ({}); registering again",
-                            id,
-                            service,
-                            why);
-            return before.lost();
-        });
+                    .log("Instance '{}' of service '{}' lost its entry ({}); registering again", id, service, reason);
+            transition(RegistrationState::lost);
+        }
     }
 
-    /** Takes what has happened, and does what follows. */
-    private void take(UnaryOperator<RegistrationState> event) {
-        step(event, false);
+    /** Applies the event immediately, and performs the resulting action in a later task. */
+    private void transition(UnaryOperator<RegistrationState> event) {
+        RegistrationStatus before = state.getAndUpdate(event).status();
+        mailbox.post(this::step);
+        if (status() != before) {
+            watchers.forEach(Watcher::wake);
+        }
     }
 
-    /** The same for what the store has answered. */
-    private void answered(UnaryOperator<RegistrationState> answer) {
-        step(answer, true);
-    }
-
-    private void step(UnaryOperator<RegistrationState> event, boolean answer) {
-        Next next;
-        List<CompletableFuture<RegistrationStatus>> settled = List.of();
-        RegistrationStatus status;
-        synchronized (this) {
-            asking &= !answer;
-            state = event.apply(state);
-            status = state.status();
-            next = asking ? Next.IDLE : state.next();
-            if (next == Next.WRITE || next == Next.DELETE) {
-                asking = true;
-                ServiceInstance now = wanted();
-                sentWanted = now;
-                sent = told(now);
-                askers.startWrite();
-            } else if (!asking) {
-                settled = askers.takeAll();
+    private void step() {
+        if (committer.isInFlight()) {
+            return;
+        }
+        RegistrationState current = state();
+        updateWriteTimer(current.next());
+        if (current.next() == Next.WRITE) {
+            write(current.expected());
+        } else if (current.next() == Next.DELETE) {
+            delete(current.expected());
+        } else {
+            complete(callers.takeAll(), current.status());
+            if (current.next() == Next.END) {
+                end();
             }
-            arrange(next);
-        }
-        watchers.forEach(Watcher::wake);
-        complete(settled, told -> told.complete(status));
-        if (next == Next.WRITE) {
-            write();
-        } else if (next == Next.DELETE) {
-            delete();
-        } else if (next == Next.END) {
-            end();
         }
     }
 
-    /** The timer that the state needs, and no other. */
-    private void arrange(Next next) {
-        boolean wait = next == Next.WRITE_AFTER_JITTER || next == Next.WRITE_AFTER_BACKOFF;
-        if (wait && timer == null) {
-            Duration delay = next == Next.WRITE_AFTER_JITTER
-                    ? upTo(options.jitter())
-                    : PAUSE.dividedBy(2).plus(upTo(PAUSE.dividedBy(2)));
-            timer = registry.schedule(delay, this::due);
-        } else if (!wait && timer != null) {
-            timer.cancel();
-            timer = null;
+    private void updateWriteTimer(Next next) {
+        boolean delayed = next == Next.WRITE_AFTER_JITTER || next == Next.WRITE_AFTER_BACKOFF;
+        if (delayed && writeTimer == null) {
+            Duration delay = next == Next.WRITE_AFTER_JITTER ? randomJitter() : RETRY_BACKOFF.delay(0);
+            writeTimer = timers.schedule(delay, () -> {
+                writeTimer = null;
+                transition(RegistrationState::due);
+            });
+        } else if (!delayed && writeTimer != null) {
+            writeTimer.cancel();
+            writeTimer = null;
         }
     }
 
-    private static Duration upTo(Duration most) {
-        return Duration.ofNanos(ThreadLocalRandom.current().nextLong(most.toNanos() + 1));
+    private Duration randomJitter() {
+        return Duration.ofNanos(
+                ThreadLocalRandom.current().nextLong(options.jitter().toNanos() + 1));
     }
 
-    private void due() {
-        synchronized (this) {
-            timer = null;
+    private void complete(List<CompletableFuture<RegistrationStatus>> futures, RegistrationStatus status) {
+        futures.forEach(future -> callbacks.run(() -> future.complete(status)));
+    }
+
+    private void end() {
+        entry.release();
+        if (checker != null) {
+            checker.close();
         }
-        take(RegistrationState::due);
+        map.close();
+        ended.complete(null);
     }
 
-    private void complete(
-            List<CompletableFuture<RegistrationStatus>> futures, Consumer<CompletableFuture<RegistrationStatus>> how) {
-        futures.forEach(future -> registry.callbacks().run(() -> how.accept(future)));
+    // --- writes -----------------------------------------------------------------------------------------------------
+
+    private void write(@Nullable Version expected) {
+        ServiceInstance requested = desired();
+        lastSent = withHealth(requested);
+        callers.startWrite();
+        Stored value = new Stored(entry.leaseId(), options.lease().toMillis(), lastSent);
+        send(entry.put(value), expected, () -> onWritten(requested), failure -> onWriteFailed(requested, failure));
     }
 
-    // --- the store --------------------------------------------------------------------------------------------------
+    private void delete(@Nullable Version known) {
+        // Without a known version, the conflict reveals which registration wrote the entry.
+        Version expected = known == null ? Version.ABSENT : known;
+        send(entry.delete(), expected, () -> transition(RegistrationState::ended), this::onDeleteFailed);
+    }
 
-    private void write() {
-        Version expected;
-        Stored stored;
-        synchronized (this) {
-            expected = state.expected();
-            stored = new Stored(lease.id(), options.lease().toMillis(), Objects.requireNonNull(sent));
+    private void send(
+            Write<Stored> write, @Nullable Version expected, Runnable onApplied, Consumer<Throwable> onFailure) {
+        committer.commit(
+                expected == null ? commit -> {} : commit -> commit.expect(id, expected),
+                List.of(write),
+                outcome -> {
+                    if (outcome instanceof CommitOutcome.Conflict<Stored> conflict) {
+                        onConflict(conflict.failed().get(0).current());
+                    } else {
+                        onApplied.run();
+                    }
+                },
+                onFailure);
+    }
+
+    private void onWritten(ServiceInstance requested) {
+        if (status() == RegistrationStatus.RETRYING) {
+            logRegistered(Objects.requireNonNull(lastSent));
         }
-        long begun = registry.now();
-        try {
-            var unused = map.commitAsync(commit -> {
-                        if (expected != null) {
-                            commit.expect(id, expected);
-                        }
-                        commit.put(id, stored, LeaseOptions.lease(lease.id(), options.lease()));
-                    })
-                    .whenComplete((outcome, failure) -> {
-                        if (failure != null) {
-                            writeFailed(failure);
-                        } else if (outcome instanceof CommitOutcome.Conflict<Stored> conflict) {
-                            met(conflict);
-                        } else {
-                            written((CommitOutcome.Committed<Stored>) outcome, begun);
-                        }
-                    });
-        } catch (RuntimeException e) {
-            writeFailed(e);
-        }
+        accepted = requested;
+        transition(before -> detectChange(before.written(entry.version())));
+        complete(callers.takeCurrent(), status());
     }
 
-    private void written(CommitOutcome.Committed<Stored> committed, long begun) {
-        Version version = committed.written().get(0).versioned().version();
-        List<CompletableFuture<RegistrationStatus>> told = new ArrayList<>();
-        letGo();
-        answered(before -> {
-            told.addAll(askers.takeCurrent());
-            if (before.status() == RegistrationStatus.RETRYING) {
-                logRegistered();
-            }
-            accepted = sentWanted;
-            long number = ++leases;
-            kept = registry.keeper().keep(map, lease, options.lease(), begun, why -> lost(number, why));
-            return changed(before.written(version));
-        });
-        RegistrationStatus status = status();
-        complete(told, each -> each.complete(status));
-    }
-
-    private void logRegistered() {
+    private void logRegistered(ServiceInstance stored) {
         if (accepted == null) {
-            ServiceInstance stored = Objects.requireNonNull(sent);
             LogEvent.REGISTRY_REGISTERED
                     .on(log)
                     .log(
-                            "instance '{}' of service '{}' is registered at {}:{} with status {}",
+                            "Instance '{}' of service '{}' is registered at {}:{} with status {}",
                             id,
                             service,
                             stored.host(),
                             stored.port(),
                             stored.status());
         } else {
-            LogEvent.REGISTRY_ENTRY_BACK.on(log).log("instance '{}' of service '{}' is registered again", id, service);
+            LogEvent.REGISTRY_ENTRY_BACK.on(log).log("Instance '{}' of service '{}' is registered again", id, service);
         }
     }
 
-    private void writeFailed(Throwable failure) {
+    private void onWriteFailed(ServiceInstance requested, Throwable failure) {
         if (failure instanceof ServiceClosedException
                 || failure instanceof RejectedException
                 || failure instanceof IllegalArgumentException) {
-            refused(failure);
+            onRejected(requested, failure);
         } else if (failure instanceof UndecodableStateException) {
-            // A write decodes only the entry it conflicts with, and this process can decode its own.
-            foundOtherEntry(RegistrationState::replaced);
+            // A write decodes only the conflicting entry, and this process can always decode its own entry.
+            onOtherRegistration(RegistrationState::replaced);
         } else {
-            log.debug(
-                    "instance '{}' of service '{}' could not be told to the store",
-                    printable(id),
-                    printable(service),
-                    failure);
-            answered(RegistrationState::writeFailed);
+            log.debug("Failed to write instance '{}' of service '{}'", printable(id), printable(service), failure);
+            transition(RegistrationState::writeFailed);
         }
     }
 
     /**
-     * What the store will never take is not wanted any more, save what it was updated to since; if the store never took anything,
-     * there is no registration.
+     * Reverts to the last accepted instance, unless the application has updated the instance again. The registration
+     * ends if the store has never accepted it or the service is closed.
      */
-    private void refused(Throwable failure) {
-        List<CompletableFuture<RegistrationStatus>> failing;
-        boolean forGood;
-        boolean updated;
-        synchronized (this) {
-            forGood = accepted == null || failure instanceof ServiceClosedException;
-            updated = accepted != null && !wanted.compareAndSet(sentWanted, accepted);
-            failing = forGood ? askers.takeAll() : askers.takeCurrent();
-        }
+    private void onRejected(ServiceInstance requested, Throwable failure) {
         LogEvent.REGISTRY_REFUSED
                 .on(log)
                 .setCause(failure)
-                .log("the store does not take instance '{}' of service '{}'", id, service);
-        complete(failing, told -> told.completeExceptionally(failure));
-        if (forGood) {
-            answered(RegistrationState::ended);
+                .log("The write of instance '{}' of service '{}' was rejected", id, service);
+        boolean reverted = accepted != null && desired.compareAndSet(requested, accepted);
+        List<CompletableFuture<RegistrationStatus>> failed;
+        if (accepted == null || failure instanceof ServiceClosedException) {
+            failed = callers.takeAll();
+            transition(RegistrationState::ended);
+        } else if (reverted) {
+            failed = callers.takeAll();
+            transition(RegistrationState::writeFailed);
         } else {
-            answered(before -> updated ? before.writeFailed().due() : before.writeFailed());
+            failed = callers.takeCurrent();
+            transition(before -> before.writeFailed().due());
         }
+        failed.forEach(future -> callbacks.run(() -> future.completeExceptionally(failure)));
     }
 
-    /** Another entry than was expected. */
-    private void met(CommitOutcome.Conflict<Stored> conflict) {
-        Versioned<Stored> current = conflict.failed().get(0).current();
+    private void onConflict(@Nullable Versioned<Stored> current) {
         if (current == null || !current.present()) {
-            answered(RegistrationState::foundNoEntry);
-        } else if (current.value().registration().equals(lease.id())) {
-            answered(before -> before.foundOwnEntry(current.version()));
+            transition(RegistrationState::foundNoEntry);
+        } else if (current.value().registration().equals(entry.leaseId())) {
+            transition(before -> before.foundOwnEntry(current.version()));
         } else {
-            foundOtherEntry(before -> before.foundOtherEntry(current.version()));
+            onOtherRegistration(before -> before.foundOtherEntry(current.version()));
         }
     }
 
-    private void foundOtherEntry(UnaryOperator<RegistrationState> answer) {
-        answered(before -> {
-            RegistrationState after = answer.apply(before);
-            if (after.status() == RegistrationStatus.REPLACED) {
-                LogEvent.REGISTRY_REPLACED
-                        .on(log)
-                        .log(
-                                "instance '{}' of service '{}' was registered by somebody else, who came later",
-                                id,
-                                service);
-            }
-            return after;
-        });
-    }
-
-    private void delete() {
-        letGo();
-        Version known = state.expected();
-        Version expected = known == null ? Version.ABSENT : known; // or the conflict tells what is there
-        try {
-            var unused = map.commitAsync(commit -> commit.expect(id, expected).delete(id))
-                    .whenComplete((outcome, failure) -> {
-                        if (failure == null && outcome instanceof CommitOutcome.Conflict<Stored> conflict) {
-                            met(conflict);
-                        } else {
-                            deleted(failure);
-                        }
-                    });
-        } catch (RuntimeException e) {
-            deleted(e);
+    private void onOtherRegistration(UnaryOperator<RegistrationState> event) {
+        transition(event);
+        if (status() == RegistrationStatus.REPLACED) {
+            LogEvent.REGISTRY_REPLACED
+                    .on(log)
+                    .log("Instance '{}' of service '{}' was replaced by a newer registration of its id", id, service);
         }
     }
 
-    private void deleted(@Nullable Throwable failure) {
-        if (failure != null) {
-            log.debug(
-                    "instance '{}' of service '{}' goes when its lease is over",
-                    printable(id),
-                    printable(service),
-                    failure);
-        }
-        answered(RegistrationState::ended);
-    }
-
-    private void end() {
-        letGo();
-        if (checker != null) {
-            checker.close();
-        }
-        map.close();
-        whenEnded.complete(null);
-    }
-
-    private void letGo() {
-        KeptLease ending;
-        synchronized (this) {
-            ending = kept;
-            kept = null;
-        }
-        if (ending != null) {
-            boolean unused = ending.letGo();
-        }
+    private void onDeleteFailed(Throwable failure) {
+        log.debug(
+                "Failed to delete instance '{}' of service '{}'; it expires with its lease",
+                printable(id),
+                printable(service),
+                failure);
+        transition(RegistrationState::ended);
     }
 }

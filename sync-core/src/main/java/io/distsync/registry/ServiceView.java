@@ -192,7 +192,7 @@ public final class ServiceView {
             cancelTimer();
             OptionalLong wait = roster.nanosUntilEviction(registry.now());
             if (wait.isPresent()) {
-                timer = registry.schedule(Duration.ofNanos(wait.getAsLong()), this::evictSuspects);
+                timer = registry.scheduler().schedule(this::evictSuspects, Duration.ofNanos(wait.getAsLong()));
             }
         }
         if (changed) {

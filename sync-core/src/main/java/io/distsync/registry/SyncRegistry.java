@@ -16,7 +16,6 @@ import io.distsync.time.TimeSource;
 import io.distsync.version.Limits;
 import io.distsync.version.TopicName;
 import java.net.URI;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.Collection;
 import java.util.LinkedHashMap;
@@ -312,8 +311,8 @@ public final class SyncRegistry implements AutoCloseable {
         return time.instant();
     }
 
-    Scheduler.Cancellable schedule(Duration delay, Runnable task) {
-        return scheduler.schedule(task, delay);
+    Scheduler scheduler() {
+        return scheduler;
     }
 
     /** Waits for the result. The timeout of the service bounds the wait. */

@@ -1,11 +1,13 @@
 package io.distsync.registry;
 
 import io.distsync.backend.Subscription;
+import io.distsync.concurrent.Mailbox;
 import io.distsync.lease.Callbacks;
 import io.distsync.log.LogEvent;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BiConsumer;
 import java.util.function.Supplier;
@@ -13,102 +15,91 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Tells one listener what it was told last and what is the newest now. What comes while it is busy is told as one. */
+/** Delivers the previous and the latest value to one listener. Changes during a call are coalesced into one more call. */
 final class Watcher<T> implements Subscription {
 
     /*
-     * Threads. Whoever changes something calls wake(); the listener runs on a thread for callbacks, one call at a time. The
-     * monitor guards "told" and "running"; "calling" is held around a call, so that close() can wait for it, unless it is
-     * called by the listener itself.
+     * Threads. Any thread may call wake(). The mailbox runs the listener on a callback thread and guards "delivered".
+     * Each call holds "callLock", so close() can wait for it. The lock is reentrant, so the listener may call close().
      */
 
     private static final Logger log = LoggerFactory.getLogger(Watcher.class);
-    private static final Duration PATIENCE = Duration.ofSeconds(5);
+    private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(5);
 
-    private final Callbacks callbacks;
-    private final Supplier<T> newest;
+    private final Mailbox mailbox;
+    private final Supplier<T> latest;
     private final BiConsumer<? super T, ? super T> listener;
-    private final List<Watcher<T>> all;
-    private final ReentrantLock calling = new ReentrantLock();
-    private @Nullable T told;
-    private boolean running;
+    private final List<Watcher<T>> watchers;
+    private final ReentrantLock callLock = new ReentrantLock();
+
+    /** Limits the mailbox to one waiting task, however long the listener blocks. */
+    private final AtomicBoolean deliveryQueued = new AtomicBoolean();
+
+    private @Nullable T delivered;
     private volatile boolean closed;
 
     /**
-     * @param told what the listener is taken to know
-     * @param all those to be woken together, which it joins and leaves by itself
+     * @param initial the previous value for the first call
+     * @param watchers the list that contains this watcher from {@link #start} until {@link #close}
      */
     Watcher(
             Callbacks callbacks,
-            @Nullable T told,
-            Supplier<T> newest,
+            @Nullable T initial,
+            Supplier<T> latest,
             BiConsumer<? super T, ? super T> listener,
-            List<Watcher<T>> all) {
-        this.callbacks = callbacks;
-        this.told = told;
-        this.newest = newest;
+            List<Watcher<T>> watchers) {
+        this.mailbox = Mailbox.on(callbacks::run, Watcher::logFailure);
+        this.delivered = initial;
+        this.latest = latest;
         this.listener = listener;
-        this.all = all;
+        this.watchers = watchers;
     }
 
     Watcher<T> start() {
-        all.add(this);
+        watchers.add(this);
         wake();
         return this;
     }
 
-    /** There may be something new. */
+    /** Signals that the value may have changed. */
     void wake() {
-        synchronized (this) {
-            if (running || closed || newest.get() == told) {
-                return;
-            }
-            running = true;
-        }
-        callbacks.run(this::run);
-    }
-
-    private void run() {
-        while (true) {
-            @Nullable T before;
-            T after;
-            synchronized (this) {
-                before = told;
-                after = newest.get();
-                if (closed || after == before) {
-                    running = false;
-                    return;
-                }
-                told = after;
-            }
-            tell(before, after);
+        if (!closed && !deliveryQueued.getAndSet(true)) {
+            mailbox.post(this::deliver);
         }
     }
 
-    private void tell(@Nullable T before, T after) {
-        calling.lock();
+    private void deliver() {
+        deliveryQueued.set(false);
+        @Nullable T before = delivered;
+        T after = latest.get();
+        delivered = after;
+        callLock.lock();
         try {
-            if (!closed) {
+            if (!closed && after != before) {
                 listener.accept(before, after);
             }
-        } catch (RuntimeException | Error e) {
-            LogEvent.REGISTRY_LISTENER_FAILED.on(log).setCause(e).log("a listener failed");
         } finally {
-            calling.unlock();
+            callLock.unlock();
         }
+    }
+
+    private static void logFailure(Throwable failure) {
+        LogEvent.REGISTRY_LISTENER_FAILED.on(log).setCause(failure).log("A registry listener failed");
     }
 
     @Override
     public void close() {
         closed = true;
-        all.remove(this);
+        watchers.remove(this);
         try {
-            if (calling.tryLock(PATIENCE.toNanos(), TimeUnit.NANOSECONDS)) {
-                calling.unlock();
+            if (callLock.tryLock(CLOSE_TIMEOUT.toNanos(), TimeUnit.NANOSECONDS)) {
+                callLock.unlock();
             } else {
                 LogEvent.REGISTRY_LISTENER_OUTLASTED_CLOSE
                         .on(log)
-                        .log("a listener was still running {} after its subscription was closed", PATIENCE);
+                        .log(
+                                "A registry listener was still running {} after its subscription was closed",
+                                CLOSE_TIMEOUT);
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();

@@ -19,6 +19,7 @@ import io.distsync.backend.SyncBackend;
 import io.distsync.backend.local.LocalSyncBackend;
 import io.distsync.error.OutcomeUnknownException;
 import io.distsync.error.RejectedException;
+import io.distsync.time.Scheduler;
 import io.distsync.time.VirtualTime;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -29,6 +30,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.UnaryOperator;
 import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.AfterEach;
@@ -113,7 +115,7 @@ class RegistrationAnswersTest {
         assertThat(lines.list)
                 .filteredOn(line -> line.getLevel() == Level.INFO)
                 .extracting(ILoggingEvent::getFormattedMessage)
-                .containsExactly("instance 'one' of service 'orders' is registered at 10.0.0.1:8080 with status UP");
+                .containsExactly("Instance 'one' of service 'orders' is registered at 10.0.0.1:8080 with status UP");
     }
 
     @Test
@@ -173,6 +175,7 @@ class RegistrationAnswersTest {
         troubled.hold();
         CompletableFuture<RegistrationStatus> before = registration.updateAsync(instance -> instance.withWeight(2));
         for (int weight = 3; weight < 10; weight++) {
+            troubled.awaitCommit();
             CompletableFuture<RegistrationStatus> next = registration.updateAsync(withWeight(weight));
             troubled.answerOne(); // and the next write is begun
             assertThat(before.orTimeout(5, TimeUnit.SECONDS).join()).isEqualTo(RegistrationStatus.REGISTERED);
@@ -188,6 +191,7 @@ class RegistrationAnswersTest {
         Registration registration = patientRegistry.register(INSTANCE);
         troubled.hold();
         CompletableFuture<RegistrationStatus> first = registration.updateAsync(withWeight(2));
+        troubled.awaitCommit();
         CompletableFuture<RegistrationStatus> second = registration.updateAsync(withWeight(3));
         troubled.refuseOne();
         assertThatThrownBy(first::join).hasCauseInstanceOf(RejectedException.class);
@@ -224,8 +228,9 @@ class RegistrationAnswersTest {
         Duration lease = Duration.ofSeconds(30);
         RegistrationOptions options =
                 RegistrationOptions.defaults().withLease(lease).withJitter(Duration.ofSeconds(4));
+        TimerCounter jitterTimers = new TimerCounter(time, options.jitter(), new AtomicInteger());
         try (SyncRegistry onVirtualTime =
-                SyncRegistry.builder(others).time(time).scheduler(time).build()) {
+                SyncRegistry.builder(others).time(time).scheduler(jitterTimers).build()) {
             List<Registration> all = new ArrayList<>();
             for (int i = 0; i < 60; i++) {
                 all.add(onVirtualTime.register(INSTANCE.withId("i" + i), options));
@@ -233,7 +238,8 @@ class RegistrationAnswersTest {
             SyncMap<Stored> map = others.map(Topic.of("registry:orders", Stored.class));
             all.forEach(each -> map.remove(each.instance().id()));
             time.advance(lease.dividedBy(3));
-            eventually().until(() -> registered(all) == 0);
+            eventually()
+                    .until(() -> registered(all) == 0 && jitterTimers.count().get() >= 60);
             time.advance(Duration.ofSeconds(2));
             eventually().until(() -> registered(all) > 0);
             assertThat(registered(all)).as("after half of the time").isLessThan(60);
@@ -246,6 +252,22 @@ class RegistrationAnswersTest {
         return all.stream()
                 .filter(each -> each.status() == RegistrationStatus.REGISTERED)
                 .count();
+    }
+
+    /** Counts the scheduled timers whose delay is at most {@code maxDelay}. */
+    private record TimerCounter(Scheduler delegate, Duration maxDelay, AtomicInteger count) implements Scheduler {
+
+        @Override
+        public Cancellable schedule(Runnable task, Duration delay) {
+            Cancellable timer = delegate.schedule(task, delay);
+            if (delay.compareTo(maxDelay) <= 0) {
+                count.incrementAndGet();
+            }
+            return timer;
+        }
+
+        @Override
+        public void close() {}
     }
 
     private enum Trouble {
@@ -269,6 +291,11 @@ class RegistrationAnswersTest {
         /** What is committed from now on waits until it is answered or refused. */
         void hold() {
             trouble = Trouble.NO_HURRY;
+        }
+
+        /** Waits until a commit is held, so that the next update needs another commit. */
+        void awaitCommit() {
+            eventually().until(() -> !held.isEmpty());
         }
 
         void answerOne() {
