@@ -1,15 +1,16 @@
 package io.distsync.counter;
 
-import io.distsync.CommitBuilder;
-import io.distsync.LeaseOptions;
 import io.distsync.SyncMap;
-import io.distsync.backend.Lease;
 import io.distsync.backend.Scope;
 import io.distsync.backend.Subscription;
+import io.distsync.concurrent.Mailbox;
 import io.distsync.error.ServiceClosedException;
+import io.distsync.lease.Callbacks;
 import io.distsync.lease.CloseAwaiter;
-import io.distsync.lease.KeptLease;
+import io.distsync.lease.EntryCommitter;
 import io.distsync.lease.LeaseKeeper;
+import io.distsync.lease.LeasedEntry;
+import io.distsync.lease.LeasedEntry.Write;
 import io.distsync.log.Text;
 import io.distsync.time.Scheduler;
 import io.distsync.time.TimeSource;
@@ -17,12 +18,10 @@ import io.distsync.version.Limits;
 import io.distsync.version.Version;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.Iterator;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
@@ -43,57 +42,64 @@ import org.slf4j.LoggerFactory;
 public final class LeasedCounter implements AutoCloseable {
 
     /*
-     * Threads. Callers add; the scheduler begins a round of writing, of which there is one at a time; its answer comes on a
-     * thread of the service. The monitor guards the round and every change of a share; anybody reads the values. The store is
-     * not called under it. What others have is written by the view's listener and read by anybody.
+     * Threads. The mailbox runs flushes, replies and losses, and guards the entries. Adding never enters the mailbox, so
+     * it never performs I/O. The monitor guards the shares, the dirty keys and the flush schedule, and is never held
+     * during a call to the store. Reading a total takes no lock.
      */
 
     private static final Logger log = LoggerFactory.getLogger(LeasedCounter.class);
-
-    private static final Duration RETRY = Duration.ofMillis(200);
-
-    /** As many as are written in one round. */
-    private static final int ROUND = Limits.MAX_MUTATIONS;
+    private static final Duration RETRY_DELAY = Duration.ofMillis(200);
 
     private final String name;
     private final SyncMap<Long> map;
     private final Settings settings;
     private final LeaseKeeper keeper;
+    private final Mailbox mailbox = Mailbox.direct(Callbacks::logFailure);
+    private final LeasedEntry.Context<Long> entries;
+    private final EntryCommitter<Long> committer;
     private final String node = UUID.randomUUID().toString();
-    private final RemoteShares others = new RemoteShares(node, this::compare);
-    private final Subscription view;
+    private final RemoteShares remoteShares = new RemoteShares(node, this::onSnapshot);
+    private final Subscription subscription;
     private final ConcurrentHashMap<String, Share> shares = new ConcurrentHashMap<>();
+    private final CompletableFuture<Void> lastFlush = new CompletableFuture<>();
 
-    /** The keys of shares that may have to be written, the longest first. */
+    /** The keys whose shares may need a write, oldest first. */
     private final Set<String> dirty = new LinkedHashSet<>();
 
-    private Scheduler.@Nullable Cancellable timer;
-    private volatile long own;
-    private final CompletableFuture<Void> ended = new CompletableFuture<>();
-    private boolean writing;
+    /** The timer of the flush that is scheduled or in flight, or {@code null} if there is no such flush. */
+    private Scheduler.@Nullable Cancellable flushTimer;
+
+    private volatile long localTotal;
     private boolean closed;
 
     record Settings(Duration lease, Duration interval, TimeSource time, Scheduler scheduler) {}
 
-    /** What this node has added to one key. */
-    private static final class Share {
+    /** This node's contribution to one key. */
+    private final class Share {
 
-        private final String entry;
-        private final String lease = UUID.randomUUID().toString();
+        private final String key;
+        private final LeasedEntry<Long> entry;
         private volatile long value;
+        private long storedValue;
 
-        /** What the store has, unless it is unsure. */
-        private long written;
+        /** Whether the store may hold a value other than {@link #storedValue}. */
+        private boolean unconfirmed;
 
-        private boolean unsure;
-        private @Nullable KeptLease kept;
-
-        Share(String entry) {
-            this.entry = entry;
+        Share(String key, String entryKey) {
+            this.key = key;
+            entry = entries.entry(entryKey, settings.lease(), loss -> rewrite(this));
         }
 
-        boolean isWritten() {
-            return value == written && !unsure;
+        boolean isStored() {
+            return value == storedValue && !unconfirmed;
+        }
+    }
+
+    /** A share with the value that one flush writes for it. */
+    private record Update(Share share, long value) {
+
+        Write<Long> toWrite() {
+            return value == 0 ? share.entry.delete() : share.entry.put(value);
         }
     }
 
@@ -101,8 +107,10 @@ public final class LeasedCounter implements AutoCloseable {
         this.name = name;
         this.map = map;
         this.settings = settings;
-        this.keeper = new LeaseKeeper(settings.time(), settings.scheduler());
-        this.view = map.follow(Scope.entries(), Version.ABSENT, others);
+        keeper = new LeaseKeeper(settings.time(), settings.scheduler());
+        entries = new LeasedEntry.Context<>(map, keeper, mailbox::post);
+        committer = new EntryCommitter<>(entries);
+        subscription = map.follow(Scope.entries(), Version.ABSENT, remoteShares);
     }
 
     public String name() {
@@ -118,184 +126,150 @@ public final class LeasedCounter implements AutoCloseable {
      * @throws ServiceClosedException if the counter is closed
      */
     public void add(String key, long delta) {
-        String entry = Limits.checkKey(key + RemoteShares.SEPARATOR + node);
+        String entryKey = Limits.checkKey(key + RemoteShares.SEPARATOR + node);
         synchronized (this) {
             if (closed) {
                 throw new ServiceClosedException("counter '" + Text.printable(name) + "' is closed; nothing was added");
             }
-            Share share = shares.computeIfAbsent(key, same -> new Share(entry));
+            Share share = shares.computeIfAbsent(key, same -> new Share(key, entryKey));
             share.value = Math.addExact(share.value, delta);
-            own += delta;
+            localTotal += delta;
             dirty.add(key);
-            writeSoon(settings.interval());
+            scheduleFlush(settings.interval());
         }
     }
 
     /** Returns the sum of all known shares of the key, or 0 if there are none. Performs no I/O and no allocation. */
     public long total(String key) {
         Share share = shares.get(key);
-        return (share == null ? 0 : share.value) + others.total(key);
+        return (share == null ? 0 : share.value) + remoteShares.total(key);
     }
 
     /** Returns the sum of {@link #total(String)} over all keys. */
     public long total() {
-        return own + others.total();
+        return localTotal + remoteShares.total();
     }
 
-    // --- writing ----------------------------------------------------------------------------------------------------
-
-    /** Under the monitor. */
-    private void writeSoon(Duration delay) {
-        if (!writing) {
-            writing = true;
-            timer = settings.scheduler().schedule(this::write, delay);
+    private synchronized void scheduleFlush(Duration delay) {
+        if (flushTimer == null) {
+            flushTimer = settings.scheduler().schedule(() -> mailbox.post(this::flush), delay);
         }
     }
 
-    private void write() {
-        Map<String, Long> round = new HashMap<>();
-        List<KeptLease> over = new ArrayList<>();
-        synchronized (this) {
-            timer = null;
-            Iterator<String> keys = dirty.iterator();
-            while (keys.hasNext() && round.size() < ROUND) {
-                String key = keys.next();
-                Share share = shares.get(key);
-                keys.remove();
-                if (share == null || share.isWritten()) {
-                    forgetIfNothing(key, share);
-                    continue;
-                }
-                share.unsure = true;
-                round.put(key, share.value);
-                if (share.value == 0 && share.kept != null) {
-                    over.add(share.kept);
-                    share.kept = null;
-                }
+    private synchronized void rescheduleFlush(Duration delay) {
+        cancelFlush();
+        scheduleFlush(delay);
+    }
+
+    private synchronized void cancelFlush() {
+        if (flushTimer != null) {
+            flushTimer.cancel();
+            flushTimer = null;
+        }
+    }
+
+    private void flush() {
+        if (committer.isInFlight()) {
+            return; // The reply schedules the next flush.
+        }
+        List<Update> batch = takeBatch();
+        if (!batch.isEmpty()) {
+            committer.commit(
+                    commit -> {},
+                    batch.stream().map(Update::toWrite).toList(),
+                    outcome -> onFlushed(batch),
+                    failure -> onFlushFailed(batch, failure));
+        }
+    }
+
+    private synchronized List<Update> takeBatch() {
+        List<Update> batch = new ArrayList<>();
+        Iterator<String> keys = dirty.iterator();
+        while (keys.hasNext() && batch.size() < Limits.MAX_MUTATIONS) {
+            Share share = shares.get(keys.next());
+            keys.remove();
+            if (share != null && share.isStored()) {
+                removeIfZero(share);
+            } else if (share != null) {
+                share.unconfirmed = true;
+                batch.add(new Update(share, share.value));
             }
-            if (round.isEmpty()) {
-                writing = false;
-                if (closed) {
-                    ended.complete(null);
-                }
-                return;
+        }
+        if (batch.isEmpty()) {
+            cancelFlush();
+            if (closed) {
+                lastFlush.complete(null);
             }
         }
-        over.forEach(KeptLease::letGo);
-        long sent = settings.time().nanos();
-        try {
-            var unused = map.commitAsync(commit -> round.forEach((key, value) -> put(commit, share(key), value)))
-                    .whenComplete((outcome, failure) -> {
-                        if (failure == null) {
-                            written(round, sent);
-                        } else {
-                            notWritten(round, failure);
-                        }
-                    });
-        } catch (RuntimeException e) {
-            notWritten(round, e);
+        return batch;
+    }
+
+    private synchronized void onFlushed(List<Update> batch) {
+        for (Update update : batch) {
+            Share share = update.share();
+            share.storedValue = update.value();
+            share.unconfirmed = false;
+            removeIfZero(share);
+        }
+        rescheduleFlush(closed || batch.size() == Limits.MAX_MUTATIONS ? Duration.ZERO : settings.interval());
+    }
+
+    private void removeIfZero(Share share) {
+        if (share.value == 0 && share.isStored()) {
+            shares.remove(share.key, share);
         }
     }
 
-    /** One that is being written stays. */
-    private Share share(String key) {
-        return Objects.requireNonNull(shares.get(key));
-    }
-
-    private void put(CommitBuilder<Long> commit, Share share, long value) {
-        if (value == 0) {
-            commit.delete(share.entry);
-        } else {
-            commit.put(share.entry, value, LeaseOptions.lease(share.lease, settings.lease()));
-        }
-    }
-
-    private synchronized void written(Map<String, Long> round, long sent) {
-        round.forEach((key, value) -> {
-            Share share = share(key);
-            share.written = value;
-            share.unsure = false;
-            if (value != 0 && share.kept == null) {
-                Lease lease = new Lease(map.topic().name(), share.entry, share.lease);
-                share.kept = keeper.keep(map, lease, settings.lease(), sent, why -> lost(key, share));
-            }
-            forgetIfNothing(key, share);
-        });
-        writing = false;
-        writeSoon(closed || round.size() == ROUND ? Duration.ZERO : settings.interval());
-    }
-
-    private void forgetIfNothing(String key, @Nullable Share share) {
-        if (share != null && share.value == 0 && share.isWritten()) {
-            shares.remove(key, share);
-        }
-    }
-
-    /** What is not known to be written is written again: a share is a value, not a step. */
-    private synchronized void notWritten(Map<String, Long> round, Throwable failure) {
-        log.debug(
-                "counter '{}': the shares of this node were not written, trying again", Text.printable(name), failure);
-        dirty.addAll(round.keySet());
-        writing = false;
+    /** Schedules a retry. A retry is safe even after an unknown outcome, because a share is an absolute value. */
+    private synchronized void onFlushFailed(List<Update> batch, Throwable failure) {
+        log.debug("Counter '{}': failed to write the shares of this node", Text.printable(name), failure);
+        batch.forEach(update -> dirty.add(update.share().key));
         if (closed) {
-            ended.complete(null);
+            lastFlush.complete(null);
         } else {
-            writeSoon(RETRY);
+            rescheduleFlush(RETRY_DELAY);
         }
     }
 
-    /** The store does not have it any more, though it still counts here. */
-    private synchronized void lost(String key, Share share) {
-        share.kept = null;
-        doubt(key, share);
-    }
-
-    /** The store has begun anew with this, as far as this node is concerned. */
-    private synchronized void compare(Map<String, Long> stored) {
-        shares.forEach((key, share) -> {
-            if (stored.getOrDefault(share.entry, 0L) != share.written) {
-                doubt(key, share);
+    /** Rewrites each share that differs from the snapshot, because the store may have lost data. */
+    private synchronized void onSnapshot(Map<String, Long> stored) {
+        for (Share share : shares.values()) {
+            if (stored.getOrDefault(share.entry.key(), 0L) != share.storedValue) {
+                rewrite(share);
             }
-        });
+        }
     }
 
-    private void doubt(String key, Share share) {
-        share.unsure = true;
-        dirty.add(key);
-        writeSoon(settings.interval());
+    private synchronized void rewrite(Share share) {
+        share.unconfirmed = true;
+        dirty.add(share.key);
+        scheduleFlush(settings.interval());
     }
 
-    /** Takes back what this node has added, and waits for the store to know, for five seconds at most. Never throws. */
+    /** Removes this node's shares and waits at most five seconds for the store. Never throws. */
     @Override
     public void close() {
         CloseAwaiter.await(startClose());
         finishClose();
     }
 
-    /** Begins to close it. */
-    CompletableFuture<Void> startClose() {
-        synchronized (this) {
-            if (!closed) {
-                closed = true;
-                shares.forEach((key, share) -> {
-                    share.value = 0;
-                    dirty.add(key);
-                });
-                own = 0;
-                if (timer != null) { // not in an interval, but now
-                    timer.cancel();
-                    timer = null;
-                    writing = false;
-                }
-                writeSoon(Duration.ZERO);
-            }
+    /** Sets all local shares to zero. The future completes when they are deleted or a flush has failed. */
+    synchronized CompletableFuture<Void> startClose() {
+        if (!closed) {
+            closed = true;
+            shares.forEach((key, share) -> {
+                share.value = 0;
+                dirty.add(key);
+            });
+            localTotal = 0;
+            rescheduleFlush(Duration.ZERO);
         }
-        return ended;
+        return lastFlush;
     }
 
     void finishClose() {
         keeper.close();
-        view.close();
+        subscription.close();
         map.close();
     }
 }
