@@ -40,17 +40,17 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps every topic in the memory of this process; what it holds ends with it. Payloads stay objects and are never
- * serialised. Every stage it returns is already complete.
+ * A backend that keeps all topics in the memory of this process, so its data ends with the process. It never serialises
+ * payloads, and every stage that it returns is already complete.
  *
- * <p>Several services may share one backend: they then behave like nodes on one store.
+ * <p>Several services may share one backend. They then behave like nodes on one store.
  */
 public final class LocalSyncBackend implements SyncBackend {
 
     /*
-     * Threads. Callers do all the work, each topic under its own monitor (LocalTopic). The scheduler's thread sweeps
-     * the topics in `watched`, those with leases, ages or idle times; it runs only while there are any. No thread holds
-     * two topic monitors at once.
+     * Threads. Each operation runs on the calling thread, under the monitor of its LocalTopic. The scheduler sweeps
+     * `timedTopics`, the topics with leases, a retention age or an idle time, as long as any exist. No thread holds two
+     * topic monitors at once.
      */
 
     private final TimeSource time;
@@ -58,11 +58,11 @@ public final class LocalSyncBackend implements SyncBackend {
     private final Duration sweepInterval;
     private final BackendInfo info;
     private final ConcurrentHashMap<String, LocalTopic> topics = new ConcurrentHashMap<>();
-    private final Map<String, LocalTopic> watched = new ConcurrentHashMap<>();
+    private final Map<String, LocalTopic> timedTopics = new ConcurrentHashMap<>();
     private final Set<Follower> followers = ConcurrentHashMap.newKeySet();
     private final AtomicBoolean sweeping = new AtomicBoolean();
 
-    /** The highest epoch of a dropped topic, 0 if none was dropped: a topic that returns must be newer. */
+    /** The highest epoch of any dropped topic, or 0. A recreated topic needs a higher epoch. */
     private final AtomicLong droppedEpoch = new AtomicLong();
 
     private volatile boolean closed;
@@ -75,7 +75,7 @@ public final class LocalSyncBackend implements SyncBackend {
                 "local", false, builder.maxPayloadBytes, null, Map.of("durability", "none: memory of this process"));
     }
 
-    /** A backend with defaults. */
+    /** Creates a backend with the default settings. */
     public static LocalSyncBackend create() {
         return builder().build();
     }
@@ -86,12 +86,12 @@ public final class LocalSyncBackend implements SyncBackend {
 
     @Override
     public CompletionStage<Page> read(String topic, Selection selection) {
-        return attempt(() -> existing(topic, new Page(Version.ABSENT, List.of(), false), it -> it.read(selection)));
+        return callIfOpen(() -> existing(topic, new Page(Version.ABSENT, List.of(), false), it -> it.read(selection)));
     }
 
     @Override
     public CompletionStage<CommitResult> commit(Commit commit) {
-        requireSmall(commit);
+        checkPayloadSize(commit);
         if (closed) {
             return closed();
         }
@@ -114,13 +114,13 @@ public final class LocalSyncBackend implements SyncBackend {
         if (limit < 1) {
             throw new IllegalArgumentException("limit of a history page must be positive, but is " + limit);
         }
-        return attempt(() -> existing(topic, nothing(after), it -> it.history(after, limit)));
+        return callIfOpen(() -> existing(topic, historyOfAbsentTopic(after), it -> it.history(after, limit)));
     }
 
     @Override
     public Subscription follow(String topic, Version after, Scope scope, ChangeListener listener) {
         if (closed) {
-            throw new ServiceClosedException("the backend is closed; topic '" + topic + "' is not followed");
+            throw new ServiceClosedException("the backend is closed; topic '" + topic + "' cannot be followed");
         }
         Follower follower = new Follower(
                 topic,
@@ -136,7 +136,7 @@ public final class LocalSyncBackend implements SyncBackend {
         });
         followers.add(follower);
         if (closed) {
-            follower.close(); // close() may have passed over the set before this one was in it
+            follower.close(); // a concurrent close() may have missed this follower
         }
         follower.start();
         follower.connected();
@@ -152,7 +152,7 @@ public final class LocalSyncBackend implements SyncBackend {
 
     @Override
     public CompletionStage<List<Lease>> keepAlive(Collection<Lease> leases) {
-        return attempt(() -> {
+        return callIfOpen(() -> {
             List<Lease> gone = new ArrayList<>();
             for (Lease lease : leases) {
                 if (!existing(lease.topic(), false, it -> it.keepAlive(lease.key(), lease.id()))) {
@@ -164,8 +164,8 @@ public final class LocalSyncBackend implements SyncBackend {
     }
 
     /**
-     * Deletes all entries and fences of the topics whose names the filter accepts. Followers receive the deletes, and versions keep
-     * growing. A test can so begin with an empty store without a new service.
+     * Deletes all entries and fences of the topics whose names match the filter. Subscriptions receive the deletions,
+     * and versions keep increasing. Tests can use this method to empty the store without creating a new service.
      */
     public void clear(Predicate<String> names) {
         topics.forEach((name, topic) -> {
@@ -195,23 +195,23 @@ public final class LocalSyncBackend implements SyncBackend {
     private CommitResult apply(Commit commit) {
         while (true) {
             LocalTopic topic = topic(commit.topic());
-            boolean watch;
+            boolean needsSweeps;
             CommitResult result;
             synchronized (topic) {
                 if (topic.isDropped()) {
                     continue;
                 }
                 result = topic.commit(commit);
-                watch = topic.dependsOnTime() && topic.markWatched(true);
+                needsSweeps = topic.dependsOnTime() && topic.setRegisteredForSweeps(true);
             }
-            if (watch) {
-                watch(commit.topic(), topic);
+            if (needsSweeps) {
+                startSweeping(commit.topic(), topic);
             }
             return result;
         }
     }
 
-    /** Works on the topic, which is created if it does not exist. */
+    /** Applies the function under the topic's monitor. Creates the topic if necessary. */
     private <R> R inTopic(String name, Function<LocalTopic, R> work) {
         while (true) {
             LocalTopic topic = topic(name);
@@ -223,19 +223,18 @@ public final class LocalSyncBackend implements SyncBackend {
         }
     }
 
-    /** Works on the topic, or returns what stands for a topic that does not exist. */
-    private <R> R existing(String name, R otherwise, Function<LocalTopic, R> work) {
+    /** Applies the function under the topic's monitor, or returns the fallback if the topic does not exist. */
+    private <R> R existing(String name, R fallback, Function<LocalTopic, R> work) {
         LocalTopic topic = topics.get(name);
         if (topic == null) {
             Limits.checkTopic(name);
-            return otherwise;
+            return fallback;
         }
         synchronized (topic) {
-            return topic.isDropped() ? otherwise : work.apply(topic);
+            return topic.isDropped() ? fallback : work.apply(topic);
         }
     }
 
-    /** The topic, which is created if it does not exist. */
     private LocalTopic topic(String name) {
         LocalTopic existing = topics.get(name);
         if (existing != null) {
@@ -249,26 +248,26 @@ public final class LocalSyncBackend implements SyncBackend {
         });
     }
 
-    private static History nothing(Version after) {
+    private static History historyOfAbsentTopic(Version after) {
         return after.isAbsent()
                 ? new History.Changes(List.of(), Version.ABSENT)
                 : new History.Gone(Version.ABSENT, Version.ABSENT);
     }
 
-    private void requireSmall(Commit commit) {
+    private void checkPayloadSize(Commit commit) {
         List<Mutation> mutations = commit.mutations();
-        long known = 0;
+        long knownBytes = 0;
         for (int i = 0; i < mutations.size(); i++) {
             Payload payload = mutations.get(i).payload();
-            known += payload == null ? 0 : Math.max(0, payload.knownSize());
+            knownBytes += payload == null ? 0 : Math.max(0, payload.knownSize());
         }
-        if (known > info.maxPayloadBytes()) {
+        if (knownBytes > info.maxPayloadBytes()) {
             throw new IllegalArgumentException("payloads of a commit may have at most " + info.maxPayloadBytes()
-                    + " bytes, but this one for topic '" + commit.topic() + "' has " + known);
+                    + " bytes, but this one for topic '" + commit.topic() + "' has " + knownBytes);
         }
     }
 
-    private <R> CompletionStage<R> attempt(Supplier<R> work) {
+    private <R> CompletionStage<R> callIfOpen(Supplier<R> work) {
         if (closed) {
             return closed();
         }
@@ -285,24 +284,24 @@ public final class LocalSyncBackend implements SyncBackend {
 
     // --- sweeping ---------------------------------------------------------------------------------------------------
 
-    private void watch(String name, LocalTopic topic) {
-        watched.put(name, topic);
+    private void startSweeping(String name, LocalTopic topic) {
+        timedTopics.put(name, topic);
         scheduleSweep();
     }
 
     private void scheduleSweep() {
-        if (!closed && !watched.isEmpty() && sweeping.compareAndSet(false, true)) {
+        if (!closed && !timedTopics.isEmpty() && sweeping.compareAndSet(false, true)) {
             scheduler.schedule(this::sweep, sweepInterval);
         }
     }
 
     private void sweep() {
-        watched.forEach(this::sweep);
+        timedTopics.forEach(this::sweep);
         sweeping.set(false);
         scheduleSweep();
     }
 
-    /** Sweeps one topic in bounded steps, so that its callers wait for no more than one of them. */
+    /** Sweeps a topic in bounded steps and releases the monitor between them, so that other operations can proceed. */
     private void sweep(String name, LocalTopic topic) {
         boolean more = true;
         while (more && !closed) {
@@ -316,13 +315,13 @@ public final class LocalSyncBackend implements SyncBackend {
                 topics.remove(name, topic);
             }
             if (topic.isDropped() || !topic.dependsOnTime()) {
-                topic.markWatched(false);
-                watched.remove(name, topic);
+                topic.setRegisteredForSweeps(false);
+                timedTopics.remove(name, topic);
             }
         }
     }
 
-    /** Settings of a local backend. */
+    /** A builder for a {@link LocalSyncBackend}. */
     public static final class Builder {
 
         private TimeSource time = TimeSource.system();
@@ -332,19 +331,22 @@ public final class LocalSyncBackend implements SyncBackend {
 
         private Builder() {}
 
-        /** The store's clock. */
+        /** Sets the clock of the store. The default is the system clock. */
         public Builder time(TimeSource value) {
             time = Objects.requireNonNull(value, "time");
             return this;
         }
 
-        /** What runs the sweeps; stays the caller's to close. If not set, the backend has a thread of its own. */
+        /** Sets the scheduler for sweeps, which the caller must close. By default, the backend uses its own thread. */
         public Builder scheduler(Scheduler value) {
             scheduler = Objects.requireNonNull(value, "scheduler");
             return this;
         }
 
-        /** How often due entries are looked for; an expiry is a change within its time to live and twice this. */
+        /**
+         * Sets the interval between sweeps, from 1 ms to 1 hour. The default is 500 ms. An entry expires at most two
+         * intervals after its deadline.
+         */
         public Builder sweep(Duration interval) {
             if (interval.compareTo(Duration.ofMillis(1)) < 0 || interval.compareTo(Duration.ofHours(1)) > 0) {
                 throw new IllegalArgumentException("sweep must be from 1 ms to 1 hour, but is " + Text.of(interval));
@@ -353,7 +355,7 @@ public final class LocalSyncBackend implements SyncBackend {
             return this;
         }
 
-        /** Bound of the payload bytes in one commit, for payloads that are bytes. */
+        /** Sets the maximum total size of the payloads in one commit. Only payloads that are already bytes count. */
         public Builder maxPayloadBytes(int value) {
             if (value < 1) {
                 throw new IllegalArgumentException("maxPayloadBytes must be positive, but is " + value);

@@ -9,8 +9,8 @@ import io.distsync.backend.Mutation;
 import io.distsync.backend.Page;
 import io.distsync.backend.Scope;
 import io.distsync.backend.Selection;
-import io.distsync.backend.support.SubscriberIndex;
 import io.distsync.backend.support.Follower;
+import io.distsync.backend.support.SubscriberIndex;
 import io.distsync.backend.support.TopicStore;
 import io.distsync.time.TimeSource;
 import io.distsync.version.Version;
@@ -18,30 +18,29 @@ import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** One topic in memory: its store, its lock, its followers. */
+/** One topic of the local backend: its store, its followers and its lock. */
 final class LocalTopic implements Consumer<List<Change>> {
 
     /*
-     * Threads. The monitor of this object guards the store and the list of followers. Changes are handed to followers
-     * while it is held, so every follower gets them in commit order and before the commit is acknowledged: local views
-     * are never behind what any caller was told. Followers never block and never take the monitor of another topic.
+     * Threads. The backend holds the monitor of this object around each call. Followers receive changes under that
+     * monitor, so they see commits in order and before the commit is acknowledged. Followers never block and never
+     * acquire the monitor of another topic.
      *
-     * The clock is read only where something in the topic depends on the time; reading it on every commit would cost
-     * as much as a third of the commit.
+     * The clock is read only if the topic depends on time, because reading it costs up to a third of a commit.
      */
 
     private final TimeSource time;
     private final TopicStore store;
     private @Nullable SubscriberIndex subscribers;
     private boolean dropped;
-    private boolean watched;
+    private boolean registeredForSweeps;
 
     LocalTopic(String name, long epoch, Version horizon, TimeSource time) {
         this.time = time;
         this.store = new TopicStore(name, epoch, horizon, this);
     }
 
-    /** Whether the topic was dropped and must be looked up again; asked while holding the monitor. */
+    /** Returns whether the topic was dropped. The caller must then look it up again. */
     boolean isDropped() {
         return dropped;
     }
@@ -78,17 +77,17 @@ final class LocalTopic implements Consumer<List<Change>> {
         }
     }
 
-    private boolean isFollowed() {
+    private boolean hasSubscribers() {
         return subscribers != null && !subscribers.isEmpty();
     }
 
-    /** Marks the topic as dropped if nothing was ever committed to it and nobody follows it any more. */
+    /** Marks the topic as dropped if it has no commits and no subscribers. Returns whether it is dropped. */
     boolean dropIfUnused() {
-        dropped |= !isFollowed() && store.isUnused();
+        dropped |= !hasSubscribers() && store.isUnused();
         return dropped;
     }
 
-    /** Expires what is due; true if there is more of it at this moment. */
+    /** Expires a bounded number of entries. Returns whether more entries are due. */
     boolean sweep() {
         long now = time.epochMillis();
         store.sweep(now, TopicStore.MAX_SWEEP);
@@ -99,25 +98,25 @@ final class LocalTopic implements Consumer<List<Change>> {
         store.clear(now());
     }
 
-    /** Marks the topic as dropped if it is idle; the caller then forgets it. */
+    /** Marks the topic as dropped if it is idle and has no subscribers. Returns whether it is dropped. */
     boolean dropIfIdle() {
-        dropped |= !isFollowed() && store.isIdle(time.epochMillis());
+        dropped |= !hasSubscribers() && store.isIdle(time.epochMillis());
         return dropped;
     }
 
-    /** Whether anything in the topic depends on the time: then the sweeper has to look at it. */
+    /** Returns whether the topic needs sweeps. */
     boolean dependsOnTime() {
         return store.nextDueMillis() != Long.MAX_VALUE || store.isTimed();
     }
 
-    /** Sets the mark that the sweeper knows this topic; true if it was not set before. */
-    boolean markWatched(boolean now) {
-        boolean before = watched;
-        watched = now;
+    /** Records whether the topic is registered for sweeps. Returns true if it was not registered before. */
+    boolean setRegisteredForSweeps(boolean now) {
+        boolean before = registeredForSweeps;
+        registeredForSweeps = now;
         return !before;
     }
 
-    /** Takes the changes of a commit from the store. */
+    /** Receives each commit from the store. */
     @Override
     public void accept(List<Change> changes) {
         if (subscribers != null) {

@@ -8,23 +8,21 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
 
-/** The sequencer of a whole topic: each change links to the one before it. */
+/** The sequencer for a whole topic, in which each change links to its predecessor. */
 final class ChainSequencer implements Sequencer {
 
     /*
-     * Invariants:
-     *  - Every commit delivered continues the position, and the position is its last change afterwards: no gap, no
-     *    duplicate, whatever came in.
-     *  - "delivered" holds only versions of the present chain of deliveries; it is emptied with every new position that
-     *    was not reached by delivering.
-     *  - In CAUGHT_UP, what is held is at most the beginning of the next commit, and there is no doubt.
-     *  - In READING_LOG, exactly one question is with the output. Live commits that continue the position are delivered
-     *    meanwhile, so an answer may begin before the position; what it repeats is recognised by "delivered", and if the
-     *    position has moved too far for that the question is put again from there.
-     *  - The pages of a snapshot were read at different moments. The chain from the head of the first must pass through
-     *    the head of each later one ("waypoints"), else one of them shows entries of a history that was rewound
-     *    meanwhile, and no change would ever correct them.
-     * Memory: the table of links, a budget of held changes, one version for each page of a snapshot.
+     * Invariants.
+     * - Each delivered commit continues the position, and its last change becomes the new position.
+     * - `delivered` contains only versions of the current history. A snapshot or a resume clears it.
+     * - In CAUGHT_UP, the buffer holds at most the start of the next commit, and `needsVerification` is false.
+     * - In READING_LOG, exactly one read is pending. Live commits are still delivered, so the page may start before the
+     *   position. `delivered` identifies the overlap. If the overlap is too long, the read is repeated from the new
+     *   position.
+     * - The pages of a snapshot are read at different times, so the chain must pass through the head of each later page
+     *   (`pageHeads`). Otherwise a page shows entries of a rewound history, which no change would ever correct.
+     *
+     * Memory is bounded by the recent versions, the buffer's budget, and one version per snapshot page.
      */
 
     private static final int RECENT_VERSIONS = 64;
@@ -85,7 +83,7 @@ final class ChainSequencer implements Sequencer {
             if (requestedAfter.equals(position)) {
                 reset(gone);
             } else {
-                requestLog(); // live commits have led on from the position that is gone
+                requestLog(); // live commits have advanced beyond the requested position
             }
             return true;
         }
@@ -194,7 +192,7 @@ final class ChainSequencer implements Sequencer {
         output.deliver(commit);
     }
 
-    /** Heads are ends of commits, so a waypoint is met exactly or was missed. */
+    /** A head is always the end of a commit, so the chain either meets it exactly or has missed it. */
     private boolean passesPageHeads(Version last) {
         Version next = pageHeads.getFirst();
         if (HashChain.samePosition(next, last)) {
@@ -252,7 +250,7 @@ final class ChainSequencer implements Sequencer {
     }
 
     private void finishLogRead(Version head) {
-        // First: a relic that links to the head would go on from it, though the answer says that nothing does.
+        // Drop first. A change of a lost history may link to the head, although the log shows that nothing follows.
         buffer.dropReceivedBefore(logReads);
         deliverBuffered();
         if (phase == Phase.NO_POSITION) {

@@ -9,10 +9,7 @@ import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The retained part of a topic's log: a ring of commits in order of their revisions. Grows with need, trims whole
- * commits. Not thread-safe.
- */
+/** The retained log of a topic: a growing ring buffer of whole commits, ordered by revision. Not thread-safe. */
 final class ChangeLog {
 
     private static final int INITIAL_CAPACITY = 1;
@@ -23,26 +20,25 @@ final class ChangeLog {
     private static final int DIGEST = 3;
     private static final int WIDTH = 4;
 
-    /** What {@link #find} answers for a revision that is not retained. */
     static final int NOT_FOUND = -1;
 
     private final long epoch;
 
-    /** Revision and link of the position before the oldest retained change. */
+    /** The revision and link of the position before the oldest retained change. */
     private long baseRevision;
 
     private long baseLink;
     private boolean trimmed;
 
     /**
-     * The outcomes of each commit, in a ring of power-of-two length; allocated by the first commit, because most topics of
-     * many are idle.
+     * The outcomes of each commit. The length is a power of two, or zero before the first commit to keep idle topics
+     * small.
      */
     private List<@Nullable Change>[] ring = ring(0);
 
     /**
-     * For each commit in the ring, {@value #WIDTH} numbers: the revision and link of its last change, its store time, and
-     * its digest. Searching and trimming look at these alone: an old commit itself has long left the processor's cache.
+     * Holds {@value #WIDTH} numbers per commit: the revision and link of its last change, its store time, and its
+     * digest. Searching and trimming read only this array, which avoids cache misses on old commits.
      */
     private long[] metadata = new long[0];
 
@@ -55,26 +51,27 @@ final class ChangeLog {
         baseLink = base.link();
     }
 
-    /** The position before the oldest retained change. */
+    /** Returns the position before the oldest retained change. */
     Version base() {
         return new Version(epoch, baseRevision, baseLink);
     }
 
-    /** The revision of the oldest retained change, or of the next one if there is none. */
+    /** Returns the revision of the oldest retained change, or the next revision if the log is empty. */
     long oldestRevision() {
         return baseRevision + 1;
     }
 
-    /** Whether a sender that knew no more than this version may have sent something the log has forgotten. */
+    /** Returns whether changes after the given version have been trimmed. */
     boolean isTrimmedBeyond(Version known) {
         return trimmed && (known.epoch() < epoch || (known.epoch() == epoch && known.revision() < baseRevision));
     }
 
     /**
-     * Adds a commit.
+     * Appends a commit.
      *
-     * @param outcomes one for each mutation, {@code null} where it had no effect; at least one is not
-     * @param digest see {@link CommitFingerprint}
+     * @param outcomes the change of each mutation, or {@code null} for a mutation without effect; contains at least one
+     *     change
+     * @param digest the result of {@link CommitFingerprint#digest(io.distsync.backend.Commit)}
      */
     void append(List<@Nullable Change> outcomes, long digest, long nowMillis) {
         if (size == ring.length) {
@@ -90,7 +87,7 @@ final class ChangeLog {
         size++;
     }
 
-    /** Drops the oldest commits that are neither among the last changes nor young enough to be kept. */
+    /** Drops the oldest commits that exceed both the count and the age of the retention. */
     void trim(Retention retention, long newestRevision, long nowMillis) {
         while (size > 1) {
             int offset = oldest * WIDTH;
@@ -108,7 +105,7 @@ final class ChangeLog {
         }
     }
 
-    /** Which commit holds a revision, or {@link #NOT_FOUND}. */
+    /** Returns the index of the commit that contains the revision, or {@link #NOT_FOUND}. */
     int find(long revision) {
         int index = indexAfter(revision - 1);
         return index < size && revision > baseRevision ? index : NOT_FOUND;
@@ -122,7 +119,7 @@ final class ChangeLog {
         return metadata[ringIndex(index) * WIDTH + DIGEST];
     }
 
-    /** Whole commits after a position of this chain, or {@link History.Gone}. */
+    /** Returns the changes after a position, up to the end of a commit, or {@link History.Gone}. */
     History after(Version position, int limit, Version head) {
         boolean fromStart = position.equals(base()) || (position.isAbsent() && !trimmed);
         if (!fromStart && !contains(position)) {
@@ -147,8 +144,8 @@ final class ChangeLog {
                         .anyMatch(change -> change.version().equals(position));
     }
 
-    /** The changes among outcomes. */
-    @SuppressWarnings("NullAway") // a list without null is what it looks like
+    /** Returns the non-null outcomes. */
+    @SuppressWarnings("NullAway") // the loop proves that the list contains no null
     static List<Change> effective(List<@Nullable Change> outcomes) {
         for (int i = 0; i < outcomes.size(); i++) {
             if (outcomes.get(i) == null) {
@@ -158,7 +155,7 @@ final class ChangeLog {
         return outcomes;
     }
 
-    /** The last of the changes among outcomes. */
+    /** Returns the last non-null outcome. */
     static Change last(List<@Nullable Change> outcomes) {
         for (int i = outcomes.size() - 1; ; i--) {
             Change change = outcomes.get(i);
@@ -168,7 +165,7 @@ final class ChangeLog {
         }
     }
 
-    /** Index of the first commit that ends behind a revision. */
+    /** Returns the index of the first commit that ends after the revision. */
     private int indexAfter(long revision) {
         int low = 0;
         int high = size;
@@ -187,12 +184,12 @@ final class ChangeLog {
         return (oldest + index) & (ring.length - 1);
     }
 
-    @SuppressWarnings("NullAway") // a place outside the ring's window holds nothing
+    @SuppressWarnings("NullAway") // unused elements of the ring are null
     private void clear(int ringIndex) {
         ring[ringIndex] = null;
     }
 
-    @SuppressWarnings({"unchecked", "rawtypes"}) // an array of a generic type cannot be made otherwise
+    @SuppressWarnings({"unchecked", "rawtypes"}) // Java cannot create a generic array
     private static List<@Nullable Change>[] ring(int length) {
         return new List[length];
     }

@@ -10,15 +10,15 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tells whether a commit that carries a known request id is the one that was applied. Keeping the commits themselves
- * would cost more than the changes they made; so the log keeps a digest of all but the payloads, and the payloads are
- * compared with those of the changes.
+ * Checks whether a commit with a known request id equals the original commit. Retaining whole commits would cost more
+ * memory than their changes. The log therefore keeps a digest without the payloads, and payloads are compared with the
+ * logged changes.
  */
 final class CommitFingerprint {
 
     private CommitFingerprint() {}
 
-    /** A hash of the checks and mutations, payloads left out. */
+    /** Returns a hash of the checks and mutations, without the payloads. */
     static long digest(Commit commit) {
         long digest = 1;
         List<Check> checks = commit.checks();
@@ -65,7 +65,7 @@ final class CommitFingerprint {
         return lease instanceof LeaseRule.Keep ? 1 : 2;
     }
 
-    /** Whether the commit is the one that had this digest and these outcomes. */
+    /** Returns whether the commit matches the digest and the outcomes of the original. */
     static boolean matches(Commit commit, long digest, List<@Nullable Change> outcomes) {
         List<Mutation> mutations = commit.mutations();
         if (digest(commit) != digest || mutations.size() != outcomes.size()) {

@@ -6,15 +6,14 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The entries of a topic in the order of their keys. Most topics have one entry for ever: it is kept without a map, and
- * found without a search. Not thread-safe.
+ * The entries of a topic, ordered by key. Most topics only ever have one entry, which needs no map. Not thread-safe.
  */
 final class EntryTable {
 
-    /** The only entry, or with a map the one found last. */
+    /** The only entry or, once the map exists, the most recently used entry. */
     private @Nullable StoredEntry recent;
 
-    /** All entries, as soon as there was a second one. */
+    /** Created for the second entry or the first range read. */
     private @Nullable NavigableMap<String, StoredEntry> map;
 
     @Nullable
@@ -53,7 +52,7 @@ final class EntryTable {
         }
     }
 
-    /** All entries as a map. */
+    /** Returns the live map of all entries. */
     NavigableMap<String, StoredEntry> all() {
         NavigableMap<String, StoredEntry> all = map;
         if (all == null) {

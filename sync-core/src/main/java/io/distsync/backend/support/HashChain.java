@@ -5,16 +5,16 @@ import io.distsync.backend.RequestId;
 import io.distsync.version.Version;
 
 /**
- * The chain of links: each change's link hashes the link before it, its own epoch and revision, and the request that
- * made it. Equal links mean, but for one chance in 2^64, the same history up to there. Not a cryptographic hash.
+ * Computes and compares links. The link of a change hashes the previous link, the epoch, the revision and the request
+ * id. Equal links imply equal histories, with a collision probability of 2^-64. The hash is not cryptographic.
  *
- * <p>Mixing function: each part is multiplied by an odd constant of its own, and the sum goes through the finalizer of
- * SplitMix64 (Steele, Lea, Flood: Fast Splittable Pseudorandom Number Generators, OOPSLA 2014). The finalizer is a
- * bijection, so links collide only where the sums do.
+ * <p>Each input is multiplied by its own odd constant, and the sum passes through the finalizer of SplitMix64 (Steele,
+ * Lea, Flood: Fast Splittable Pseudorandom Number Generators, OOPSLA 2014). The finalizer is a bijection, so links
+ * collide only if the sums collide.
  */
 final class HashChain {
 
-    // Odd, and random in all their bits: no small multiples of them add up to zero.
+    // The constants are odd and random in all bits, so small multiples of them do not add up to zero.
     private static final long PREVIOUS = 0x9E3779B97F4A7C15L;
     private static final long EPOCH = 0xD1342543DE82EF95L;
     private static final long REVISION = 0xAF251AF3B0F025B5L;
@@ -23,7 +23,7 @@ final class HashChain {
 
     private HashChain() {}
 
-    /** The link after one more change; never 0, which stands for the beginning. */
+    /** Returns the link of the next change. It is never 0, which marks the start of a history. */
     static long next(long previous, long epoch, long revision, RequestId request) {
         long link = mix(previous * PREVIOUS
                 + epoch * EPOCH
@@ -33,7 +33,7 @@ final class HashChain {
         return link == 0 ? 1 : link;
     }
 
-    /** Whether nothing lies between the version and the change. */
+    /** Returns whether the change directly follows the version. */
     static boolean continues(Version at, Change change) {
         Version version = change.version();
         return change.previousLink() == at.link()
@@ -42,7 +42,9 @@ final class HashChain {
                         : version.epoch() > at.epoch());
     }
 
-    /** Whether both name the same place of the same history; opening an epoch alone does not move the place. */
+    /**
+     * Returns whether both versions denote the same point of one history. A new epoch alone does not move that point.
+     */
     static boolean samePosition(Version a, Version b) {
         return a.link() == b.link() && a.revision() == b.revision();
     }

@@ -11,14 +11,14 @@ import java.util.Map;
 import java.util.stream.Collectors;
 
 /**
- * Headers of changes as stores write them: as the query of a URL those of one change ({@code name=value&name=value}), and with
- * a comma between those of several.
+ * Encodes the headers of changes for storage. The headers of one change form a URL query ({@code
+ * name=value&name=value}), and commas separate the changes.
  */
 public final class HeaderText {
 
     private HeaderText() {}
 
-    /** The headers of some changes as text in ASCII. */
+    /** Encodes the headers of each change as ASCII text. */
     public static byte[] bytes(List<Map<String, String>> headers) {
         return headers.stream()
                 .map(HeaderText::query)
@@ -37,14 +37,15 @@ public final class HeaderText {
     }
 
     /**
-     * Reads the headers of some changes.
+     * Decodes the headers of the given number of changes.
      *
-     * @throws MalformedDataException if they are not of so many changes, or over a limit
+     * @throws MalformedDataException if the text is malformed, has a different number of changes, or exceeds a limit
      */
     public static List<Map<String, String>> parse(byte[] bytes, int changes) {
         String[] queries = new String(bytes, StandardCharsets.US_ASCII).split(",", -1);
         if (queries.length != changes) {
-            throw new MalformedDataException("headers of " + queries.length + " changes, not " + changes);
+            throw new MalformedDataException(
+                    "found headers for " + queries.length + " changes, but expected " + changes);
         }
         List<Map<String, String>> headers = new ArrayList<>(changes);
         for (String query : queries) {
@@ -61,14 +62,14 @@ public final class HeaderText {
         for (String header : query.split("&", -1)) {
             int at = header.indexOf('=');
             if (at < 0) {
-                throw new MalformedDataException("a header without a value");
+                throw new MalformedDataException("a header has no value");
             }
             headers.put(decoded(header.substring(0, at)), decoded(header.substring(at + 1)));
         }
         try {
             return Limits.checkHeaders(headers);
         } catch (IllegalArgumentException e) {
-            throw new MalformedDataException("headers over a limit: " + e.getMessage());
+            throw new MalformedDataException("headers exceed a limit: " + e.getMessage());
         }
     }
 
@@ -76,7 +77,7 @@ public final class HeaderText {
         try {
             return URLDecoder.decode(text, StandardCharsets.UTF_8);
         } catch (IllegalArgumentException e) {
-            throw new MalformedDataException("not encoded as a header should be");
+            throw new MalformedDataException("a header is not URL-encoded");
         }
     }
 }

@@ -1,14 +1,14 @@
 package io.distsync.backend.support;
 
 /**
- * Keys as bytes: each UTF-16 code unit by itself in the manner of UTF-8, surrogates included (CESU-8, Unicode Technical
- * Report 26). Every Java string survives it, and bytes sort as the strings do. Ordinary text looks like UTF-8.
+ * Encodes keys as CESU-8 (Unicode Technical Report 26), which applies UTF-8 to each UTF-16 code unit separately. Every
+ * Java string survives a round trip, and the bytes sort like the strings. Text without surrogates is plain UTF-8.
  */
 public final class KeyText {
 
     private KeyText() {}
 
-    /** The bytes of a text. */
+    /** Encodes a string. */
     public static byte[] encode(String text) {
         int length = text.length();
         int size = 0;
@@ -17,43 +17,43 @@ public final class KeyText {
             size += c < 0x80 ? 1 : c < 0x800 ? 2 : 3;
         }
         byte[] bytes = new byte[size];
-        int at = 0;
+        int offset = 0;
         for (int i = 0; i < length; i++) {
             char c = text.charAt(i);
             if (c < 0x80) {
-                bytes[at++] = (byte) c;
+                bytes[offset++] = (byte) c;
             } else if (c < 0x800) {
-                bytes[at++] = (byte) (0xC0 | (c >> 6));
-                bytes[at++] = (byte) (0x80 | (c & 0x3F));
+                bytes[offset++] = (byte) (0xC0 | (c >> 6));
+                bytes[offset++] = (byte) (0x80 | (c & 0x3F));
             } else {
-                bytes[at++] = (byte) (0xE0 | (c >> 12));
-                bytes[at++] = (byte) (0x80 | ((c >> 6) & 0x3F));
-                bytes[at++] = (byte) (0x80 | (c & 0x3F));
+                bytes[offset++] = (byte) (0xE0 | (c >> 12));
+                bytes[offset++] = (byte) (0x80 | ((c >> 6) & 0x3F));
+                bytes[offset++] = (byte) (0x80 | (c & 0x3F));
             }
         }
         return bytes;
     }
 
     /**
-     * Reads what {@link #encode} wrote.
+     * Decodes the result of {@link #encode}.
      *
-     * @throws MalformedDataException if it did not
+     * @throws MalformedDataException if a lead byte is invalid or a sequence is truncated
      */
     public static String decode(byte[] bytes) {
         StringBuilder text = new StringBuilder(bytes.length);
-        int at = 0;
-        while (at < bytes.length) {
-            int lead = bytes[at] & 0xFF;
-            int more = lead < 0x80 ? 0 : (lead & 0xE0) == 0xC0 ? 1 : (lead & 0xF0) == 0xE0 ? 2 : -1;
-            if (more < 0 || at + more >= bytes.length) {
-                throw new MalformedDataException("a key is not the text it should be, at byte " + at);
+        int offset = 0;
+        while (offset < bytes.length) {
+            int lead = bytes[offset] & 0xFF;
+            int continuationBytes = lead < 0x80 ? 0 : (lead & 0xE0) == 0xC0 ? 1 : (lead & 0xF0) == 0xE0 ? 2 : -1;
+            if (continuationBytes < 0 || offset + continuationBytes >= bytes.length) {
+                throw new MalformedDataException("a key is not valid CESU-8 at byte " + offset);
             }
-            int c = more == 0 ? lead : more == 1 ? lead & 0x1F : lead & 0x0F;
-            for (int i = 1; i <= more; i++) {
-                c = (c << 6) | (bytes[at + i] & 0x3F);
+            int c = continuationBytes == 0 ? lead : continuationBytes == 1 ? lead & 0x1F : lead & 0x0F;
+            for (int i = 1; i <= continuationBytes; i++) {
+                c = (c << 6) | (bytes[offset + i] & 0x3F);
             }
             text.append((char) c);
-            at += more + 1;
+            offset += continuationBytes + 1;
         }
         return text.toString();
     }

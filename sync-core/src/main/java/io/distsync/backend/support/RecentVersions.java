@@ -4,8 +4,8 @@ import io.distsync.version.Version;
 import java.util.Arrays;
 
 /**
- * The links of the last few versions that were delivered, to tell a repetition from a rewind without asking anybody. A
- * table with one slot for each revision modulo its size: what is overwritten is merely not known any more.
+ * A cache of recently delivered versions that distinguishes a duplicate from a rewind without a log read. The cache is
+ * direct-mapped by revision, so a new version may evict an older version.
  */
 final class RecentVersions {
 
@@ -13,20 +13,16 @@ final class RecentVersions {
 
     private final int maxSize;
 
-    /** Revision and link side by side; revision 0 was never given out. Grows to its size as links come in. */
+    /** Pairs of revision and link. Revision 0 marks a free pair. The table grows on demand. */
     private long[] table = new long[2 * INITIAL_SIZE];
 
     private int added;
 
-    /**
-     * An empty table.
-     *
-     * @param maxSize a power of two, at least 4
-     */
+    /** @param maxSize a power of two, at least 4 */
     RecentVersions(int maxSize) {
         if (Integer.bitCount(maxSize) != 1 || maxSize < INITIAL_SIZE) {
             throw new IllegalArgumentException(
-                    "size must be a power of two from " + INITIAL_SIZE + " on, but is " + maxSize);
+                    "maxSize must be a power of two and at least " + INITIAL_SIZE + ", but is " + maxSize);
         }
         this.maxSize = maxSize;
     }
@@ -54,7 +50,7 @@ final class RecentVersions {
         }
     }
 
-    /** The link is proof enough: it hashes the epoch too. */
+    /** Ignores the epoch, because the link already hashes it. */
     boolean contains(Version version) {
         int offset = offset(version.revision());
         return version.revision() != 0 && table[offset] == version.revision() && table[offset + 1] == version.link();

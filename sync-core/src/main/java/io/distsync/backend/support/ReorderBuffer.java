@@ -9,10 +9,10 @@ import java.util.List;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** Changes that came too early, in the order of their versions, up to a budget of memory. */
+/** Holds changes that arrived early, ordered by version, within a memory budget. Not thread-safe. */
 final class ReorderBuffer {
 
-    /** Rough size of a change without its payload. */
+    /** The approximate size of a change without its payload. */
     private static final long OVERHEAD_BYTES = 256;
 
     private final TreeMap<Version, Buffered> changes = new TreeMap<>();
@@ -26,10 +26,10 @@ final class ReorderBuffer {
     private record Buffered(Change change, long logReadsBefore) {}
 
     /**
-     * Adds a change, in place of another one with the same epoch and revision.
+     * Adds a change. It replaces a buffered change with the same epoch and revision.
      *
-     * @param logReadsBefore how many questions had been put to the log when it came
-     * @return false if the budget is exceeded; everything was dropped then
+     * @param logReadsBefore the number of log reads that started before the change arrived
+     * @return false if the budget was exceeded, in which case the buffer is cleared
      */
     boolean add(Change change, long logReadsBefore) {
         Buffered replaced = changes.put(change.version(), new Buffered(change, logReadsBefore));
@@ -51,9 +51,9 @@ final class ReorderBuffer {
     }
 
     /**
-     * Drops what is not newer than the position.
+     * Drops the changes up to and including the position.
      *
-     * @return whether that included a change nobody can explain: it came after the question and was not delivered
+     * @return whether a dropped change arrived after the given log read started and is not a known duplicate
      */
     boolean dropUpTo(Version position, RecentVersions delivered, long logRead) {
         boolean needsVerification = false;
@@ -65,7 +65,7 @@ final class ReorderBuffer {
         return needsVerification;
     }
 
-    /** Drops what came before the question was put. */
+    /** Drops the changes that arrived before the given log read started. */
     void dropReceivedBefore(long logRead) {
         for (Iterator<Buffered> iterator = changes.values().iterator(); iterator.hasNext(); ) {
             Buffered buffered = iterator.next();
@@ -76,7 +76,7 @@ final class ReorderBuffer {
         }
     }
 
-    /** Removes and returns the commit that follows the position, or null if it is not here as a whole. */
+    /** Removes and returns the commit after the position, or returns {@code null} if that commit is incomplete. */
     @Nullable
     List<Change> takeCommitAfter(Version position) {
         int length = chainedAfter(position);
@@ -98,12 +98,12 @@ final class ReorderBuffer {
         return commit;
     }
 
-    /** Whether something is held that is more than the beginning of the commit after the position. */
+    /** Returns whether the buffer holds more than the start of the commit after the position. */
     boolean hasGapAfter(Version position) {
         return chainedAfter(position) != changes.size();
     }
 
-    /** How many of the first changes chain from the position, up to the end of one commit. */
+    /** Counts the leading changes that continue the position, up to the end of one commit. */
     private int chainedAfter(Version position) {
         int length = 0;
         Version at = position;

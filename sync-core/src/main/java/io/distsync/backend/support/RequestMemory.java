@@ -4,11 +4,10 @@ import io.distsync.backend.RequestId;
 import java.util.Arrays;
 
 /**
- * Tells at which revision a request was committed, for the requests the log still holds. Not thread-safe.
+ * Maps request ids to the revisions of their commits, as long as the log retains these commits. Not thread-safe.
  *
- * <p>An open-addressing table of primitive longs: nothing on the hot path is allocated, and no reference is written
- * that the garbage collector would have to track. Entries are not removed one by one; those older than the log are
- * dropped when the table is rebuilt, and until then fail the caller's look into the log.
+ * <p>The map is an open-addressing table of longs, so a commit allocates nothing and writes no reference. Only a
+ * rebuild removes trimmed requests. The caller must therefore check that the log still contains a returned revision.
  */
 final class RequestMemory {
 
@@ -20,34 +19,34 @@ final class RequestMemory {
     private static final int INITIAL_CAPACITY = 2;
     private static final long[] EMPTY = {};
 
-    /** Slots of {@value #WIDTH} longs; revision 0 marks a free one. */
+    /** Buckets of {@value #WIDTH} longs. Revision 0 marks a free bucket. */
     private long[] table = EMPTY;
 
-    /** The table before the last rebuild, if it has the same size. */
+    /** The previous table, kept for reuse if it has the same size. */
     private long[] spare = EMPTY;
 
     private int used;
 
     /**
-     * Looks for a request. The answer is for {@link #revision} and, if nothing was remembered in between, {@link
-     * #remember}: so a commit looks once.
+     * Returns the bucket of a request, for {@link #revision} and {@link #remember}, so that a commit needs only one
+     * lookup. The next call of {@code remember} invalidates the result.
      */
     int find(RequestId request) {
         return table.length == 0 ? NOT_FOUND : offset(request.sender(), request.sequence());
     }
 
-    /** The first revision of the commit found, or 0 if the request is not known. */
-    long revision(int found) {
-        return found == NOT_FOUND ? 0 : table[found + REVISION];
+    /** Returns the first revision of the request's commit, or 0 if the request is unknown. */
+    long revision(int bucket) {
+        return bucket == NOT_FOUND ? 0 : table[bucket + REVISION];
     }
 
-    /** Remembers a request that was looked for and not known. */
-    void remember(int found, RequestId request, long revision, long oldestRevision) {
+    /** Records an unknown request in the bucket that {@link #find} returned. */
+    void remember(int bucket, RequestId request, long revision, long oldestRevision) {
         if ((used + 1) * 4 > table.length / WIDTH * 3) {
             rebuild(oldestRevision);
             put(offset(request.sender(), request.sequence()), request.sender(), request.sequence(), revision);
         } else {
-            put(found, request.sender(), request.sequence(), revision);
+            put(bucket, request.sender(), request.sequence(), revision);
         }
     }
 
@@ -58,10 +57,10 @@ final class RequestMemory {
         used++;
     }
 
-    /** Offset of the slot that holds the request, or of the free one where it belongs. */
+    /** Returns the offset of the bucket that holds the request, or of the free bucket for it. */
     private int offset(long sender, long sequence) {
         int mask = table.length / WIDTH - 1;
-        // The sequence of one sender counts up: neighbours in time become neighbours in memory.
+        // Consecutive requests of one sender use adjacent buckets, which improves cache locality.
         int index = (int) (sequence + (sender ^ (sender >>> 32))) & mask;
         while (true) {
             int offset = index * WIDTH;
@@ -74,8 +73,8 @@ final class RequestMemory {
     }
 
     /**
-     * Keeps what the log still holds, in a table with room for as much again. A table of the size wanted is reused: a hot
-     * topic comes here every few hundred commits.
+     * Copies the retained requests into a table that is at most half full. Reuses the spare table if possible, because
+     * a busy topic rebuilds every few hundred commits.
      */
     private void rebuild(long oldestRevision) {
         long[] old = table;

@@ -7,118 +7,111 @@ import io.distsync.version.Version;
 import java.util.List;
 
 /**
- * The gate every change passes before a follower is told of it: what comes late, twice, out of order, with holes or
- * from a rewound history goes in, whole commits in the order of the topic come out.
+ * Turns an unreliable feed into whole commits in the order of the topic. The input may be late, duplicated, reordered,
+ * incomplete, or part of a rewound history.
  *
- * <p>A sequencer is a plain state machine: no I/O, no threads, no clock, no lock. One thread at a time may use it, and
- * its {@link Output} must not call back before the step that called it has returned.
+ * <p>A sequencer is a pure state machine without I/O, clock or lock. Only one thread at a time may use it, and its
+ * {@link Output} must not call back into it.
  */
 /*
- * How it decides. A number alone proves nothing: after a rewind the same numbers come back with other contents. The link
- * of a change hashes the whole history up to it, so "its previous link is my link" proves that nothing is missing
- * between the two, whatever their epochs are. Everything that this does not settle, and that is not known to be a
- * repetition, is put to the one witness that knows the present history: the store's log, asked for what follows our
- * position. Its answer is either a chain that starts at our position (then whatever looked odd was late, doubled or a
- * relic of a history that is gone), or Gone (then we are the relic). A reset therefore never follows from a message
- * alone, which may be older than we are; it follows from the log.
+ * Links. A revision alone proves nothing, because a rewound topic reuses revisions. The link of a change hashes the
+ * whole history up to that change. If the previous link of a change equals the link of the position, nothing is missing
+ * between them, even across epochs.
  *
- *   change                                                 what happens
- *   links to the position, whole commit                    delivered
- *   links to the position, part of a commit                held until the rest is there
- *   version and link were delivered lately                 dropped
- *   newer than the position, does not link                 held; the log is asked (hole, or a newer epoch)
- *   not newer than the position, link not known            the log is asked (old duplicate, relic, or a rewind)
+ * Rules.
+ * - A whole commit that links to the position is delivered.
+ * - A partial commit that links to the position is buffered until it is complete.
+ * - A change that was delivered recently is dropped.
+ * - A newer change that does not link is buffered and causes a log read (a gap, or a new epoch).
+ * - Any other change causes a log read (an old duplicate, a change of a lost history, or a rewind).
+ * - A head that differs from the position causes a log read.
  *
- *   head seen by a check
- *   our position                                           nothing
- *   anything else                                          the log is asked
+ * Resets. Only the log knows the current history. It either continues the position or responds with Gone. A message
+ * from the feed may be outdated, so the sequencer consults the log before it resets a listener.
  *
- * Only an answer to a question put after the doubt arose may settle it: what arrives while an answer is awaited is
- * remembered ("doubt") and leads to another question. Conversely, what arrived before the question and is still not
- * explained once the answer has been applied up to its head belongs to no present history and is dropped; this keeps a
- * relic from being asked about for ever.
+ * Timing. A log read resolves only the input that arrived before the read started. Suspicious input during a read
+ * causes another read. Earlier input that the log does not contain belongs to a lost history and is dropped, so it
+ * cannot cause reads for ever.
  *
- * The idea of a position that the client holds, a log that answers "compacted", and a snapshot as the way back is
- * etcd's watch (etcd.io/docs, "Watch": ordered, reliable, atomic; a compacted start revision cancels the watch) and
- * that of Kafka consumers (OFFSET_OUT_OF_RANGE). The link is what both lack: they cannot see a rewind that was written
- * past (KIP-320 gives Kafka's positions an epoch for the same reason).
+ * Sources. A client-side position, a log that reports compaction, and recovery from a snapshot follow etcd's watch
+ * (etcd.io/docs, "Watch") and Kafka's consumers (OFFSET_OUT_OF_RANGE). The link also detects a rewind after new writes
+ * have passed the old position. KIP-320 adds an epoch to Kafka's positions for the same reason.
  */
 interface Sequencer {
 
-    /** Where a sequencer stands. */
+    /** The phases of a sequencer. */
     enum Phase {
-        /** Has no position that counts. */
+        /** Awaits a snapshot or a start position. */
         NO_POSITION,
 
-        /** Awaits an answer of the log. */
+        /** Awaits a page of the log. */
         READING_LOG,
 
         CAUGHT_UP
     }
 
-    /** Where a sequencer's decisions go. */
+    /** Receives the decisions of a sequencer. */
     interface Output {
 
-        /** The next commit, as far as it is in scope; the last argument is never changed afterwards. */
+        /** Delivers the changes of the next commit that are in scope. The list is never modified afterwards. */
         void deliver(List<Change> commit);
 
-        /** Asks for the history after a position; the answer goes to {@link Sequencer#page}. Never two at a time. */
+        /** Requests the log after a position, for {@link Sequencer#page}. At most one request is pending. */
         void requestLog(Version after);
 
         /**
-         * The position is not on the present chain, or the log does not reach back to it. The sequencer holds what
-         * comes until {@link Sequencer#resume} or a snapshot gives it a new position.
+         * Reports that the position was trimmed or is not part of the current history. The sequencer buffers its input
+         * until {@link Sequencer#resume} or a snapshot provides a new position.
          */
-        void reset(Version from, History.Gone seen);
+        void reset(Version from, History.Gone gone);
     }
 
     /**
-     * Takes changes from the live feed: a commit, part of one, or several; in any order. The list belongs to the
-     * sequencer and its output from now on.
+     * Accepts changes from the feed, as {@link Follower#live} specifies. The caller must not modify the list
+     * afterwards.
      */
     void live(List<Change> changes);
 
     /**
-     * Takes a commit that does not link to what the feed brought before it, with all its changes. Who sees all of the topic
-     * finds out by itself.
+     * Accepts a whole commit that does not link to the previous commit of the feed. A sequencer that sees the whole
+     * topic detects gaps itself.
      */
     default void liveAfterGap(List<Change> commit) {
         live(commit);
     }
 
-    /** Takes the topic's head, as a check of the store saw it at some earlier moment. */
+    /** Accepts a head that the topic had at an earlier time. */
     void head(Version head);
 
-    /** Something may have been missed: asks the log for what follows the position. */
+    /** Requests the log after the position, because changes may have been missed. */
     void verify();
 
     /**
-     * Takes the answer to the last {@link Output#requestLog}.
+     * Accepts the response to the last {@link Output#requestLog}.
      *
-     * @return false if the page does not continue where it was asked to; it was not used, and the same question has to
-     *     be put again
+     * @return false if the page does not continue the requested position; the caller must then retry the read
      */
     boolean page(History page);
 
     /**
-     * A snapshot is about to be read; what came so far will be in it.
+     * Prepares for a snapshot read. The snapshot supersedes all earlier input.
      *
-     * @param attached whether the live feed is attached, so that it will bring what the snapshot has not
+     * @param attached whether the feed is attached and will therefore deliver all changes after the snapshot
      */
     void awaitSnapshot(boolean attached);
 
-    /** Whether the page, read after a reset, proves that nothing happened in scope since the last delivery. */
+    /** Returns whether a snapshot after a reset proves that nothing in scope has changed since the last delivery. */
     boolean isUnchangedIn(Page page);
 
-    /** Takes a page of a snapshot; after the last one the sequencer goes on from the head of the first. */
+    /** Accepts a snapshot page. After the last page, the sequencer continues from the head of the first page. */
     void snapshot(Page page);
 
-    /** Goes on from a position without a snapshot. */
+    /** Continues from a position without a snapshot. */
     void resume(Version position);
 
-    /** The last change delivered, or where it was told to begin. */
+    /** Returns the version up to which the listener has received all changes in scope. */
     Version position();
 
-    /** Whether nothing is being waited for: no snapshot, no answer of the log. */
+    /** Returns whether neither a snapshot nor a log read is pending. */
     boolean isCaughtUp();
 }

@@ -8,7 +8,7 @@ import io.distsync.version.Version;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** The place of one entry: the change that wrote it, and its lease. Not thread-safe. */
+/** A mutable entry of a {@link TopicStore}: the change that wrote it, and its lease. Not thread-safe. */
 final class StoredEntry {
 
     final String key;

@@ -11,81 +11,88 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The followers of one topic. Those of keys are found by the key that changed, so that a commit costs nothing for
- * followers of other keys, be they a thousand.
+ * Routes the commits of one topic to its {@link Follower}s. Followers of {@link Scope.Keys} are indexed by key, so a
+ * commit costs nothing for followers of other keys.
  *
- * <p>Safe to share: adding and removing take this object's monitor, telling takes none, so a callback may add and remove.
+ * <p>A backend keeps one index for each topic with subscriptions and passes every commit of the feed to it, whole and
+ * one at a time. A feed that preserves order and reports each loss as a reconnect always calls {@link #deliver}. Any
+ * other feed compares the {@link Change#previousLink()} of the first change with the link of the newest change that it
+ * has passed on, and calls {@link #deliverAfterGap} if they differ. The backend reports heads and connection changes to
+ * each follower directly.
+ *
+ * <p>This class is thread-safe. Delivery runs on the calling thread and holds no lock, so a callback may add and remove
+ * followers.
  */
 public final class SubscriberIndex {
 
-    private static final Follower[] NOBODY = {};
+    private static final Follower[] NONE = {};
 
-    // Arrays are replaced and never changed.
-    private volatile Follower[] ofEverything = NOBODY;
-    private volatile @Nullable Map<String, Follower[]> ofKeys;
+    // The arrays are copied on write.
+    private volatile Follower[] topicFollowers = NONE;
+    private volatile @Nullable Map<String, Follower[]> keyFollowers;
 
-    /** Adds a follower, which is told of what happens from now on. */
+    /** Adds a follower with the scope for which it was created. The follower receives all later commits. */
     public synchronized void add(Follower follower, Scope scope) {
         if (scope instanceof Scope.Keys keys) {
-            Map<String, Follower[]> byKey = ofKeys == null ? new ConcurrentHashMap<>() : ofKeys;
-            keys.keys().forEach(key -> byKey.merge(key, new Follower[] {follower}, SubscriberIndex::joined));
-            ofKeys = byKey;
+            Map<String, Follower[]> byKey = keyFollowers == null ? new ConcurrentHashMap<>() : keyFollowers;
+            keys.keys().forEach(key -> byKey.merge(key, new Follower[] {follower}, SubscriberIndex::concat));
+            keyFollowers = byKey;
         } else {
-            ofEverything = joined(ofEverything, new Follower[] {follower});
+            topicFollowers = concat(topicFollowers, new Follower[] {follower});
         }
     }
 
-    /** Removes a follower; one that is being told something may still be told the rest of it. */
+    /** Removes a follower without closing it. A delivery in progress may still reach the follower. */
     public synchronized void remove(Follower follower, Scope scope) {
-        Map<String, Follower[]> byKey = ofKeys;
+        Map<String, Follower[]> byKey = keyFollowers;
         if (scope instanceof Scope.Keys keys && byKey != null) {
             keys.keys()
-                    .forEach(key -> byKey.computeIfPresent(key, (same, present) -> {
-                        Follower[] left = without(present, follower);
-                        return left.length == 0 ? null : left;
+                    .forEach(key -> byKey.computeIfPresent(key, (unusedKey, present) -> {
+                        Follower[] remaining = without(present, follower);
+                        return remaining.length == 0 ? null : remaining;
                     }));
         } else {
-            ofEverything = without(ofEverything, follower);
+            topicFollowers = without(topicFollowers, follower);
         }
     }
 
-    /** Whether there is nobody. */
+    /** Returns whether the index has no followers. */
     public boolean isEmpty() {
-        Map<String, Follower[]> byKey = ofKeys;
-        return ofEverything.length == 0 && (byKey == null || byKey.isEmpty());
+        Map<String, Follower[]> byKey = keyFollowers;
+        return topicFollowers.length == 0 && (byKey == null || byKey.isEmpty());
     }
 
-    /** Hands the changes of one commit, the next of the topic, to the followers in whose scope they are. */
+    /** Passes the next commit of the topic to each follower whose scope it affects. */
     public void deliver(List<Change> commit) {
-        for (Follower follower : ofEverything) {
+        for (Follower follower : topicFollowers) {
             follower.live(commit);
         }
-        Map<String, Follower[]> byKey = ofKeys;
+        Map<String, Follower[]> byKey = keyFollowers;
         if (byKey == null || byKey.isEmpty()) {
             return;
         }
         if (commit.size() == 1) {
-            for (Follower follower : byKey.getOrDefault(commit.get(0).key(), NOBODY)) {
+            for (Follower follower : byKey.getOrDefault(commit.get(0).key(), NONE)) {
                 follower.live(commit);
             }
             return;
         }
-        Set<Follower> concerned = new LinkedHashSet<>();
+        Set<Follower> affected = new LinkedHashSet<>();
         for (Change change : commit) {
-            concerned.addAll(Arrays.asList(byKey.getOrDefault(change.key(), NOBODY)));
+            affected.addAll(Arrays.asList(byKey.getOrDefault(change.key(), NONE)));
         }
-        concerned.forEach(follower -> follower.live(commit));
+        affected.forEach(follower -> follower.live(commit));
     }
 
     /**
-     * Hands over a commit that does not link to the one told before. A follower of keys cannot see by those what is
-     * missing, so all of them are told.
+     * Passes on a commit that does not link to the previous commit. All followers receive it, because the gap may hide
+     * a change of any key.
      */
     public void deliverAfterGap(List<Change> commit) {
-        for (Follower follower : ofEverything) {
+        for (Follower follower : topicFollowers) {
             follower.live(commit);
         }
-        Map<String, Follower[]> byKey = ofKeys;
+        Map<String, Follower[]> byKey = keyFollowers;
         if (byKey != null) {
             byKey.values().stream()
                     .flatMap(Arrays::stream)
@@ -94,23 +101,23 @@ public final class SubscriberIndex {
         }
     }
 
-    private static Follower[] joined(Follower[] some, Follower[] others) {
-        Follower[] all = Arrays.copyOf(some, some.length + others.length);
-        System.arraycopy(others, 0, all, some.length, others.length);
+    private static Follower[] concat(Follower[] followers, Follower[] others) {
+        Follower[] all = Arrays.copyOf(followers, followers.length + others.length);
+        System.arraycopy(others, 0, all, followers.length, others.length);
         return all;
     }
 
-    /** Not by a stream: thousands of followers may leave one after the other. */
-    private static Follower[] without(Follower[] some, Follower follower) {
+    /** Avoids a stream for speed, because thousands of followers may leave in a row. */
+    private static Follower[] without(Follower[] followers, Follower follower) {
         int index = 0;
-        while (index < some.length && some[index] != follower) {
+        while (index < followers.length && followers[index] != follower) {
             index++;
         }
-        if (index == some.length) {
-            return some;
+        if (index == followers.length) {
+            return followers;
         }
-        Follower[] left = Arrays.copyOf(some, some.length - 1);
-        System.arraycopy(some, index + 1, left, index, left.length - index);
-        return left;
+        Follower[] remaining = Arrays.copyOf(followers, followers.length - 1);
+        System.arraycopy(followers, index + 1, remaining, index, remaining.length - index);
+        return remaining;
     }
 }

@@ -31,27 +31,49 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The deterministic state machine of one topic: entries, log, leases, fences and request memory.
+ * The in-memory state machine of one topic: entries, log, leases, fences and request ids. It is the reference
+ * implementation of the commit rules. A backend with its own storage performs the same steps in one transaction, with
+ * the commits of a topic serialised:
  *
- * <p>Time comes in with each call and nothing else from outside does, so that a replicated log can drive one store on
- * each node: the same calls in the same order give the same results, changes and links.
+ * <ol>
+ * <li>If the log contains the request id, return the original outcomes with a fresh selection. Reject the commit if its
+ * checks or mutations differ from the original.
+ * <li>If the log was trimmed or lost beyond {@link Commit#known()}, return {@link TooOld}.
+ * <li>Adopt the options of the commit. Expire the due entries that the commit names. Each expiry is a commit of its
+ * own, with {@link RequestId#NONE}.
+ * <li>Evaluate all checks. If any check fails, return a {@link Conflict} with all failed checks and the selection.
+ * <li>Reject the commit if an addition would fail. Otherwise raise each checked fence to its token.
+ * <li>Apply the mutations in order. Each causes one change with the next revision, except for the deletion of an absent
+ * key. The link of a change is a non-zero hash of the previous link, the epoch, the revision and the request id.
+ * Followers only compare links, so a backend may choose its own hash function.
+ * <li>If there are changes, append them to the log, record the request id, trim whole commits beyond the retention, and
+ * publish the changes to the feed. Omit the payloads from the feed and from {@link #history} if the topic logs keys
+ * only.
+ * <li>Evaluate the selection and return {@link Committed}.
+ * </ol>
+ *
+ * <p>No operation returns or renews an entry whose lease is due; it expires the entry instead. For entries that no
+ * operation touches, the backend calls {@link #sweep} periodically.
+ *
+ * <p>This class is not thread-safe and cannot be saved or loaded. It reads no clock: each {@code now} is the store's
+ * time in milliseconds, and a time before an earlier call does not move the clock back. The same calls in the same
+ * order produce the same results, so a replicated log can drive one instance on each node.
+ *
+ * <p>The class exceeds 400 lines because these steps share one state and their order is part of the contract.
  */
 public final class TopicStore {
 
     /*
-     * Threads. None of its own and no locks: whoever owns the store makes one call at a time. The feed is called inside
-     * the call that made the changes, once for each commit, in order; it must not call back.
+     * Threads. The backend makes one call at a time.
      *
      * Invariants.
-     *  - A revision is used by exactly one change; each change's previousLink is the link of the one before it.
-     *  - Replaying the log on the state at its base gives the present state.
-     *  - A slot is in `due` exactly if it has a lease, at its present deadline (so a slot leaves the set before its
-     *    deadline changes).
-     *  - A request is remembered as long as the log holds its changes.
-     *  - A due entry is expired before anything else sees it: expire(...) runs first in every operation that touches it.
+     * - Exactly one change uses each revision, and its previousLink is the link of the preceding change.
+     * - Replaying the log on the state at its base yields the current state.
+     * - An entry is in `leases` if and only if it has a lease.
+     * - A request id is known as long as the log retains its changes.
      */
 
-    /** Most entries one call of {@link #sweep} expires. */
+    /** The recommended limit for one {@link #sweep}. A read sweeps with this limit. */
     public static final int MAX_SWEEP = 100;
 
     private final String topic;
@@ -64,7 +86,7 @@ public final class TopicStore {
     private @Nullable LeaseIndex leases;
     private @Nullable Map<String, Version> fences;
 
-    // The head, as numbers: a reference written on every commit into an old object would cost more than its parts.
+    // The head as primitives. Storing a new Version in this long-lived object would cost a GC write barrier per commit.
     private final long epoch;
     private long revision;
     private long link;
@@ -75,12 +97,13 @@ public final class TopicStore {
     private long lastUsedMillis;
 
     /**
-     * A store without entries.
+     * Creates an empty store.
      *
-     * @param epoch greater than every epoch this topic had before
-     * @param horizon {@link Version#ABSENT} if the topic was never stored before; otherwise requests of senders that
-     *     knew older versions are refused, because they may have been applied in a history that is gone
-     * @param feed receives the changes of each commit
+     * @param epoch a number greater than every earlier epoch of this topic
+     * @param horizon {@link Version#ABSENT} for a topic that was never stored, otherwise the start of the new epoch. A
+     *     commit that knows only an older version is {@link TooOld}, because the lost history may contain it.
+     * @param feed receives the changes of each commit, in order, inside the call that causes them; must not call this
+     *     store
      */
     public TopicStore(String topic, long epoch, Version horizon, Consumer<List<Change>> feed) {
         this.topic = topic;
@@ -90,7 +113,10 @@ public final class TopicStore {
         this.log = new ChangeLog(head());
     }
 
-    /** See {@link io.distsync.backend.SyncBackend#foresee}. */
+    /**
+     * Returns the version that the mutation at the given index receives if the commit directly follows the head and
+     * each mutation causes a change.
+     */
     public static Version foresee(Version head, Commit commit, int mutation) {
         long link = head.link();
         long revision = head.revision();
@@ -101,17 +127,17 @@ public final class TopicStore {
         return new Version(head.epoch(), revision, link);
     }
 
-    /** The last change, or the beginning of the epoch. */
+    /** Returns the version of the last change, or the start of the epoch. */
     public Version head() {
         return new Version(epoch, revision, link);
     }
 
-    /** When the next entry is due, in milliseconds; {@link Long#MAX_VALUE} if none has a lease. */
+    /** Returns the earliest lease deadline in milliseconds, or {@link Long#MAX_VALUE} if no entry has a lease. */
     public long nextDueMillis() {
         return leases == null ? Long.MAX_VALUE : leases.nextDeadlineMillis();
     }
 
-    /** Whether nobody used the topic for as long as its options say, and nothing in it asks to be kept. */
+    /** Returns whether the backend may drop the topic: its idle time has elapsed, and it has no leases or fences. */
     public boolean isIdle(long now) {
         return options.idleMillis() != Long.MAX_VALUE
                 && now - lastUsedMillis >= options.idleMillis()
@@ -119,22 +145,23 @@ public final class TopicStore {
                 && fences == null;
     }
 
-    /** Whether nothing was ever stored here, not even a fence. */
+    /** Returns whether the topic has never had a change and has no fence. */
     public boolean isUnused() {
         return revision == 0 && fences == null;
     }
 
-    /** Whether the options of this topic make anything depend on the time, leases apart. */
+    /** Returns whether the options of the topic depend on time. Leases do not count. */
     public boolean isTimed() {
         return options.isTimed();
     }
 
     /**
-     * Applies a commit.
+     * Applies a commit atomically, in the steps that the class comment lists.
      *
-     * @throws RejectedException if it can never succeed as it stands; nothing was changed
+     * @throws RejectedException if the request id belongs to a different commit or an addition fails; the commit is not
+     *     applied
      */
-    @SuppressWarnings("ReferenceEquality") // the same options, as a rule; equal ones are only written once more
+    @SuppressWarnings("ReferenceEquality") // only avoids a redundant field write
     public CommitResult commit(Commit commit, long now) {
         advanceClock(now);
         int request = requests.find(commit.request());
@@ -164,7 +191,7 @@ public final class TopicStore {
         return apply(commit, effective, request);
     }
 
-    /** Reads entries; those that are due are expired first. */
+    /** Returns the selected entries, after expiring due entries. */
     public Page read(Selection selection, long now) {
         advanceClock(now);
         lastUsedMillis = nowMillis;
@@ -174,7 +201,7 @@ public final class TopicStore {
         return selection == Selection.none() ? new Page(head(), List.of(), false) : select(selection);
     }
 
-    /** See {@link io.distsync.backend.SyncBackend#history}. */
+    /** Returns a page of the log, as {@link io.distsync.backend.SyncBackend#history} specifies. */
     public History history(Version after, int limit) {
         History history = log.after(after, limit, head());
         return history instanceof History.Changes changes && !options.logPayloads()
@@ -182,7 +209,7 @@ public final class TopicStore {
                 : history;
     }
 
-    /** Gives the lease its full time again, or returns false if it is gone. */
+    /** Renews a lease for its full duration. Returns false if the entry no longer has this lease. */
     public boolean keepAlive(String key, String leaseId, long now) {
         advanceClock(now);
         lastUsedMillis = nowMillis;
@@ -194,7 +221,7 @@ public final class TopicStore {
         return true;
     }
 
-    /** Expires due entries, oldest deadline first, at most {@code limit}; returns how many. */
+    /** Expires at most {@code limit} due entries, earliest deadline first, and returns their number. */
     public int sweep(long now, int limit) {
         advanceClock(now);
         int expired = 0;
@@ -205,7 +232,7 @@ public final class TopicStore {
         return expired;
     }
 
-    /** Deletes all entries, one change for each, and forgets all fences. */
+    /** Deletes all entries, each in a commit of its own, and removes all fences. */
     public void clear(long now) {
         advanceClock(now);
         for (StoredEntry entry : List.copyOf(table.all().values())) {
@@ -374,7 +401,7 @@ public final class TopicStore {
         feed.accept(withLoggedPayloads(ChangeLog.effective(outcomes)));
     }
 
-    /** Changes as followers see them. */
+    /** Removes the payloads if the topic logs keys only. */
     private List<Change> withLoggedPayloads(List<Change> changes) {
         return options.logPayloads()
                 ? changes
@@ -424,7 +451,7 @@ public final class TopicStore {
         }
     }
 
-    /** The slot of a key, after expiring it if it is due. */
+    /** Returns the entry of a key, or {@code null} if it is absent. Expires the entry first if it is due. */
     private @Nullable StoredEntry findUnexpired(String key) {
         StoredEntry entry = table.get(key);
         if (entry != null && entry.deadlineMillis <= nowMillis) {

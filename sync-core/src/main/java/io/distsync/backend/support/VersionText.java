@@ -4,42 +4,42 @@ import io.distsync.backend.RequestId;
 import io.distsync.version.Version;
 import java.nio.charset.StandardCharsets;
 
-/** Versions and request ids as stores write them: {@code epoch-revision-link}, the link as 16 hexadecimal digits. */
+/** Encodes versions for storage as {@code epoch-revision-link}, and decodes versions and request ids. */
 public final class VersionText {
 
     private static final int LINK_DIGITS = 16;
 
     private VersionText() {}
 
-    /** The version as text in ASCII. */
+    /** Returns the version as ASCII bytes. */
     public static byte[] bytes(Version version) {
         return text(version).getBytes(StandardCharsets.US_ASCII);
     }
 
-    /** The version as text. */
+    /** Returns the version as text. */
     public static String text(Version version) {
         return version.epoch() + "-" + version.revision() + "-" + link(version.link());
     }
 
-    /** A link as 16 hexadecimal digits. */
+    /** Returns a link as 16 hexadecimal digits. */
     public static String link(long link) {
         String digits = Long.toHexString(link);
         return "0".repeat(LINK_DIGITS - digits.length()) + digits;
     }
 
     /**
-     * Reads a version.
+     * Parses a version.
      *
-     * @throws MalformedDataException if it is none
+     * @throws MalformedDataException if the input is not a version
      */
     public static Version parse(byte[] bytes) {
         return parse(new String(bytes, StandardCharsets.US_ASCII));
     }
 
     /**
-     * Reads a version.
+     * Parses a version.
      *
-     * @throws MalformedDataException if it is none
+     * @throws MalformedDataException if the input is not a version
      */
     public static Version parse(String text) {
         int first = text.indexOf('-');
@@ -55,9 +55,9 @@ public final class VersionText {
     }
 
     /**
-     * Reads a request.
+     * Parses a request id.
      *
-     * @throws MalformedDataException if it is none
+     * @throws MalformedDataException if the input is not a request id
      */
     public static RequestId request(String text) {
         int dash = text.indexOf('-');
