@@ -8,24 +8,24 @@ import java.util.concurrent.atomic.AtomicReferenceArray;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A stream of items to any number of readers, each at its own pace and at most one buffer behind.
+ * A bounded stream of items with one writer and any number of readers. Each reader proceeds at its own pace.
  *
- * @param <E> type of the items
+ * @param <E> the type of the items
  */
 final class Broadcast<E> {
 
     /*
-     * Idea. There is one ring for all readers, and a reader is a position in it; so an item costs the same for one reader
-     * as for a thousand, and a reader that blocks holds nothing but the ring. The writer never waits: it overwrites the
-     * oldest item, and a reader that comes too late finds another item in the place and knows that it was overrun. (As in
-     * the Disruptor, but lossy: Thompson, Farley, Barker, Gee, Stewart, 2011.)
+     * Idea. All readers share one ring buffer, and each reader is a cursor into it. Appending costs the same for any
+     * number of readers. The writer never waits, but overwrites the oldest item. A slow reader detects this overflow by
+     * the item's sequence number. (This is a lossy variant of the Disruptor: Thompson, Farley, Barker, Gee, Stewart,
+     * 2011.)
      *
-     * Memory. An item counts the readers that still have to read it. The last of them removes it from the ring, so the ring
-     * holds unread items only. A reader that skips items, or is removed, is subtracted from their counts.
+     * Memory. Each item counts its remaining readers, and the last reader removes it from the ring. A reader that skips
+     * items or leaves also decrements their counts.
      *
-     * Threads. append, publish, add, remove and skip are called by one thread at a time (the owner's monitor). Reading takes
-     * no lock: readers read `tail`, then the node. The node is written before the tail, and carries its own sequence. A
-     * position moves by compare-and-set, because the owner may remove a reader while it reads.
+     * Threads. The writer's lock guards append, publish, add, remove and skip. Readers need no lock: they read `tail`
+     * and then the node, which the writer stores in the opposite order. A cursor moves by compare-and-set, because the
+     * writer may remove a reader during a read.
      */
 
     private static final VarHandle TAIL;
@@ -45,115 +45,116 @@ final class Broadcast<E> {
 
     private final int capacity;
 
-    /** The tasks to wake, in the order in which they were added, each with its position if it reads. */
-    private @Nullable Map<SerialTask, @Nullable Cursor<E>> tasks; // made for the first task
+    /** The tasks to wake, in insertion order. A task that reads items maps to its cursor. */
+    private @Nullable Map<SerialTask, @Nullable Cursor<E>> tasks; // created for the first task
 
-    private @Nullable AtomicReferenceArray<Node<E>> ring; // made for the first reader
+    private @Nullable AtomicReferenceArray<Node<E>> ring; // created for the first reader
     private int readers;
     private long appended;
 
-    @SuppressWarnings("UnusedVariable") // by VarHandle
+    @SuppressWarnings("UnusedVariable") // accessed through a VarHandle
     private long tail;
 
     Broadcast(int capacity) {
         this.capacity = Integer.highestOneBit(Math.max(2, capacity) * 2 - 1);
     }
 
-    /** Whether an item would reach anybody. */
     boolean hasReaders() {
         return readers > 0;
     }
 
-    /** The position behind the last published item. */
+    /** Returns the sequence number after the last published item. */
     long tail() {
         return (long) TAIL.getAcquire(this);
     }
 
-    /** Adds an item; readers see it after {@link #publish}. */
+    /** Appends an item, which readers see after the next {@link #publish()}. */
     void append(E item) {
-        AtomicReferenceArray<Node<E>> slots = ring;
-        if (slots != null && readers > 0) {
-            slots.setRelease((int) appended & (capacity - 1), new Node<>(appended, item, readers));
+        AtomicReferenceArray<Node<E>> nodes = ring;
+        if (nodes != null && readers > 0) {
+            nodes.setRelease((int) appended & (capacity - 1), new Node<>(appended, item, readers));
             appended++;
         }
     }
 
-    /** Adds an item and makes it visible. */
+    /** Appends and publishes an item. */
     void publish(E item) {
         append(item);
         publish();
     }
 
-    /** Makes everything appended visible at once, and wakes all tasks. */
+    /** Makes all appended items visible together and wakes all tasks. */
     void publish() {
         TAIL.setVolatile(this, appended);
-        Map<SerialTask, @Nullable Cursor<E>> present = tasks;
-        if (present != null) {
-            for (SerialTask task : present.keySet()) {
+        Map<SerialTask, @Nullable Cursor<E>> registered = tasks;
+        if (registered != null) {
+            for (SerialTask task : registered.keySet()) {
                 task.wake();
             }
         }
     }
 
-    /** Makes a position behind everything appended so far, for a task about to be added in the same critical section. */
+    /**
+     * Creates a cursor at the end of the stream. The caller must add its reader before it releases the writer's lock.
+     */
     Cursor<E> cursor() {
-        AtomicReferenceArray<Node<E>> slots = ring;
-        if (slots == null) {
-            slots = new AtomicReferenceArray<>(capacity);
-            ring = slots;
+        AtomicReferenceArray<Node<E>> nodes = ring;
+        if (nodes == null) {
+            nodes = new AtomicReferenceArray<>(capacity);
+            ring = nodes;
         }
-        return new Cursor<>(this, slots, appended);
+        return new Cursor<>(this, nodes, appended);
     }
 
-    /** Adds a task that is only woken. */
+    /** Adds a task that is woken but reads no items. */
     void add(SerialTask task) {
         add(task, null);
     }
 
-    /** Adds a task that reads every item from this position on. */
+    /** Adds a task that reads every item through the cursor. */
     void addReader(SerialTask task, Cursor<E> cursor) {
         add(task, cursor);
         readers++;
     }
 
     private void add(SerialTask task, @Nullable Cursor<E> cursor) {
-        Map<SerialTask, @Nullable Cursor<E>> present = tasks;
-        if (present == null) {
-            present = new LinkedHashMap<>(2);
-            tasks = present;
+        Map<SerialTask, @Nullable Cursor<E>> registered = tasks;
+        if (registered == null) {
+            registered = new LinkedHashMap<>(2);
+            tasks = registered;
         }
-        present.put(task, cursor);
+        registered.put(task, cursor);
     }
 
-    /** Removes a task; items that nobody else has to read are released. */
+    /** Removes a task and releases the items that no other reader needs. */
     void remove(SerialTask task) {
-        Map<SerialTask, @Nullable Cursor<E>> present = tasks;
-        if (present == null) {
+        Map<SerialTask, @Nullable Cursor<E>> registered = tasks;
+        if (registered == null) {
             return;
         }
-        Cursor<E> cursor = present.remove(task);
+        Cursor<E> cursor = registered.remove(task);
         if (cursor != null) {
             cursor.moveTo(Cursor.REMOVED);
             readers--;
         }
-        if (present.isEmpty()) {
+        if (registered.isEmpty()) {
             tasks = null;
             ring = null;
         }
     }
 
-    /** A position in the ring; used by one thread at a time. */
+    /** The position of one reader. Only one thread at a time may read through it. */
     static final class Cursor<E> {
 
         private static final long REMOVED = Long.MAX_VALUE;
 
         private final Broadcast<E> source;
-        private final AtomicReferenceArray<Node<E>> slots;
+        private final AtomicReferenceArray<Node<E>> nodes;
         private long next; // lag() may read an older value
 
-        private Cursor(Broadcast<E> source, AtomicReferenceArray<Node<E>> slots, long next) {
+        private Cursor(Broadcast<E> source, AtomicReferenceArray<Node<E>> nodes, long next) {
             this.source = source;
-            this.slots = slots;
+            this.nodes = nodes;
             this.next = next;
         }
 
@@ -161,38 +162,38 @@ final class Broadcast<E> {
             return next < source.tail();
         }
 
-        /** Items published and not yet read. */
+        /** Returns the number of published items that are still unread. */
         long lag() {
             return Math.max(0, source.tail() - next);
         }
 
-        /** The next item, or {@code null} if it was overwritten; asked only if there is one. */
+        /** Returns the next item, or {@code null} if it was overwritten. Requires {@link #hasNext()}. */
         @Nullable
         E next() {
             long sequence = next;
-            Node<E> node = slots.getAcquire((int) sequence & (slots.length() - 1));
+            Node<E> node = nodes.getAcquire((int) sequence & (nodes.length() - 1));
             if (node == null || node.sequence != sequence || !NEXT.compareAndSet(this, sequence, sequence + 1)) {
                 return null;
             }
-            node.read(slots);
+            node.release(nodes);
             return node.item;
         }
 
-        /** Continues behind everything that was appended; in the writer's critical section. */
+        /** Skips to the end of the stream. Requires the writer's lock. */
         void skip() {
             if (next != REMOVED) {
                 moveTo(source.appended);
             }
         }
 
-        /** Gives up the items between the present position and another one; in the writer's critical section. */
+        /** Moves the cursor and releases its unread items. Requires the writer's lock. */
         private void moveTo(long position) {
             long from = (long) NEXT.getAndSet(this, position);
             long end = source.appended;
-            for (long sequence = Math.max(from, end - slots.length()); sequence < end; sequence++) {
-                Node<E> node = slots.getAcquire((int) sequence & (slots.length() - 1));
+            for (long sequence = Math.max(from, end - nodes.length()); sequence < end; sequence++) {
+                Node<E> node = nodes.getAcquire((int) sequence & (nodes.length() - 1));
                 if (node != null && node.sequence == sequence) {
-                    node.read(slots);
+                    node.release(nodes);
                 }
             }
         }
@@ -203,7 +204,7 @@ final class Broadcast<E> {
         private final long sequence;
         private final E item;
 
-        @SuppressWarnings("UnusedVariable") // by VarHandle
+        @SuppressWarnings("UnusedVariable") // accessed through a VarHandle
         private int unread;
 
         Node(long sequence, E item, int readers) {
@@ -212,10 +213,10 @@ final class Broadcast<E> {
             this.unread = readers;
         }
 
-        /** Counts one reader less; the last one removes the item from the ring, unless the writer has replaced it. */
-        void read(AtomicReferenceArray<Node<E>> slots) {
+        /** Decrements the reader count. The last reader removes the item, unless the writer has overwritten it. */
+        void release(AtomicReferenceArray<Node<E>> nodes) {
             if ((int) UNREAD.getAndAdd(this, -1) == 1) {
-                slots.compareAndSet((int) sequence & (slots.length() - 1), this, null);
+                nodes.compareAndSet((int) sequence & (nodes.length() - 1), this, null);
             }
         }
     }

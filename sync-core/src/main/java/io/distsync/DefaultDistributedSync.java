@@ -13,7 +13,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** A handle: a reference to the topic's replica, and the listeners that were added through it. */
+/** A handle on the single state of a {@link Replica}. It owns the listeners that were added through it. */
 final class DefaultDistributedSync<T> implements DistributedSync<T>, ListenerHolder {
 
     private final Topic<T> topic;
@@ -22,7 +22,7 @@ final class DefaultDistributedSync<T> implements DistributedSync<T>, ListenerHol
     private final Consumer<AutoCloseable> onClose;
     private final AtomicReference<Version> reported;
     private final Members<SerialTask> tasks = new Members<>();
-    private volatile @Nullable Instant closedSince;
+    private volatile @Nullable Instant closedAt;
 
     DefaultDistributedSync(
             Topic<T> topic, Replica<T> replica, ServiceContext context, Consumer<AutoCloseable> onClose) {
@@ -50,16 +50,16 @@ final class DefaultDistributedSync<T> implements DistributedSync<T>, ListenerHol
 
     @Override
     public FeedStatus status() {
-        Instant since = closedSince;
+        Instant since = closedAt;
         return since == null ? replica.status() : new FeedStatus.Stale(since);
     }
 
     @Override
     public boolean changed(Duration timeout) throws InterruptedException {
         long end = context.time().nanos() + timeout.toNanos();
-        while (closedSince == null) {
+        while (closedAt == null) {
             Version seen = Objects.requireNonNull(reported.get());
-            if (!replica.awaitChange(seen, end - context.time().nanos(), () -> closedSince != null)) {
+            if (!replica.awaitChange(seen, end - context.time().nanos(), () -> closedAt != null)) {
                 return false;
             }
             if (reported.compareAndSet(seen, replica.current().version())) {
@@ -92,21 +92,21 @@ final class DefaultDistributedSync<T> implements DistributedSync<T>, ListenerHol
                     .addReader(start -> new StatePublisher<>(replica, start, subscriber, this::end, context));
             tasks.add(publisher);
             if (publisher.isClosed()) {
-                tasks.remove(publisher); // the subscriber has cancelled already
-            } else if (closedSince != null) {
+                tasks.remove(publisher); // the subscriber has already cancelled
+            } else if (closedAt != null) {
                 publisher.complete();
             }
         };
     }
 
-    /** Completes when the view is current. */
+    /** Returns a future that completes when the view is current. */
     CompletableFuture<Void> whenCurrent() {
         return replica.whenCurrent();
     }
 
     private Subscription register(SerialTask task) {
         tasks.add(task);
-        if (closedSince != null) {
+        if (closedAt != null) {
             end(task);
         }
         return () -> end(task);
@@ -114,7 +114,7 @@ final class DefaultDistributedSync<T> implements DistributedSync<T>, ListenerHol
 
     private void end(SerialTask task) {
         tasks.remove(task);
-        task.close(); // it reads from the replica until then
+        task.close(); // first, because a running step still uses its cursor
         replica.listeners().remove(task);
     }
 
@@ -127,7 +127,7 @@ final class DefaultDistributedSync<T> implements DistributedSync<T>, ListenerHol
     }
 
     private void requireOpen() {
-        if (closedSince != null) {
+        if (closedAt != null) {
             throw new ServiceClosedException("the handle on topic '" + topic.givenName() + "' is closed");
         }
     }
@@ -135,10 +135,10 @@ final class DefaultDistributedSync<T> implements DistributedSync<T>, ListenerHol
     @Override
     public void close() {
         synchronized (this) {
-            if (closedSince != null) {
+            if (closedAt != null) {
                 return;
             }
-            closedSince = context.time().instant();
+            closedAt = context.time().instant();
         }
         for (SerialTask task : tasks.list()) {
             if (task instanceof StatePublisher<?> publisher) {

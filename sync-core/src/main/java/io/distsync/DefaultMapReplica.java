@@ -11,14 +11,14 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** A handle on a replica as a map. */
+/** A handle on the entries of a {@link Replica}. It owns the listeners that were added through it. */
 final class DefaultMapReplica<V> implements MapReplica<V>, ListenerHolder {
 
     private final Replica<V> replica;
     private final ServiceContext context;
     private final Consumer<AutoCloseable> onClose;
     private final Members<MapListenerTask<V>> tasks = new Members<>();
-    private volatile @Nullable Instant closedSince;
+    private volatile @Nullable Instant closedAt;
 
     DefaultMapReplica(Replica<V> replica, ServiceContext context, Consumer<AutoCloseable> onClose) {
         this.replica = replica;
@@ -43,19 +43,19 @@ final class DefaultMapReplica<V> implements MapReplica<V>, ListenerHolder {
 
     @Override
     public FeedStatus status() {
-        Instant since = closedSince;
+        Instant since = closedAt;
         return since == null ? replica.status() : new FeedStatus.Stale(since);
     }
 
     @Override
     public Subscription onChange(MapListener<V> listener) {
         Objects.requireNonNull(listener, "listener");
-        if (closedSince != null) {
+        if (closedAt != null) {
             throw new ServiceClosedException("the replica is closed");
         }
         MapListenerTask<V> task = replica.listeners().addMapListener(listener);
         tasks.add(task);
-        if (closedSince != null) {
+        if (closedAt != null) {
             end(task);
         }
         return () -> end(task);
@@ -63,7 +63,7 @@ final class DefaultMapReplica<V> implements MapReplica<V>, ListenerHolder {
 
     private void end(MapListenerTask<V> task) {
         tasks.remove(task);
-        task.close(); // it reads from the replica until then
+        task.close(); // first, because a running step still uses its cursor
         replica.listeners().remove(task);
     }
 
@@ -75,10 +75,10 @@ final class DefaultMapReplica<V> implements MapReplica<V>, ListenerHolder {
     @Override
     public void close() {
         synchronized (this) {
-            if (closedSince != null) {
+            if (closedAt != null) {
                 return;
             }
-            closedSince = context.time().instant();
+            closedAt = context.time().instant();
         }
         tasks.list().forEach(this::end);
         onClose.accept(this);

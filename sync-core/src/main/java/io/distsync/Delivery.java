@@ -1,11 +1,16 @@
 package io.distsync;
 
-/** How a listener is told of changes. */
+/** Determines which changes a listener receives. */
 public enum Delivery {
 
-    /** Every change, in order, through a bounded buffer; a listener that falls behind it gets one reset. */
+    /**
+     * Delivers every change in order through a bounded buffer. If the buffer overflows, the listener receives one
+     * reset.
+     */
     EVERY,
 
-    /** The newest state only; what was overtaken while the listener was busy is left out, and never a reset. */
+    /**
+     * Delivers only the newest state. The listener skips states that are replaced while it is busy, and is never reset.
+     */
     LATEST
 }

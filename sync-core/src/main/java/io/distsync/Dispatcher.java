@@ -13,33 +13,38 @@ import java.util.concurrent.atomic.LongAdder;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Runs callbacks of users: few threads while they are quick, more when they block. */
+/** The thread pool for application callbacks. It grows when callbacks block. */
 final class Dispatcher implements Executor {
 
     /*
-     * A callback may block for as long as it likes without delaying others. A thread for each listener would be too
-     * many, a fixed pool too few; so the pool has as many threads as processors, and a watchdog on the service's timer
-     * looks at it every WATCH while tasks are waiting. If none of them was begun since the last look, every thread is
-     * stuck in a callback, and the pool may grow by half. Threads that idle for KEEP_ALIVE end, the last ones too.
+     * A blocked callback must not delay other callbacks, but one thread per listener would be too many. The pool
+     * therefore starts with one thread per processor. While tasks are queued, a watchdog on the service's timer checks
+     * the progress. If no task has started since the last check, all threads are blocked, and the pool grows by half.
+     * Every thread ends after it has been idle for KEEP_ALIVE.
      */
 
     private static final Logger log = LoggerFactory.getLogger(Dispatcher.class);
-    private static final Duration WATCH = Duration.ofMillis(10);
+    private static final Duration WATCHDOG_INTERVAL = Duration.ofMillis(10);
     private static final Duration KEEP_ALIVE = Duration.ofSeconds(5);
     private static final int MAX_THREADS = 4_096;
 
-    private final int base = Math.max(2, Runtime.getRuntime().availableProcessors());
+    private final int baseThreads = Math.max(2, Runtime.getRuntime().availableProcessors());
     private final ThreadPoolExecutor pool;
     private final Scheduler timer;
-    private final LongAdder begun = new LongAdder();
-    private final AtomicBoolean watching = new AtomicBoolean();
-    private long begunAtLastLook; // only the timer's thread
+    private final LongAdder startedTasks = new LongAdder();
+    private final AtomicBoolean watchdogScheduled = new AtomicBoolean();
+    private long startedAtLastCheck; // confined to the timer thread
 
     Dispatcher(String threadPrefix, Scheduler timer) {
         this.timer = timer;
         AtomicInteger number = new AtomicInteger();
         pool = new ThreadPoolExecutor(
-                base, MAX_THREADS, KEEP_ALIVE.toMillis(), TimeUnit.MILLISECONDS, new LinkedBlockingQueue<>(), task -> {
+                baseThreads,
+                MAX_THREADS,
+                KEEP_ALIVE.toMillis(),
+                TimeUnit.MILLISECONDS,
+                new LinkedBlockingQueue<>(),
+                task -> {
                     Thread thread = new Worker(this, task, threadPrefix + number.incrementAndGet());
                     thread.setDaemon(true);
                     return thread;
@@ -48,33 +53,33 @@ final class Dispatcher implements Executor {
         pool.setRejectedExecutionHandler((task, closed) -> drop(task));
     }
 
-    /** Runs the task soon; dropped after {@link #close}. */
+    /** Runs the task asynchronously. Drops the task after {@link #close}. */
     @Override
     public void execute(Runnable task) {
-        begin(() -> run(task));
+        submit(() -> run(task));
     }
 
     /**
-     * Runs the task soon; if that is too late because of {@link #close}, at once on the thread that finds out. For the
-     * ends of futures: somebody waits for them.
+     * Runs a task that completes a future and must therefore never be dropped. After {@link #close}, the task runs on
+     * the submitting or closing thread.
      */
     void complete(Runnable task) {
-        begin(new Completion(this, task));
+        submit(new Completion(this, task));
     }
 
-    private void begin(Runnable task) {
+    private void submit(Runnable task) {
         pool.execute(task);
         if (!pool.getQueue().isEmpty()) {
-            watch();
+            scheduleWatchdog();
         }
     }
 
     private void run(Runnable task) {
-        begun.increment();
+        startedTasks.increment();
         guard(task);
     }
 
-    /** Runs it here and now; whatever goes wrong in it is logged. */
+    /** Runs the task on the calling thread and logs any exception. */
     static void guard(Runnable task) {
         try {
             task.run();
@@ -87,29 +92,29 @@ final class Dispatcher implements Executor {
         LogEvent.DISPATCHER_FAILED.on(log).setCause(cause).log("A task of the dispatcher failed");
     }
 
-    private void watch() {
-        if (watching.compareAndSet(false, true)) {
-            timer.schedule(this::look, WATCH);
+    private void scheduleWatchdog() {
+        if (watchdogScheduled.compareAndSet(false, true)) {
+            timer.schedule(this::checkProgress, WATCHDOG_INTERVAL);
         }
     }
 
-    private void look() {
-        long now = begun.sum();
-        boolean stuck = now == begunAtLastLook && !pool.getQueue().isEmpty();
-        begunAtLastLook = now;
+    private void checkProgress() {
+        long started = startedTasks.sum();
+        boolean stuck = started == startedAtLastCheck && !pool.getQueue().isEmpty();
+        startedAtLastCheck = started;
         int size = pool.getCorePoolSize();
         if (stuck && size < MAX_THREADS) {
             pool.setCorePoolSize(Math.min(MAX_THREADS, size + Math.max(1, size / 2)));
-        } else if (pool.getQueue().isEmpty() && size > base) {
-            pool.setCorePoolSize(base);
+        } else if (pool.getQueue().isEmpty() && size > baseThreads) {
+            pool.setCorePoolSize(baseThreads);
         }
-        watching.set(false);
-        if (!pool.getQueue().isEmpty() || pool.getCorePoolSize() > base) {
-            watch();
+        watchdogScheduled.set(false);
+        if (!pool.getQueue().isEmpty() || pool.getCorePoolSize() > baseThreads) {
+            scheduleWatchdog();
         }
     }
 
-    /** Drops a task that came too late, unless somebody waits for it. */
+    /** Handles a task that the closed pool will not run. Runs a completion, and returns true for any other task. */
     private boolean drop(Runnable task) {
         if (task instanceof Completion) {
             task.run();
@@ -118,14 +123,14 @@ final class Dispatcher implements Executor {
         return true;
     }
 
-    /** A thread that knows whose it is. */
+    /** A pool thread, which {@link #close} can recognise. */
     private static final class Worker extends Thread {
 
-        private final Dispatcher owner;
+        private final Dispatcher dispatcher;
 
-        Worker(Dispatcher owner, Runnable work, String name) {
+        Worker(Dispatcher dispatcher, Runnable work, String name) {
             super(work, name);
-            this.owner = owner;
+            this.dispatcher = dispatcher;
         }
     }
 
@@ -138,12 +143,12 @@ final class Dispatcher implements Executor {
     }
 
     /**
-     * Takes no more tasks, waits for the running ones, and interrupts those that outlast the wait. Called from inside a
-     * task, it does not wait: the caller itself is what it would wait for.
+     * Stops accepting tasks, waits for the accepted tasks, and interrupts them after the grace period. A call from a
+     * task does not wait, because it would wait for itself.
      */
     void close(Duration grace) {
         pool.shutdown();
-        if (Thread.currentThread() instanceof Worker worker && worker.owner == this) {
+        if (Thread.currentThread() instanceof Worker worker && worker.dispatcher == this) {
             return;
         }
         try {
@@ -152,7 +157,7 @@ final class Dispatcher implements Executor {
                 LogEvent.LISTENERS_INTERRUPTED
                         .on(log)
                         .log(
-                                "listeners were still running at the end of the shutdown grace; interrupted, {} calls dropped",
+                                "Interrupted listeners that were still running at the end of the shutdown grace; dropped {} calls",
                                 dropped);
             }
         } catch (InterruptedException e) {

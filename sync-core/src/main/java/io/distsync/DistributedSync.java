@@ -6,52 +6,55 @@ import java.util.concurrent.Flow;
 import java.util.function.Consumer;
 
 /**
- * A live handle on the state of one topic: a local view that follows the store, or visibly does not ({@link
- * #status()}). All handles of a topic in one service share one view. Safe to share between threads.
+ * A handle on a live local view of one topic's state. {@link #status()} reports whether the view is current. All
+ * handles of a topic in one service share one view. Handles are thread-safe.
  */
 public interface DistributedSync<T> extends AutoCloseable {
 
-    /** The topic this handle follows. */
+    /** Returns the topic of this handle. */
     Topic<T> topic();
 
     /**
-     * The last known state: a local read without I/O. While nothing is stored, the topic's initial value, or {@code
-     * null} if it has none. At least as new as every update this service has acknowledged. A closed handle goes on
-     * returning the last state it knew.
+     * Returns the last known state without I/O. The state is at least as new as every update that this service has
+     * acknowledged. If no state is stored, returns the topic's initial value, or {@code null} if the topic has none. A
+     * closed handle still returns the last known state.
      */
     T get();
 
-    /** The last known state with its version. */
+    /** Returns the last known state with its version. */
     Versioned<T> versioned();
 
-    /** Whether the view is current. */
+    /** Returns whether the view is current. */
     FeedStatus status();
 
     /**
-     * Waits until the state is newer than the one this method last reported on this handle (at first: the one the
-     * handle was opened with), and takes note of it.
+     * Waits until the state has changed since this method last returned true on this handle. The first call compares
+     * with the state at the time when the handle was opened.
      *
-     * @return false if the time ran out, or the handle was closed
+     * @return false if the timeout elapsed or the handle was closed
      */
     boolean changed(Duration timeout) throws InterruptedException;
 
-    /** Calls the listener with the present state, if any, and then with {@link Delivery#EVERY} change. */
+    /**
+     * Calls the listener with the current state, if any, and then with {@link Delivery#EVERY} change. A reset can
+     * repeat a state; see {@link SyncListenerCallbacks}.
+     */
     default Subscription onChange(Consumer<? super Versioned<T>> listener) {
         return onChange(Delivery.EVERY, listener::accept);
     }
 
-    /** Calls the listener with the present state, if any, and then as the delivery says. */
+    /** Calls the listener with the current state, if any, and then with the changes that the delivery mode selects. */
     Subscription onChange(Delivery delivery, SyncListenerCallbacks<T> callbacks);
 
     /**
-     * Publishes the present state, if any, and then every change, as fast as each subscriber asks for them. A
-     * subscriber that falls behind the bounded buffer, or whose history was reset, gets {@link
-     * io.distsync.error.SkippedChangesException}; one that meets a change which cannot be decoded gets {@link
-     * io.distsync.error.UndecodableStateException}; when the handle is closed, the stream completes.
+     * Returns a publisher of the current state, if any, and of every later change. The stream completes when the handle
+     * is closed. It fails with {@link io.distsync.error.SkippedChangesException} if the subscriber overflows the buffer
+     * or the view is reset. It fails with {@link io.distsync.error.UndecodableStateException} if a change cannot be
+     * decoded.
      */
     Flow.Publisher<Versioned<T>> publisher();
 
-    /** Ends the handle with its listeners and publishers; the view goes when its last handle does. */
+    /** Closes this handle with its listeners and publishers. Closing the last handle releases the view. */
     @Override
     void close();
 }

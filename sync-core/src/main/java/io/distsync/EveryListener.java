@@ -4,16 +4,22 @@ import io.distsync.version.Version;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Tells a listener every change, from its own position in the stream. */
+/**
+ * Delivers the current state and then every change to one listener ({@link Delivery#EVERY}).
+ *
+ * <p>This task resets the listener in two cases: its cursor has overflowed, or the replica itself was reset. It then
+ * calls {@link SyncListenerCallbacks#onReset}, which by default calls {@code onChange} with the current state. A reset
+ * is the only way in which one registration receives the same version twice. Each reset is logged at {@code DEBUG}.
+ */
 final class EveryListener<T> extends ListenerTask {
 
     private final ListenerHub<T> hub;
     private final SyncListenerCallbacks<T> callbacks;
     private final Broadcast.Cursor<Object> cursor;
 
-    // The running thread's.
-    private @Nullable Versioned<T> first;
-    private Version told;
+    // Accessed only by step().
+    private @Nullable Versioned<T> initialState;
+    private Version lastDelivered;
 
     EveryListener(
             ListenerHub<T> hub,
@@ -26,17 +32,17 @@ final class EveryListener<T> extends ListenerTask {
         this.hub = hub;
         this.callbacks = callbacks;
         this.cursor = start.cursor();
-        this.first = start.state().present() ? start.state() : null;
-        this.told = Version.ABSENT;
+        this.initialState = start.state().present() ? start.state() : null;
+        this.lastDelivered = Version.ABSENT;
     }
 
     @Override
     @SuppressWarnings("unchecked") // all items of a ListenerHub<T> have the type argument T
     boolean step() {
-        Versioned<T> initial = first;
+        Versioned<T> initial = initialState;
         if (initial != null) {
-            first = null;
-            tell(initial, Map.of());
+            initialState = null;
+            deliverState(initial, Map.of());
             return true;
         }
         if (!cursor.hasNext()) {
@@ -47,9 +53,9 @@ final class EveryListener<T> extends ListenerTask {
             Versioned<T> current = hub.skipStates(cursor);
             reset(current.version(), current, ResetCause.OVERFLOW);
         } else if (item instanceof Versioned<?> versioned) {
-            tell((Versioned<T>) versioned, Map.of());
+            deliverState((Versioned<T>) versioned, Map.of());
         } else if (item instanceof ListenerHub.Traced<?> traced) {
-            tell((Versioned<T>) traced.state(), traced.headers());
+            deliverState((Versioned<T>) traced.state(), traced.headers());
         } else if (item instanceof ListenerHub.Reset<?> reset) {
             reset(reset.to(), (Versioned<T>) reset.state(), ResetCause.HISTORY_GONE);
         } else {
@@ -58,14 +64,14 @@ final class EveryListener<T> extends ListenerTask {
         return true;
     }
 
-    private void tell(Versioned<T> state, Map<String, String> headers) {
-        told = state.version();
+    private void deliverState(Versioned<T> state, Map<String, String> headers) {
+        lastDelivered = state.version();
         deliver(headers, () -> callbacks.onChange(state));
     }
 
     private void reset(Version to, Versioned<T> current, ResetCause cause) {
-        Version from = told;
-        told = current.version();
+        Version from = lastDelivered;
+        lastDelivered = current.version();
         recordReset(from, to, cause);
         deliver(Map.of(), () -> callbacks.onReset(from, to, current));
     }

@@ -3,18 +3,18 @@ package io.distsync;
 import io.distsync.backend.FeedState;
 import java.time.Instant;
 
-/** Whether a local view is current, and if not, since when. */
+/** Indicates whether a local view is current, or since when it has not been current. */
 public sealed interface FeedStatus {
 
-    /** The state without the time. */
+    /** Returns the state without its timestamp. */
     FeedState state();
 
-    /** Whether the view lags behind by no more than the delay of the feed. */
+    /** Returns whether the view lags behind the store by no more than the latency of the feed. */
     default boolean isCurrent() {
         return state() == FeedState.CURRENT;
     }
 
-    /** The view follows the store. */
+    /** The view receives the changes of the store as they happen. */
     record Current() implements FeedStatus {
         @Override
         public FeedState state() {
@@ -23,8 +23,8 @@ public sealed interface FeedStatus {
     }
 
     /**
-     * The view is the last one known: the store cannot be reached, a newer value cannot be decoded, or the handle was
-     * closed.
+     * The view shows the last known data, because the store is unreachable, a newer value cannot be decoded, or the
+     * handle is closed.
      */
     record Stale(Instant since) implements FeedStatus {
         @Override
@@ -33,7 +33,7 @@ public sealed interface FeedStatus {
         }
     }
 
-    /** The view is being brought up to date. */
+    /** The view is catching up with the store. */
     record Resyncing(Instant since) implements FeedStatus {
         @Override
         public FeedState state() {

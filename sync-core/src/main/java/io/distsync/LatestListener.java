@@ -2,19 +2,22 @@ package io.distsync;
 
 import io.distsync.version.Version;
 
-/** Tells a listener the newest state whenever it is ready for one. */
+/**
+ * Delivers the newest state to one listener whenever its version differs from the last delivered version ({@link
+ * Delivery#LATEST}).
+ */
 final class LatestListener<T> extends ListenerTask {
 
     private final ListenerHub<T> hub;
     private final SyncListenerCallbacks<T> callbacks;
 
-    // The running thread's.
-    private Version told;
-    private long errorsTold;
+    // Written only by step().
+    private Version lastDelivered;
+    private long reportedFailures;
 
     LatestListener(
             ListenerHub<T> hub,
-            ListenerHub.Latest<T> seen,
+            ListenerHub.Latest<T> initial,
             SyncListenerCallbacks<T> callbacks,
             String topic,
             String name,
@@ -22,25 +25,26 @@ final class LatestListener<T> extends ListenerTask {
         super(topic, name, context);
         this.hub = hub;
         this.callbacks = callbacks;
-        this.told = seen.state().present() ? Version.ABSENT : seen.state().version();
-        this.errorsTold = seen.failures();
+        this.lastDelivered =
+                initial.state().present() ? Version.ABSENT : initial.state().version();
+        this.reportedFailures = initial.failures();
     }
 
     @Override
     boolean step() {
         ListenerHub.Latest<T> latest = hub.latest();
         Throwable failure = latest.failure();
-        if (latest.failures() != errorsTold) {
-            errorsTold = latest.failures();
+        if (latest.failures() != reportedFailures) {
+            reportedFailures = latest.failures();
             if (failure != null) {
                 report(failure);
                 return true;
             }
         }
-        if (latest.state().version().equals(told)) {
+        if (latest.state().version().equals(lastDelivered)) {
             return false;
         }
-        told = latest.state().version();
+        lastDelivered = latest.state().version();
         deliver(latest.headers(), () -> callbacks.onChange(latest.state()));
         return true;
     }
@@ -53,7 +57,7 @@ final class LatestListener<T> extends ListenerTask {
     @Override
     long lag() {
         ListenerHub.Latest<T> latest = hub.latest();
-        return latest.state().version().equals(told) && latest.failures() == errorsTold ? 0 : 1;
+        return latest.state().version().equals(lastDelivered) && latest.failures() == reportedFailures ? 0 : 1;
     }
 
     @Override

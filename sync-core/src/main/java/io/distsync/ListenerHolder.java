@@ -2,7 +2,7 @@ package io.distsync;
 
 import java.util.List;
 
-/** Something that listeners were added to. */
+/** A handle or subscription that reports the status of its listeners. */
 interface ListenerHolder {
 
     List<SyncStatus.ListenerStatus> listeners();

@@ -6,7 +6,10 @@ import java.util.Map;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** A task that calls a user's listener: guards against what it throws, and counts. */
+/**
+ * The base class of tasks that call an application's listener. It catches exceptions, counts calls, and logs resets.
+ * {@link SyncListenerCallbacks} lists the reasons why a listener can receive the same state twice.
+ */
 abstract class ListenerTask extends SerialTask {
 
     private static final Logger log = LoggerFactory.getLogger(ListenerTask.class);
@@ -16,7 +19,7 @@ abstract class ListenerTask extends SerialTask {
     private final SyncMetrics metrics;
     private final SyncTracing tracing;
 
-    // Written by the running thread, read by status: an older value does no harm.
+    // Written only by step(). status() may read outdated values, which is harmless.
     private long delivered;
     private long failed;
     private long resets;
@@ -33,10 +36,10 @@ abstract class ListenerTask extends SerialTask {
 
     abstract long lag();
 
-    /** Tells the listener of an error; what it throws then is only logged. */
+    /** Passes an error to the listener. An exception from this method is only logged. */
     abstract void onError(Throwable error);
 
-    /** @param headers of what it is told, see {@link SyncTracing#deliver} */
+    /** Calls the listener in the tracing context of the change's headers; see {@link SyncTracing#deliver}. */
     final void deliver(Map<String, String> headers, SyncTracing.Call call) {
         try {
             tracing.deliver(topic, name, headers, call);
@@ -48,7 +51,7 @@ abstract class ListenerTask extends SerialTask {
             LogEvent.LISTENER_FAILED
                     .on(log)
                     .setCause(e)
-                    .log("topic '{}': listener {} failed; delivery goes on with the next change", topic, name);
+                    .log("Topic '{}': listener {} failed; delivery continues with the next change", topic, name);
             report(e);
         }
     }
@@ -60,7 +63,7 @@ abstract class ListenerTask extends SerialTask {
             LogEvent.LISTENER_ERROR_CALLBACK_FAILED
                     .on(log)
                     .setCause(e)
-                    .log("topic '{}': the error callback of listener {} failed", topic, name);
+                    .log("Topic '{}': the error callback of listener {} failed", topic, name);
         }
     }
 

@@ -6,9 +6,14 @@ import io.distsync.version.Version;
 /**
  * One change of a map.
  *
- * @param versioned the entry after it; not present after a delete or an expiry. For a topic that logs keys only, a
- *     written value is {@code null} here
- * @param previous the version the key had before
- * @param cause why it changed
+ * <p><b>On a topic that logs keys only ({@link Topic#withKeysOnlyLog}), a listener receives each write with {@code
+ * versioned().value() == null},</b> although {@code versioned().present()} is true and the type is not marked as
+ * nullable. Use {@code present()} or {@link #cause()} to distinguish a write from a removal, and read the value from
+ * the {@link SyncMap} if you need it.
+ *
+ * @param key the key of the entry
+ * @param versioned the entry after the change; not present after a deletion or an expiry
+ * @param previous the previous version of the key, or {@link Version#ABSENT} if the key did not exist
+ * @param cause the kind of change
  */
 public record MapChange<V>(String key, Versioned<V> versioned, Version previous, Change.Cause cause) {}

@@ -15,22 +15,24 @@ import java.util.Objects;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** A subscription to a map's changes: decodes what the feed brings and hands it to the listener's task. */
+/** A map subscription without a replica. It decodes the feed and passes the result to one {@link MapListenerTask}. */
 final class MapFollower<V> implements ChangeListener, Subscription, ListenerHolder {
 
     /*
-     * Threads. The feed calls the ChangeListener methods one at a time; the monitor orders them with a listener that was
-     * overrun and begins again. What a listener without a replica has missed cannot be rebuilt from memory, so one that
-     * was overrun is subscribed anew, from a snapshot. One of the log has no snapshot: it learns what it missed and goes
-     * on from the present; whoever needs the rest follows again from the last change he was told.
+     * Threads. The backend calls the ChangeListener methods one at a time. The monitor orders these calls with the
+     * listener's recovery from an overflow.
+     *
+     * Overflow. Without a replica, the missed changes cannot be rebuilt from memory, so this class subscribes again to
+     * get a snapshot. The log scope has no snapshot. Its listener receives the missed range and continues at the
+     * current position. The application can read that range with a new subscription.
      */
 
     private final TopicRuntime<V> runtime;
     private final Consumer<AutoCloseable> onClose;
     private final Broadcast<MapItem<V>> items;
     private final MapListenerTask<V> task;
-    private List<MapEntry<V>> loading = new ArrayList<>();
-    private List<Throwable> undecodable = new ArrayList<>(0); // of the snapshot that is loading
+    private List<MapEntry<V>> snapshotEntries = new ArrayList<>();
+    private List<Throwable> snapshotErrors = new ArrayList<>(0);
     private final Scope scope;
     private Version position;
     private @Nullable Subscription subscription;
@@ -54,7 +56,7 @@ final class MapFollower<V> implements ChangeListener, Subscription, ListenerHold
                 List.of(),
                 cursor,
                 after,
-                this::overrun,
+                this::recoverFromOverflow,
                 runtime.context());
         items.addReader(task, cursor);
     }
@@ -62,62 +64,62 @@ final class MapFollower<V> implements ChangeListener, Subscription, ListenerHold
     void start(Version after) {
         Subscription started =
                 runtime.context().backend().follow(runtime.topic().name(), after, scope, this);
-        boolean late;
+        boolean alreadyClosed;
         synchronized (this) {
             subscription = started;
-            late = closed;
+            alreadyClosed = closed;
         }
-        if (late) {
+        if (alreadyClosed) {
             started.close();
         }
     }
 
-    private List<MapItem<V>> overrun(Broadcast.Cursor<MapItem<V>> cursor, Version told) {
-        Subscription ending;
-        MapItem<V> skipped;
+    private List<MapItem<V>> recoverFromOverflow(Broadcast.Cursor<MapItem<V>> cursor, Version lastDelivered) {
+        Subscription toClose;
+        MapItem<V> reset;
         synchronized (this) {
             cursor.skip();
-            skipped = new MapItem.Reset<>(told, position, ResetCause.OVERFLOW);
+            reset = new MapItem.Reset<>(lastDelivered, position, ResetCause.OVERFLOW);
             if (scope instanceof Scope.Log) {
-                return List.of(skipped);
+                return List.of(reset);
             }
-            ending = subscription;
+            toClose = subscription;
             subscription = null;
         }
-        if (ending != null) {
-            ending.close();
+        if (toClose != null) {
+            toClose.close();
         }
         synchronized (this) {
             cursor.skip();
-            beginLoading();
+            clearSnapshot();
         }
         start(Version.ABSENT);
-        return List.of(skipped);
+        return List.of(reset);
     }
 
     @Override
     public synchronized void onSnapshot(Page page) {
         for (Entry entry : page.entries()) {
             try {
-                loading.add(new MapEntry<>(entry.key(), runtime.format().versioned(entry), entry.leaseId()));
+                snapshotEntries.add(new MapEntry<>(entry.key(), runtime.format().versioned(entry), entry.leaseId()));
             } catch (UndecodableStateException e) {
-                MapItem.Failed.add(undecodable, report(entry.key(), entry.version(), e));
+                MapItem.Failed.add(snapshotErrors, report(entry.key(), entry.version(), e));
             }
         }
         if (page.more()) {
             return;
         }
         position = page.head();
-        if (!undecodable.isEmpty()) {
-            items.append(new MapItem.Failed<>(undecodable));
+        if (!snapshotErrors.isEmpty()) {
+            items.append(new MapItem.Failed<>(snapshotErrors));
         }
-        items.publish(new MapItem.Snapshot<>(loading, page.head()));
-        beginLoading();
+        items.publish(new MapItem.Snapshot<>(snapshotEntries, page.head()));
+        clearSnapshot();
     }
 
-    private void beginLoading() {
-        loading = new ArrayList<>();
-        undecodable = new ArrayList<>(0);
+    private void clearSnapshot() {
+        snapshotEntries = new ArrayList<>();
+        snapshotErrors = new ArrayList<>(0);
     }
 
     @Override
@@ -134,7 +136,7 @@ final class MapFollower<V> implements ChangeListener, Subscription, ListenerHold
 
     @Override
     public synchronized void onReset(Version from, Version to) {
-        beginLoading();
+        clearSnapshot();
         items.publish(new MapItem.Reset<>(from, to, ResetCause.HISTORY_GONE));
     }
 
@@ -150,17 +152,17 @@ final class MapFollower<V> implements ChangeListener, Subscription, ListenerHold
 
     @Override
     public void close() {
-        Subscription ending;
+        Subscription toClose;
         synchronized (this) {
             if (closed) {
                 return;
             }
             closed = true;
-            ending = subscription;
+            toClose = subscription;
             subscription = null;
         }
-        if (ending != null) {
-            ending.close();
+        if (toClose != null) {
+            toClose.close();
         }
         task.close();
         onClose.accept(this);

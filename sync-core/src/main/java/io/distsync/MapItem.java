@@ -10,18 +10,18 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.BiConsumer;
 
-/** One thing a {@link MapListener} is told. */
+/** An event for a {@link MapListener}. */
 sealed interface MapItem<V> {
 
     record Snapshot<V>(List<MapEntry<V>> entries, Version head) implements MapItem<V> {}
 
-    /** Changes of one commit, with the headers of the first that has any. */
+    /** The changes of one commit, with the first non-empty headers among them. */
     record Changes<V>(List<MapChange<V>> changes, Map<String, String> headers) implements MapItem<V> {
 
         /**
-         * Adds the changes of a commit to a stream; those that cannot be decoded come before the others.
+         * Decodes a commit and appends it to a stream. Decoding failures precede the decoded changes.
          *
-         * @param skipped is given each change that cannot be decoded
+         * @param skipped receives each change that cannot be decoded
          */
         static <V> void append(
                 Broadcast<MapItem<V>> stream,
@@ -61,10 +61,10 @@ sealed interface MapItem<V> {
 
     record State<V>(FeedState state) implements MapItem<V> {}
 
-    /** Values of one commit or one snapshot that could not be decoded. */
+    /** The decoding failures of one commit or snapshot. */
     record Failed<V>(List<Throwable> reasons) implements MapItem<V> {
 
-        /** Adds a reason, unless there are as many as a commit can have: a snapshot has no limit, and memory has. */
+        /** Adds a reason, up to the maximum size of a commit. The limit bounds the memory for a large snapshot. */
         static void add(List<Throwable> reasons, Throwable reason) {
             if (reasons.size() < Limits.MAX_MUTATIONS) {
                 reasons.add(reason);

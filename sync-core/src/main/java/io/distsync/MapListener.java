@@ -5,22 +5,31 @@ import io.distsync.version.Version;
 import java.util.List;
 
 /**
- * Follows a map. Calls for one listener never overlap, are in the topic's order and run on threads made for listeners.
+ * Receives the changes of a map. Calls to one listener never overlap, follow the order of the topic, and run on the
+ * dispatcher threads of the service.
  */
 public interface MapListener<V> {
 
-    /** All entries in scope as they stand; what is not among them is absent. */
+    /**
+     * Receives all entries in scope. Any other key in scope is absent. After a reset, a snapshot may repeat entries
+     * that the listener has already received.
+     */
     default void onSnapshot(List<MapEntry<V>> entries, Version head) throws Exception {}
 
-    /** The changes of one commit. */
+    /**
+     * Receives the changes of one commit. On a topic that logs keys only, they carry no values; see {@link MapChange}.
+     */
     void onChanges(List<MapChange<V>> changes) throws Exception;
 
-    /** Changes between the two positions were skipped; a snapshot follows in the scopes that have one. */
+    /**
+     * Signals that the listener has missed the changes between two positions, because it was too slow or because the
+     * log was trimmed, lost or rewound. A snapshot follows, except in the log scope.
+     */
     default void onReset(Version from, Version to) throws Exception {}
 
-    /** Whether what was told so far is current. */
+    /** Receives the new feed state, which indicates whether the delivered data is current. */
     default void onState(FeedState state) throws Exception {}
 
-    /** A change could not be decoded, or one of the methods above threw; delivery goes on. */
+    /** Receives a decoding failure or an exception from another method of this listener. Delivery continues. */
     default void onError(Throwable error) {}
 }

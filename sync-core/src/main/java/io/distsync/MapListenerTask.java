@@ -6,47 +6,42 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
-/** Tells a listener what happens in a map. */
+/** Delivers the events of a map to one {@link MapListener}. */
 final class MapListenerTask<V> extends ListenerTask {
 
     private final MapListener<V> listener;
     private final Broadcast.Cursor<MapItem<V>> cursor;
-    private final Rejoin<V> rejoin;
-    private final ArrayDeque<MapItem<V>> first; // delivered before the next item of the stream; the running thread's
-    private Version told; // the running thread's
+    private final OverflowHandler<V> overflowHandler;
+    private final ArrayDeque<MapItem<V>> pending; // delivered before the next item of the stream
+    private Version lastDelivered;
 
-    /** Lets a listener that was overrun begin again. */
-    interface Rejoin<V> {
+    /** Recovers a listener whose cursor has overflowed. */
+    interface OverflowHandler<V> {
 
-        /**
-         * Moves the position on.
-         *
-         * @param told the last version the listener was told
-         * @return what the listener is told instead of what it missed
-         */
-        List<MapItem<V>> rejoin(Broadcast.Cursor<MapItem<V>> cursor, Version told);
+        /** Moves the cursor to the end of the stream and returns the items that replace the missed items. */
+        List<MapItem<V>> recover(Broadcast.Cursor<MapItem<V>> cursor, Version lastDelivered);
     }
 
-    /** @param first items to deliver before those of the stream */
+    /** @param pending the items to deliver before the stream */
     MapListenerTask(
             Topic<V> topic,
             MapListener<V> listener,
-            List<MapItem<V>> first,
+            List<MapItem<V>> pending,
             Broadcast.Cursor<MapItem<V>> cursor,
             Version after,
-            Rejoin<V> rejoin,
+            OverflowHandler<V> overflowHandler,
             ServiceContext context) {
         super(topic.givenName(), listener.getClass().getName(), context);
         this.listener = listener;
-        this.first = new ArrayDeque<>(first);
+        this.pending = new ArrayDeque<>(pending);
         this.cursor = cursor;
-        this.told = after;
-        this.rejoin = rejoin;
+        this.lastDelivered = after;
+        this.overflowHandler = overflowHandler;
     }
 
     @Override
     boolean step() {
-        MapItem<V> item = first.poll();
+        MapItem<V> item = pending.poll();
         if (item == null) {
             if (!cursor.hasNext()) {
                 return false;
@@ -54,25 +49,25 @@ final class MapListenerTask<V> extends ListenerTask {
             item = cursor.next();
         }
         if (item == null) {
-            first.addAll(rejoin.rejoin(cursor, told));
+            pending.addAll(overflowHandler.recover(cursor, lastDelivered));
         } else {
-            tell(item);
+            deliverItem(item);
         }
         return true;
     }
 
-    private void tell(MapItem<V> item) {
+    private void deliverItem(MapItem<V> item) {
         if (item instanceof MapItem.Changes<V> changes) {
             List<MapChange<V>> list = changes.changes();
-            told = list.get(list.size() - 1).versioned().version();
+            lastDelivered = list.get(list.size() - 1).versioned().version();
             deliver(changes.headers(), () -> listener.onChanges(list));
         } else if (item instanceof MapItem.Snapshot<V> snapshot) {
-            told = snapshot.head();
-            // A copy, because other listeners share the snapshot, and one of them may sort its list.
+            lastDelivered = snapshot.head();
+            // Listeners share the snapshot, so each receives a copy that it may modify.
             deliver(Map.of(), () -> listener.onSnapshot(new ArrayList<>(snapshot.entries()), snapshot.head()));
-        } else if (item instanceof MapItem.Reset<V> skipped) {
-            recordReset(skipped.from(), skipped.to(), skipped.cause());
-            deliver(Map.of(), () -> listener.onReset(skipped.from(), skipped.to()));
+        } else if (item instanceof MapItem.Reset<V> reset) {
+            recordReset(reset.from(), reset.to(), reset.cause());
+            deliver(Map.of(), () -> listener.onReset(reset.from(), reset.to()));
         } else if (item instanceof MapItem.State<V> state) {
             deliver(Map.of(), () -> listener.onState(state.state()));
         } else if (item instanceof MapItem.Failed<V> failed) {

@@ -5,25 +5,28 @@ import io.distsync.version.Version;
 import java.util.Map;
 import java.util.Optional;
 
-/** A live local copy of a map: reads without I/O. Safe to share between threads. */
+/** A live local copy of a map that serves reads without I/O. It is thread-safe. */
 public interface MapReplica<V> extends AutoCloseable {
 
-    /** The entry as last known; at least as new as every write this service has acknowledged since it was opened. */
+    /**
+     * Returns the last known entry. It is at least as new as every write that this service has acknowledged since the
+     * replica was opened.
+     */
     Optional<Versioned<V>> get(String key);
 
     /**
-     * All entries as they were known at one moment; not a live view. What this service has written itself may be ahead of the
-     * others: who needs entries that were together after one commit listens ({@link #onChange}).
+     * Returns a copy of all known entries. Entries that this service has written may be ahead of the other entries. Use
+     * {@link #onChange} to observe the entries exactly as each commit left them.
      */
     Map<String, Versioned<V>> entries();
 
-    /** The last change that was applied. */
+    /** Returns the version of the last change that the feed has delivered. */
     Version version();
 
-    /** Whether the copy is current. */
+    /** Returns whether the replica is current. */
     FeedStatus status();
 
-    /** Tells the listener the entries as a snapshot, and then every change. */
+    /** Calls the listener with a snapshot of the entries, and then with every change. */
     Subscription onChange(MapListener<V> listener);
 
     @Override

@@ -5,28 +5,28 @@ import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** A few things that come and go, from any thread; takes no room while there are none. */
+/** A thread-safe set that allocates its table only while it has elements. */
 final class Members<E> {
 
-    private @Nullable Set<E> present;
+    private @Nullable Set<E> elements;
 
-    synchronized void add(E member) {
-        Set<E> all = present;
+    synchronized void add(E element) {
+        Set<E> all = elements;
         if (all == null) {
             all = new HashSet<>(2);
-            present = all;
+            elements = all;
         }
-        all.add(member);
+        all.add(element);
     }
 
-    synchronized void remove(E member) {
-        Set<E> all = present;
-        if (all != null && all.remove(member) && all.isEmpty()) {
-            present = null;
+    synchronized void remove(E element) {
+        Set<E> all = elements;
+        if (all != null && all.remove(element) && all.isEmpty()) {
+            elements = null;
         }
     }
 
     synchronized List<E> list() {
-        return present == null ? List.of() : List.copyOf(present);
+        return elements == null ? List.of() : List.copyOf(elements);
     }
 }

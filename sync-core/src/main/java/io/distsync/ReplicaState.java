@@ -164,7 +164,7 @@ final class ReplicaState<T> {
         if (feedState == FeedState.STALE && next == FeedState.RESYNCING) {
             contents.expectOwnWrites();
         } else if (next == FeedState.CURRENT) {
-            contents.forgetLostWrites(delivered);
+            contents.revertLostWrites(delivered);
         }
         feedState = next;
         return true;
@@ -204,10 +204,10 @@ final class ReplicaState<T> {
 
     private void applyToEntry(Change change, Events<T> events) {
         try {
-            contents.take(change.key(), format.versioned(change));
+            contents.applyFromFeed(change.key(), format.versioned(change));
         } catch (UndecodableStateException e) {
             events.onUndecodable(change.key(), change.version(), e);
-            contents.keep(change.key());
+            contents.markUndecodable(change.key());
         }
     }
 
@@ -223,10 +223,10 @@ final class ReplicaState<T> {
 
     private void showSingle(Version before) {
         if (!delivered.version().equals(before)) {
-            contents.take("", delivered);
+            contents.applyFromFeed("", delivered);
         }
         if (!delivered.version().equals(receivedVersion)) {
-            contents.keep("");
+            contents.markUndecodable("");
         }
     }
 

@@ -8,40 +8,40 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** Publishes the states of a replica to one subscriber, as fast as it asks for them. */
+/** Publishes the states of a replica to one subscriber, according to its demand. */
 final class StatePublisher<T> extends SerialTask implements Flow.Subscription {
 
     /*
-     * Threads. The subscriber is called by the running thread of this task only, as SerialTask promises. request and
-     * cancel may come from anywhere, from inside onNext too; they only set fields and wake the task.
+     * Threads. Only step() calls the subscriber. Any thread may call request and cancel, also from onNext; these
+     * methods only set fields and wake the task.
      */
 
     private final Replica<T> replica;
     private final Flow.Subscriber<? super Versioned<T>> subscriber;
     private final Broadcast.Cursor<Object> cursor;
-    private final Consumer<SerialTask> ended;
+    private final Consumer<SerialTask> onEnd;
     private final AtomicLong demand = new AtomicLong();
     private volatile boolean cancelled;
     private volatile boolean completing;
     private volatile @Nullable Throwable violation;
 
-    // The running thread's.
+    // Accessed only by step().
     private boolean subscribed;
-    private @Nullable Versioned<T> first;
-    private Version told = Version.ABSENT;
+    private @Nullable Versioned<T> initialState;
+    private Version lastDelivered = Version.ABSENT;
 
     StatePublisher(
             Replica<T> replica,
             ListenerHub.Start<T> start,
             Flow.Subscriber<? super Versioned<T>> subscriber,
-            Consumer<SerialTask> ended,
+            Consumer<SerialTask> onEnd,
             ServiceContext context) {
         super(context.dispatcher(), context.shutdownGrace());
         this.replica = replica;
         this.subscriber = Objects.requireNonNull(subscriber, "subscriber");
         this.cursor = start.cursor();
-        this.first = start.state().present() ? start.state() : null;
-        this.ended = ended;
+        this.initialState = start.state().present() ? start.state() : null;
+        this.onEnd = onEnd;
     }
 
     @Override
@@ -60,7 +60,7 @@ final class StatePublisher<T> extends SerialTask implements Flow.Subscription {
         wake();
     }
 
-    /** Ends the stream with onComplete, once the subscriber was told what it asked for. */
+    /** Ends the stream with onComplete, after delivering the buffered states that the subscriber has requested. */
     void complete() {
         completing = true;
         wake();
@@ -77,13 +77,13 @@ final class StatePublisher<T> extends SerialTask implements Flow.Subscription {
             end();
             return false;
         }
-        Throwable broken = violation;
-        if (broken != null) {
+        Throwable invalidRequest = violation;
+        if (invalidRequest != null) {
             end();
-            subscriber.onError(broken);
+            subscriber.onError(invalidRequest);
             return false;
         }
-        if (demand.get() > 0 && (first != null || cursor.hasNext())) {
+        if (demand.get() > 0 && (initialState != null || cursor.hasNext())) {
             next();
             return true;
         }
@@ -96,17 +96,17 @@ final class StatePublisher<T> extends SerialTask implements Flow.Subscription {
 
     @SuppressWarnings("unchecked") // all items of a ListenerHub<T> have the type argument T
     private void next() {
-        Versioned<T> initial = first;
+        Versioned<T> initial = initialState;
         Object item = initial;
         if (initial == null) {
             item = cursor.next();
         }
-        first = null;
+        initialState = null;
         if (item instanceof ListenerHub.Traced<?> traced) {
             item = traced.state();
         }
         if (item instanceof Versioned<?> versioned) {
-            told = versioned.version();
+            lastDelivered = versioned.version();
             demand.updateAndGet(n -> n == Long.MAX_VALUE ? n : n - 1);
             subscriber.onNext((Versioned<T>) versioned);
         } else if (item instanceof ListenerHub.Failure failure) {
@@ -115,12 +115,12 @@ final class StatePublisher<T> extends SerialTask implements Flow.Subscription {
         } else {
             end();
             subscriber.onError(
-                    new SkippedChangesException(told, replica.current().version()));
+                    new SkippedChangesException(lastDelivered, replica.current().version()));
         }
     }
 
     private void end() {
-        close(); // first: whoever has just registered this task looks whether it is closed
-        ended.accept(this);
+        close(); // first, because a concurrent registration checks isClosed()
+        onEnd.accept(this);
     }
 }

@@ -24,7 +24,7 @@ final class Undecodable {
         LogEvent.VALUE_UNDECODABLE
                 .on(log)
                 .log(
-                        "revision {}{} cannot be decoded and is skipped: {}",
+                        "Skipped revision {}{} because it cannot be decoded: {}",
                         version,
                         key.isEmpty() ? "" : ", key '" + key + "',",
                         reason.getMessage());

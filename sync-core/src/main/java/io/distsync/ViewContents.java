@@ -9,26 +9,26 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The entries of a view: each as the feed has delivered it, or as this service has written it since. The single state is
- * the entry with the empty key.
+ * The visible entries of a view. Each entry shows the value from the feed, or a newer write of this node. The single
+ * state is the entry with the empty key.
  *
- * @param <T> type of the topic's values
+ * @param <T> the type of the topic's values
  */
 final class ViewContents<T> {
 
     /*
-     * Threads. Any thread may call single(), entry() and hasEntries(). The owner's monitor guards the rest.
+     * Threads. Any thread may call single(), entry() and hasEntries(). The monitor of the replica guards the rest.
      *
-     * Own writes. An entry is only replaced by a newer value, so the feed does not revert a write of this service
-     * (read-your-writes). A deleted entry leaves a mark until the feed has passed the delete, so that an older change does
-     * not restore it.
+     * Own writes. Only a newer value replaces an entry, so the feed does not revert a write of this node
+     * (read-your-writes). A deletion leaves a tombstone until the feed has passed it, so an older change cannot restore
+     * the entry.
      *
-     * Lost writes. A store can lose acknowledged writes, for example in a fail-over. When the feed is current again after an
-     * interruption, it has passed every earlier write of this service that still exists. Others are lost, and `overtaken`
-     * has the values to return to.
+     * Lost writes. A store can lose acknowledged writes, for example in a fail-over. When the feed is current again
+     * after an interruption, it has delivered every earlier write that still exists. The remaining own writes are lost,
+     * and their entries revert to `feedValues`.
      *
-     * Undecodable values. An entry whose newest value cannot be decoded keeps the last good one. After a reset, that value
-     * may belong to a history that no longer exists. Its version is not comparable with new ones then, so any good value
+     * Undecodable values. An entry whose newest value cannot be decoded keeps its last good value. After a reset, that
+     * value may belong to a lost history. Its version is then not comparable with new versions, so any good value
      * replaces it.
      */
 
@@ -36,16 +36,15 @@ final class ViewContents<T> {
     private final ConcurrentHashMap<String, Versioned<T>> entries = new ConcurrentHashMap<>(0);
     private volatile Versioned<T> single;
 
-    /** The newest write of this service. */
-    private Version own = Version.ABSENT;
+    private Version newestOwnWrite = Version.ABSENT;
 
-    /** The newest write of this service from before the feed was interrupted, until the feed is current again. */
-    private @Nullable Version unconfirmed;
+    /** The newest own write from before an interruption of the feed. Cleared when the feed is current again. */
+    private @Nullable Version newestUnconfirmedWrite;
 
-    /** The values that the feed has delivered for entries that this service has written since. */
-    private final Map<String, Versioned<T>> overtaken = new HashMap<>(0);
+    /** The values from the feed for the entries that show a newer own write. */
+    private final Map<String, Versioned<T>> feedValues = new HashMap<>(0);
 
-    /** Entries whose newest value cannot be decoded; true for those that show a value from before a reset. */
+    /** The keys whose newest value is undecodable. A key maps to true if it shows a value from before a reset. */
     private final Map<String, Boolean> undecodable = new HashMap<>(0);
 
     ViewContents(TopicFormat<T> format) {
@@ -59,19 +58,19 @@ final class ViewContents<T> {
         return single;
     }
 
-    /** The value under a key, or {@code null} if none is stored. */
+    /** Returns the value of a key, or {@code null} if the key is absent. */
     @Nullable
     Versioned<T> entry(String key) {
         Versioned<T> found = key.isEmpty() ? single : entries.get(key);
         return found == null || !found.present() ? null : found;
     }
 
-    /** Whether there is anything but the single state. */
+    /** Returns whether the view has entries besides the single state. */
     boolean hasEntries() {
         return !entries.isEmpty();
     }
 
-    /** All entries in the order of their keys, the single state included. */
+    /** Returns all entries, including the single state, ordered by key. */
     Map<String, Versioned<T>> copy() {
         Map<String, Versioned<T>> copy = new TreeMap<>();
         if (single.present()) {
@@ -85,7 +84,7 @@ final class ViewContents<T> {
         return copy;
     }
 
-    /** Whether the newest value of every entry could be decoded. */
+    /** Returns whether the newest value of every entry could be decoded. */
     boolean isComplete() {
         return undecodable.isEmpty();
     }
@@ -95,62 +94,64 @@ final class ViewContents<T> {
     /** Shows the last known write of this service until the first snapshot. */
     void seed(Versioned<T> written) {
         single = written;
-        own = written.version();
-        unconfirmed = own;
+        newestOwnWrite = written.version();
+        newestUnconfirmedWrite = newestOwnWrite;
     }
 
     /** Shows a write of this service, unless the feed has already delivered a newer value. */
     void write(String key, Versioned<T> written) {
-        own = written.version().isNewerThan(own) ? written.version() : own;
-        Versioned<T> held = key.isEmpty() ? single : entries.get(key);
-        if (held != null && !written.version().isNewerThan(held.version()) && !isOutdated(key)) {
+        newestOwnWrite = written.version().isNewerThan(newestOwnWrite) ? written.version() : newestOwnWrite;
+        Versioned<T> visible = key.isEmpty() ? single : entries.get(key);
+        if (visible != null && !written.version().isNewerThan(visible.version()) && !isOutdated(key)) {
             return;
         }
         undecodable.replace(key, false); // removed when the feed has passed this write
         if (key.isEmpty()) {
             single = written;
         } else {
-            overtaken.putIfAbsent(key, held == null ? format.absent(Version.ABSENT) : held);
+            feedValues.putIfAbsent(key, visible == null ? format.absent(Version.ABSENT) : visible);
             entries.put(key, written);
         }
     }
 
-    /** The feed continues after an interruption, and delivers every own write that the store has kept. */
+    /** Marks all own writes so far as unconfirmed. Called when the feed resumes after an interruption. */
     void expectOwnWrites() {
-        unconfirmed = own;
+        newestUnconfirmedWrite = newestOwnWrite;
     }
 
     /**
-     * The feed is current again. Reverts own writes from before the interruption that it has not delivered.
+     * Reverts the unconfirmed writes that the feed has not delivered. Called when the feed is current again.
      *
-     * @param fed the single state as the feed has delivered it
+     * @param delivered the single state as the feed has delivered it
      */
-    void forgetLostWrites(Versioned<T> fed) {
-        Version last = unconfirmed;
+    void revertLostWrites(Versioned<T> delivered) {
+        Version last = newestUnconfirmedWrite;
         if (last == null) {
             return;
         }
-        unconfirmed = null;
-        if (single.version().isNewerThan(fed.version()) && !single.version().isNewerThan(last) && !keepOutdated("")) {
-            single = fed;
+        newestUnconfirmedWrite = null;
+        if (single.version().isNewerThan(delivered.version())
+                && !single.version().isNewerThan(last)
+                && !keepOutdated("")) {
+            single = delivered;
         }
-        overtaken.entrySet().removeIf(each -> {
+        feedValues.entrySet().removeIf(each -> {
             String key = each.getKey();
-            Versioned<T> held = entries.get(key);
-            if (held == null) {
+            Versioned<T> visible = entries.get(key);
+            if (visible == null) {
                 return true;
             }
-            if (held.version().isNewerThan(last)) {
-                return false; // written since
+            if (visible.version().isNewerThan(last)) {
+                return false; // written after the interruption
             }
             if (!keepOutdated(key)) {
-                hold(key, each.getValue());
+                show(key, each.getValue());
             }
             return true;
         });
     }
 
-    /** Keeps a lost write if the stored value cannot be decoded; false if it can. */
+    /** Keeps a lost write visible if the stored value is undecodable. Returns whether the write is kept. */
     private boolean keepOutdated(String key) {
         return undecodable.replace(key, true) != null;
     }
@@ -158,55 +159,55 @@ final class ViewContents<T> {
     // --- the feed ---------------------------------------------------------------------------------------------------
 
     /** Shows a value that the feed has delivered, unless this service has written a newer one. */
-    void take(String key, Versioned<T> told) {
+    void applyFromFeed(String key, Versioned<T> delivered) {
         if (key.isEmpty()) {
-            single = newer(key, single, told);
+            single = newer(key, single, delivered);
         } else {
-            entries.compute(key, (same, held) -> {
-                Versioned<T> newest = held == null ? told : newer(key, held, told);
-                boolean feedHasPassed = notePassed(key, newest, told);
+            entries.compute(key, (unusedKey, visible) -> {
+                Versioned<T> newest = visible == null ? delivered : newer(key, visible, delivered);
+                boolean feedHasPassed = trackFeedValue(key, newest, delivered);
                 return !newest.present() && feedHasPassed ? null : newest;
             });
         }
         undecodable.remove(key);
     }
 
-    /** Keeps the last good value of an entry, because the feed has delivered one that cannot be decoded. */
-    void keep(String key) {
+    /** Marks the newest value of an entry as undecodable. The last good value stays visible. */
+    void markUndecodable(String key) {
         undecodable.put(key, isOutdated(key));
     }
 
     /**
-     * Takes the first snapshot. Own writes that are newer than the snapshot remain.
+     * Applies the first snapshot. Own writes that are newer than the snapshot remain.
      *
-     * @param skipped keys of entries that cannot be decoded
+     * @param skipped the keys of undecodable entries
      */
     void load(Map<String, Versioned<T>> stored, Set<String> skipped, Version head) {
         entries.entrySet()
-                .removeIf(held -> !stored.containsKey(held.getKey())
-                        && !skipped.contains(held.getKey())
-                        && !held.getValue().version().isNewerThan(head));
-        stored.forEach(this::take);
-        skipped.forEach(this::keep);
+                .removeIf(visible -> !stored.containsKey(visible.getKey())
+                        && !skipped.contains(visible.getKey())
+                        && !visible.getValue().version().isNewerThan(head));
+        stored.forEach(this::applyFromFeed);
+        skipped.forEach(this::markUndecodable);
     }
 
     /**
-     * Takes a snapshot after a reset. Nothing from before is newer than the snapshot, whatever its version says.
+     * Applies a snapshot after a reset. The snapshot replaces earlier values regardless of their versions.
      *
-     * @param skipped keys of entries that cannot be decoded
+     * @param skipped the keys of undecodable entries
      */
     void reset(Map<String, Versioned<T>> stored, Set<String> skipped) {
-        overtaken.clear();
+        feedValues.clear();
         undecodable.clear();
         entries.keySet().removeIf(key -> !stored.containsKey(key) && !skipped.contains(key));
         if (!stored.containsKey("") && !skipped.contains("")) {
             single = format.absent(Version.ABSENT);
         }
-        stored.forEach(this::hold);
+        stored.forEach(this::show);
         skipped.forEach(key -> undecodable.put(key, true));
     }
 
-    private void hold(String key, Versioned<T> value) {
+    private void show(String key, Versioned<T> value) {
         if (key.isEmpty()) {
             single = value;
         } else if (value.present()) {
@@ -216,23 +217,25 @@ final class ViewContents<T> {
         }
     }
 
-    private Versioned<T> newer(String key, Versioned<T> held, Versioned<T> next) {
-        return held.version().isNewerThan(next.version()) && !isOutdated(key) ? held : next;
+    private Versioned<T> newer(String key, Versioned<T> visible, Versioned<T> next) {
+        return visible.version().isNewerThan(next.version()) && !isOutdated(key) ? visible : next;
     }
 
-    /** Whether an entry shows a value from before a reset. */
+    /** Returns whether an entry shows a value from before a reset. */
     private boolean isOutdated(String key) {
         return Boolean.TRUE.equals(undecodable.get(key));
     }
 
-    /** Whether the feed has delivered everything that is shown of an entry; otherwise notes the value to return to. */
-    private boolean notePassed(String key, Versioned<T> held, Versioned<T> told) {
-        boolean passed = !held.version().isNewerThan(told.version());
-        if (!overtaken.isEmpty() || !passed) {
+    /**
+     * Returns whether the feed has reached the visible value. Otherwise records the feed's value for a later revert.
+     */
+    private boolean trackFeedValue(String key, Versioned<T> visible, Versioned<T> delivered) {
+        boolean passed = !visible.version().isNewerThan(delivered.version());
+        if (!feedValues.isEmpty() || !passed) {
             if (passed) {
-                overtaken.remove(key);
+                feedValues.remove(key);
             } else {
-                overtaken.put(key, told);
+                feedValues.put(key, delivered);
             }
         }
         return passed;

@@ -10,9 +10,7 @@ import org.jspecify.annotations.Nullable;
 /** The status of a view, with the futures that complete when it is current. */
 final class ViewStatus {
 
-    /*
-     * Threads. Any thread may call get() and currentAsOf(). The owner's monitor guards the rest.
-     */
+    /* Threads. Any thread may call get() and currentAsOf(). The monitor of the replica guards the rest. */
 
     private final ServiceContext context;
     private final List<CompletableFuture<Void>> awaitingCurrent = new ArrayList<>(0);
@@ -28,13 +26,13 @@ final class ViewStatus {
         return status;
     }
 
-    /** When the view was last known to be current; {@code null} while it is, and if it never was. */
+    /** Returns when the view was last current, or {@code null} if it is current or has never been current. */
     @Nullable
     Instant currentAsOf() {
         return currentAsOf;
     }
 
-    /** Completes when the view is current for the first time from now on. */
+    /** Returns a future that completes as soon as the view is current. */
     CompletableFuture<Void> whenCurrent() {
         if (status.isCurrent()) {
             return CompletableFuture.completedFuture(null);
@@ -44,7 +42,7 @@ final class ViewStatus {
         return future;
     }
 
-    /** Changes the state; false if it is the same. */
+    /** Sets the state and returns whether it has changed. */
     boolean change(FeedState state) {
         FeedStatus before = status;
         if (before.state() == state) {
