@@ -12,7 +12,7 @@ import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** The items that a ring keeps in memory, and those that its readers find. */
+/** Tests which items a broadcast retains and which items its readers receive. */
 class BroadcastTest {
 
     private static final int CAPACITY = 8;
@@ -72,7 +72,7 @@ class BroadcastTest {
     }
 
     @Test
-    void readerThatJoinsReadsWhatComesAfterIt() {
+    void newReaderReceivesOnlyLaterItems() {
         Reader first = new Reader();
         publish(2);
         Reader second = new Reader();
@@ -83,7 +83,7 @@ class BroadcastTest {
         second.read(1);
     }
 
-    /** A copy of all tasks for each new one would take a gigabyte. */
+    /** Copying all tasks on each addition would allocate a gigabyte. */
     @Test
     void addingManyTasksAllocatesALittleForEach() {
         int count = 10_000;
@@ -129,7 +129,7 @@ class BroadcastTest {
         }
     }
 
-    /** A task whose position is moved by the test. */
+    /** A task whose cursor the test moves. */
     private final class Reader extends Idle {
 
         private final Broadcast.Cursor<Object> cursor = broadcast.cursor();

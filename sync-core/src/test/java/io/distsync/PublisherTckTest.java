@@ -14,8 +14,8 @@ import org.testng.annotations.AfterMethod;
 import org.testng.annotations.BeforeClass;
 
 /**
- * The rules of Reactive Streams for {@link DistributedSync#publisher()}. The stream of a live state ends when its handle
- * is closed; no publisher of ours fails from the start, so the kit skips the rules for those that do.
+ * Runs the Reactive Streams TCK on {@link DistributedSync#publisher()}. A stream ends when its handle is closed. The
+ * TCK skips its rules for publishers that fail on subscription, because this publisher never does.
  */
 public class PublisherTckTest extends FlowPublisherVerification<Versioned<Counter>> {
 
@@ -23,8 +23,8 @@ public class PublisherTckTest extends FlowPublisherVerification<Versioned<Counte
     private static final long QUIET_MILLIS = 50;
     private static final long REFERENCE_CLEANUP_MILLIS = 2_000;
 
-    /** Below the buffer of a listener: a subscriber that takes its time is not overrun. */
-    private static final long MOST_CHANGES = 500;
+    /** Smaller than the listener buffer, so a slow subscriber cannot overflow it. */
+    private static final long MAX_CHANGES = 500;
 
     private final List<DistributedSync<Counter>> handles = new CopyOnWriteArrayList<>();
     private final AtomicLong topics = new AtomicLong();
@@ -48,18 +48,18 @@ public class PublisherTckTest extends FlowPublisherVerification<Versioned<Counte
     }
 
     @AfterClass
-    @SuppressWarnings("NullAway") // the service was opened before
+    @SuppressWarnings("NullAway") // initialised by openService()
     void closeService() {
         writers.shutdown();
         service.close();
     }
 
     /**
-     * A publisher on a topic of its own, which changes once somebody has subscribed. The handle is closed when the
-     * subscriber has got so many elements.
+     * Creates a publisher on a new topic that starts changing on subscription. The handle is closed after the
+     * subscriber has received the given number of elements.
      */
     @Override
-    @SuppressWarnings("NullAway") // the service was opened before
+    @SuppressWarnings("NullAway") // initialised by openService()
     public Flow.Publisher<Versioned<Counter>> createFlowPublisher(long elements) {
         SyncService open = service;
         Topic<Counter> topic =
@@ -69,7 +69,7 @@ public class PublisherTckTest extends FlowPublisherVerification<Versioned<Counte
         }
         DistributedSync<Counter> handle = open.sync(topic);
         handles.add(handle);
-        long changes = Math.min(elements, MOST_CHANGES);
+        long changes = Math.min(elements, MAX_CHANGES);
         Flow.Publisher<Versioned<Counter>> publisher = handle.publisher();
         return subscriber -> {
             publisher.subscribe(subscriber == null ? null : new Counting(subscriber, elements, handle));
@@ -84,14 +84,13 @@ public class PublisherTckTest extends FlowPublisherVerification<Versioned<Counte
         };
     }
 
-    /** There is no publisher that fails from the start. */
     @Override
-    @SuppressWarnings("NullAway") // null is how the kit is told
+    @SuppressWarnings("NullAway") // null makes the TCK skip these rules
     public Flow.Publisher<Versioned<Counter>> createFailedFlowPublisher() {
         return null;
     }
 
-    /** Closes the handle behind the last element; passes on everything else. */
+    /** Forwards all signals and closes the handle after the last element. */
     private record Counting(
             Flow.Subscriber<? super Versioned<Counter>> subscriber, AtomicLong left, DistributedSync<Counter> handle)
             implements Flow.Subscriber<Versioned<Counter>> {

@@ -26,7 +26,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.slf4j.LoggerFactory;
 
-/** A view whose feed brings values that cannot be decoded, in a history that was lost or rewound. */
+/** Tests a replica with resets and undecodable values. */
 class ReplicaTest {
 
     private static final Payload GARBAGE = Payload.ofBytes(new byte[] {'?'});
@@ -54,7 +54,7 @@ class ReplicaTest {
     }
 
     @Test
-    void goodValuesOfARewoundHistoryReplaceThoseThatWereKept() {
+    void goodValuesReplaceValuesFromBeforeARewind() {
         replica.onSnapshot(page(700, entry("", 699, counter(1)), entry("a", 700, counter(1))));
         replica.onState(FeedState.CURRENT);
 
@@ -75,7 +75,7 @@ class ReplicaTest {
     }
 
     @Test
-    void ownWritesReplaceWhatWasKeptToo() {
+    void ownWritesReplaceValuesFromBeforeARewind() {
         replica.onSnapshot(page(700, entry("", 699, counter(1)), entry("a", 700, counter(1))));
         replica.onReset(version(700), version(300));
         replica.onSnapshot(page(300, entry("", 299, GARBAGE), entry("a", 300, GARBAGE)));
@@ -88,7 +88,7 @@ class ReplicaTest {
     }
 
     @Test
-    void valueThatReplacedAnOwnWriteAndCannotBeDecodedDoesNotBringBackAnOlderOne() {
+    void ownWriteStaysVisibleIfItsSuccessorIsUndecodable() {
         replica.seed(new Known(version(1), counter(1)));
         replica.onSnapshot(page(2, entry("", 2, GARBAGE)));
         replica.onState(FeedState.CURRENT);
@@ -97,7 +97,7 @@ class ReplicaTest {
     }
 
     @Test
-    void undecodableEntryDoesNotKeepListenersFromTheSingleState() {
+    void singleStateIsDeliveredDespiteAnUndecodableEntry() {
         Recorder<Counter> listener = new Recorder<>();
         replica.listeners()
                 .addReader(start ->

@@ -18,7 +18,7 @@ class LocalSyncBackendConformanceTest extends SyncBackendConformance {
         return new LocalFixture();
     }
 
-    /** A store in the heap, its time moved by hand. Its clients are one object, as services that share it have it. */
+    /** An in-memory store with virtual time. All clients are the same object, as for services that share a backend. */
     private static final class LocalFixture implements BackendFixture {
 
         private static final String NO_CONNECTION = "callers reach a local store by method calls";

@@ -29,7 +29,7 @@ import org.jetbrains.lincheck.datastructures.StressOptions;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
-/** Commits and reads of one topic of the local backend are linearizable, as Lincheck searches for the contrary. */
+/** Checks with Lincheck that the commits and reads of one local topic are linearizable. */
 @DisplayName("Local backend: linearizable commits and reads of one topic")
 class LocalSyncBackendLincheckTest {
 
@@ -56,7 +56,7 @@ class LocalSyncBackendLincheckTest {
                 .check(Topic.class);
     }
 
-    /** Some twenty seconds of processor time before the first schedule: only for the long run. */
+    /** Runs only in the full build, because model checking needs about 20 seconds of CPU time to start. */
     @FullBuildTest
     @Test
     void modelCheckingFindsNoContradiction() {
@@ -69,7 +69,7 @@ class LocalSyncBackendLincheckTest {
                 .check(Topic.class);
     }
 
-    /** The topic under test; answers name values and revisions, which the specification can foretell. */
+    /** The topic under test. Results contain only values and revisions, which the specification can predict. */
     @Param(name = "value", gen = IntGen.class, conf = "1:5")
     public static final class Topic {
 
@@ -145,7 +145,7 @@ class LocalSyncBackendLincheckTest {
         }
     }
 
-    /** Nothing here depends on time; this keeps the objects that Lincheck has to look through few. */
+    /** A stub for time, which this test does not need. It keeps the object graph small for Lincheck. */
     private static final class NoTime implements TimeSource, Scheduler {
 
         @Override
@@ -167,7 +167,7 @@ class LocalSyncBackendLincheckTest {
         public void close() {}
     }
 
-    /** What the topic has to do when nothing is concurrent. */
+    /** The sequential specification of the topic. */
     public static final class Specification {
 
         private static final int GONE = 0;

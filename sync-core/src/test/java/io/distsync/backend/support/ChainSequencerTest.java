@@ -11,6 +11,7 @@ import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
+/** The class exceeds 400 lines because it has one short case for each rule of {@link Sequencer}, on one fixture. */
 class ChainSequencerTest {
 
     private final ScriptedTopic topic = new ScriptedTopic();
@@ -18,7 +19,7 @@ class ChainSequencerTest {
     private final ChainSequencer sequencer = new ChainSequencer(decisions);
 
     @BeforeEach
-    void settleBehindTheFirstCommit() {
+    void catchUpWithTheFirstCommit() {
         topic.commit("a");
         sequencer.awaitSnapshot(true);
         sequencer.snapshot(topic.readNow(Selection.first("", 10)));
@@ -36,7 +37,7 @@ class ChainSequencerTest {
     }
 
     @Test
-    void sameCommitIsTheVeryListThatCameIn() {
+    void wholeCommitIsDeliveredWithoutACopy() {
         List<List<Change>> seen = new ArrayList<>();
         ChainSequencer direct = new ChainSequencer(new Sequencer.Output() {
             @Override
@@ -95,7 +96,7 @@ class ChainSequencerTest {
     }
 
     @Test
-    void repetitionIsDropped() {
+    void duplicateIsDropped() {
         List<Change> second = topic.commit("a");
         List<Change> third = topic.commit("b");
         sequencer.live(second);
@@ -110,7 +111,7 @@ class ChainSequencerTest {
     }
 
     @Test
-    void lowerRevisionWithUnknownLinkIsNotTakenForARepetition() {
+    void lowerRevisionWithUnknownLinkIsNotTakenForADuplicate() {
         List<Change> second = topic.commit("a");
         sequencer.live(second);
         for (int i = 0; i < 100; i++) {
@@ -128,7 +129,7 @@ class ChainSequencerTest {
     }
 
     @Test
-    void earlyArrivalIsHeldAndTheHoleIsFilled() {
+    void earlyArrivalIsBufferedAndTheGapIsFilled() {
         topic.commit("a");
         List<Change> third = topic.commit("b");
 
@@ -149,14 +150,14 @@ class ChainSequencerTest {
         sequencer.live(second);
 
         assertThat(decisions.take()).containsExactly("fill 1", "2", "3");
-        assertThat(sequencer.isCaughtUp()).isFalse(); // the answer is still owed
+        assertThat(sequencer.isCaughtUp()).isFalse(); // the log read is still pending
         sequencer.page(topic.historyNow(topic.log().get(0).version(), 10));
         assertThat(decisions.take()).isEmpty();
         assertThat(sequencer.isCaughtUp()).isTrue();
     }
 
     @Test
-    void longHistoryIsAskedForPageByPage() {
+    void longHistoryIsReadPageByPage() {
         for (int i = 0; i < 5; i++) {
             topic.commit("a");
         }
@@ -171,15 +172,15 @@ class ChainSequencerTest {
     }
 
     @Test
-    void commitThatArrivesBetweenTheQuestionAndItsAnswerIsNotLost() {
+    void commitDuringALogReadIsNotLost() {
         topic.commit("a");
         sequencer.head(topic.head());
-        History answer = topic.historyNow(sequencer.position(), 10);
+        History response = topic.historyNow(sequencer.position(), 10);
         topic.commit("b");
         List<Change> fourth = topic.commit("c");
         sequencer.live(fourth);
 
-        sequencer.page(answer);
+        sequencer.page(response);
 
         assertThat(decisions.take()).containsExactly("fill 1", "2", "fill 2");
         sequencer.page(topic.historyNow(sequencer.position(), 10));
@@ -202,7 +203,7 @@ class ChainSequencerTest {
     }
 
     @Test
-    void relicOfALostHistoryLeadsToAQuestionButNoReset() {
+    void changeOfALostHistoryCausesALogReadButNoReset() {
         List<Change> lost = topic.commit("a");
         topic.rewindTo(1);
         sequencer.live(topic.commit("b"));
@@ -216,7 +217,7 @@ class ChainSequencerTest {
     }
 
     @Test
-    void relicAheadOfTheHeadIsNotAskedAboutForEver() {
+    void lostChangeAheadOfTheHeadDoesNotCauseEndlessReads() {
         topic.commit("a");
         topic.commit("a");
         List<Change> lost = topic.commit("a");
@@ -232,7 +233,7 @@ class ChainSequencerTest {
     }
 
     @Test
-    void relicThatLinksToTheHeadDoesNotSurviveTheAnswerThatHasIt() {
+    void lostChangeThatLinksToTheHeadIsDropped() {
         topic.commit("a");
         List<Change> lost = topic.commit("a");
         topic.rewindTo(2);
@@ -267,7 +268,7 @@ class ChainSequencerTest {
     }
 
     @Test
-    void newEpochFromBehindThePositionIsAReset() {
+    void newEpochFromBehindThePositionCausesAReset() {
         sequencer.live(topic.commit("a"));
         sequencer.live(topic.commit("a"));
         topic.rewindTo(2);
@@ -282,7 +283,7 @@ class ChainSequencerTest {
     }
 
     @Test
-    void trimmedPositionIsAReset() {
+    void trimmedPositionCausesAReset() {
         for (int i = 0; i < 5; i++) {
             topic.commit("a");
         }
@@ -303,7 +304,7 @@ class ChainSequencerTest {
     }
 
     @Test
-    void headBelowThePositionIsAResetOnceTheLogAgrees() {
+    void headBelowThePositionCausesAResetOnceTheLogAgrees() {
         sequencer.live(topic.commit("a"));
         topic.rewindTo(1);
         decisions.take();
@@ -315,7 +316,7 @@ class ChainSequencerTest {
     }
 
     @Test
-    void headSeenBeforeTheLastDeliveryIsNoReset() {
+    void headSeenBeforeTheLastDeliveryCausesNoReset() {
         Version seen = topic.head();
         sequencer.live(topic.commit("a"));
         decisions.take();
@@ -328,7 +329,7 @@ class ChainSequencerTest {
     }
 
     @Test
-    void headWithAnotherLinkAtThePositionIsAReset() {
+    void headWithAnotherLinkAtThePositionCausesAReset() {
         sequencer.live(topic.commit("a"));
         topic.rewindTo(1);
         topic.commit("b");
@@ -341,7 +342,7 @@ class ChainSequencerTest {
     }
 
     @Test
-    void doubtThatArisesAfterTheStoreAnsweredIsSettledByAnotherQuestion() {
+    void suspiciousInputDuringALogReadCausesAnotherRead() {
         sequencer.live(topic.commit("a"));
         sequencer.verify();
         History answerBeforeTheRewind = topic.historyNow(sequencer.position(), 10);
@@ -356,7 +357,7 @@ class ChainSequencerTest {
     }
 
     @Test
-    void overflowDropsWhatIsHeldAndTheLogBringsItAll() {
+    void bufferOverflowIsRepairedFromTheLog() {
         ChainSequencer small = new ChainSequencer(decisions, 2_000);
         small.awaitSnapshot(true);
         small.snapshot(topic.readNow(Selection.first("", 10)));
@@ -380,7 +381,7 @@ class ChainSequencerTest {
     }
 
     @Test
-    void answerThatDoesNotContinueWhereAskedIsRefused() {
+    void pageThatDoesNotContinueThePositionIsRejected() {
         topic.commit("a");
         topic.commit("a");
         sequencer.verify();
@@ -394,7 +395,7 @@ class ChainSequencerTest {
     }
 
     @Test
-    void goneFromAPositionThatLiveChangesHaveLeftIsNoReset() {
+    void goneFromAPositionThatLiveChangesHaveLeftCausesNoReset() {
         Version start = sequencer.position();
         List<Change> second = topic.commit("a");
         sequencer.verify();
@@ -433,7 +434,7 @@ class ChainSequencerTest {
     }
 
     @Test
-    void snapshotWhosePagesSawAHistoryThatWasRewoundIsGivenUp() {
+    void rewindBetweenSnapshotPagesCausesAReset() {
         topic.commit("b", "c");
         sequencer.awaitSnapshot(true);
         var first = topic.readNow(Selection.first("", 1));

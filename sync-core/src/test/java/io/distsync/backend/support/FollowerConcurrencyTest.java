@@ -31,33 +31,33 @@ class FollowerConcurrencyTest {
 
     private final ScriptedTopic topic = new ScriptedTopic();
     private final VirtualTime time = new VirtualTime();
-    private final Witness witness = new Witness();
+    private final ContractChecker checker = new ContractChecker();
     private final ExecutorService threads = Executors.newFixedThreadPool(THREADS);
 
-    /** Notes every breach of the listener's contract: overlap, gap, duplicate, a call after the end. */
-    private static class Witness implements ChangeListener {
+    /** Records violations of the listener contract: overlapping calls, gaps, duplicates and calls after close. */
+    private static class ContractChecker implements ChangeListener {
 
         private final AtomicInteger inside = new AtomicInteger();
         private final AtomicBoolean closed = new AtomicBoolean();
-        private final List<String> breaches = new ArrayList<>();
+        private final List<String> violations = new ArrayList<>();
         private volatile Version position = Version.ABSENT;
         private volatile FeedState state = FeedState.RESYNCING;
         private volatile Runnable duringChanges = () -> {};
 
         private void call(Runnable body) {
             if (closed.get()) {
-                breach("call after close");
+                recordViolation("call after close");
             }
             if (inside.incrementAndGet() != 1) {
-                breach("overlap");
+                recordViolation("overlap");
             }
             body.run();
             inside.decrementAndGet();
         }
 
-        private void breach(String what) {
-            synchronized (breaches) {
-                breaches.add(what);
+        private void recordViolation(String description) {
+            synchronized (violations) {
+                violations.add(description);
             }
         }
 
@@ -71,7 +71,7 @@ class FollowerConcurrencyTest {
             call(() -> {
                 for (Change change : changes) {
                     if (!HashChain.continues(position, change)) {
-                        breach(change.version() + " after " + position);
+                        recordViolation(change.version() + " after " + position);
                     }
                     position = change.version();
                 }
@@ -81,7 +81,7 @@ class FollowerConcurrencyTest {
 
         @Override
         public void onReset(Version from, Version to) {
-            call(() -> breach("reset"));
+            call(() -> recordViolation("reset"));
         }
 
         @Override
@@ -92,7 +92,7 @@ class FollowerConcurrencyTest {
 
     private Follower follow() {
         Follower follower =
-                new Follower("t", Version.ABSENT, Scope.entries(), witness, topic::read, topic::history, time);
+                new Follower("t", Version.ABSENT, Scope.entries(), checker, topic::read, topic::history, time);
         follower.connected();
         follower.start();
         return follower;
@@ -123,39 +123,39 @@ class FollowerConcurrencyTest {
     @AfterEach
     void contractWasKept() {
         threads.shutdownNow();
-        assertThat(witness.breaches).isEmpty();
+        assertThat(checker.violations).isEmpty();
     }
 
     @Test
-    void commitsFedInOrderAreToldBeforeTheFeedingCallReturns() throws Exception {
+    void commitsFedInOrderAreDeliveredBeforeTheFeedingCallReturns() throws Exception {
         Follower follower = follow();
-        int readsOfTheStart = topic.readsAsked();
+        int readsOfTheStart = topic.readCount();
         AtomicInteger late = new AtomicInteger();
 
         inAllThreads(() -> times(5_000, () -> {
             synchronized (topic) {
                 List<Change> commit = topic.commit("a", "b");
                 follower.live(commit);
-                if (!witness.position.equals(commit.get(1).version())) {
+                if (!checker.position.equals(commit.get(1).version())) {
                     late.incrementAndGet();
                 }
             }
         }));
 
         assertThat(late).hasValue(0);
-        assertThat(topic.readsAsked()).isEqualTo(readsOfTheStart);
-        assertThat(witness.state).isEqualTo(FeedState.CURRENT);
+        assertThat(topic.readCount()).isEqualTo(readsOfTheStart);
+        assertThat(checker.state).isEqualTo(FeedState.CURRENT);
     }
 
     @Test
-    void commitsFedByRacingThreadsAreToldInOrderAndCompletely() throws Exception {
+    void commitsFedByRacingThreadsAreDeliveredInOrderAndCompletely() throws Exception {
         Follower follower = follow();
 
         inAllThreads(() -> times(3_000, () -> follower.live(topic.commit("a"))));
 
-        assertThat(witness.position).isEqualTo(topic.head());
+        assertThat(checker.position).isEqualTo(topic.head());
         assertThat(topic.size()).isEqualTo(THREADS * 3_000);
-        assertThat(witness.state).isEqualTo(FeedState.CURRENT);
+        assertThat(checker.state).isEqualTo(FeedState.CURRENT);
     }
 
     @Test
@@ -174,17 +174,17 @@ class FollowerConcurrencyTest {
         }));
         follower.connected();
 
-        assertThat(witness.position).isEqualTo(topic.head());
-        assertThat(witness.state).isEqualTo(FeedState.CURRENT);
+        assertThat(checker.position).isEqualTo(topic.head());
+        assertThat(checker.state).isEqualTo(FeedState.CURRENT);
     }
 
     @Test
     void noCallbackBeginsAfterCloseReturned() throws Exception {
         for (int round = 0; round < 300; round++) {
-            witness.closed.set(false);
-            witness.position = topic.head();
+            checker.closed.set(false);
+            checker.position = topic.head();
             Follower follower =
-                    new Follower("t", topic.head(), Scope.log(), witness, topic::read, topic::history, time);
+                    new Follower("t", topic.head(), Scope.log(), checker, topic::read, topic::history, time);
             follower.connected();
             follower.start();
             CountDownLatch feeding = new CountDownLatch(2);
@@ -199,7 +199,7 @@ class FollowerConcurrencyTest {
             assertThat(feeding.await(30, TimeUnit.SECONDS)).isTrue();
 
             follower.close();
-            witness.closed.set(true);
+            checker.closed.set(true);
 
             feeder.get(30, TimeUnit.SECONDS);
             other.get(30, TimeUnit.SECONDS);
@@ -212,7 +212,7 @@ class FollowerConcurrencyTest {
         CountDownLatch entered = new CountDownLatch(1);
         CountDownLatch release = new CountDownLatch(1);
         AtomicBoolean left = new AtomicBoolean();
-        witness.duringChanges = () -> {
+        checker.duringChanges = () -> {
             entered.countDown();
             awaitUnchecked(release);
             left.set(true);
@@ -238,26 +238,26 @@ class FollowerConcurrencyTest {
     }
 
     @Test
-    void whatArrivesWhileAListenerBlocksIsBoundedAndComesFromTheLog() throws Exception {
+    void commitsThatOverflowTheMailboxAreReadFromTheLog() throws Exception {
         Follower follower = follow();
         CountDownLatch entered = new CountDownLatch(1);
         CountDownLatch release = new CountDownLatch(1);
-        witness.duringChanges = () -> {
+        checker.duringChanges = () -> {
             entered.countDown();
             awaitUnchecked(release);
         };
         Future<?> blocked = threads.submit(() -> follower.live(topic.commit("a")));
         assertThat(entered.await(30, TimeUnit.SECONDS)).isTrue();
-        int reads = topic.readsAsked();
+        int reads = topic.readCount();
 
         times(3_000, () -> follower.live(topic.commit("a")));
-        assertThat(witness.position.revision()).isEqualTo(1);
+        assertThat(checker.position.revision()).isEqualTo(1);
         release.countDown();
         blocked.get(30, TimeUnit.SECONDS);
 
-        assertThat(witness.position).isEqualTo(topic.head());
-        assertThat(topic.readsAsked()).isGreaterThan(reads);
-        assertThat(witness.state).isEqualTo(FeedState.CURRENT);
+        assertThat(checker.position).isEqualTo(topic.head());
+        assertThat(topic.readCount()).isGreaterThan(reads);
+        assertThat(checker.state).isEqualTo(FeedState.CURRENT);
     }
 
     private static void awaitUnchecked(CountDownLatch latch) {

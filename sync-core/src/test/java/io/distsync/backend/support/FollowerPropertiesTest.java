@@ -21,8 +21,8 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 /**
- * Whatever the live feed does to the changes, and whatever becomes of the history meanwhile: what a listener is told
- * never has a gap or a duplicate that no reset announced, and once the feed is quiet it ends where the store is.
+ * Runs a follower under random faults of the feed and the history. The listener must never see a gap or a duplicate
+ * without a reset, and it must converge to the store when the faults end.
  */
 class FollowerPropertiesTest {
 
@@ -63,13 +63,13 @@ class FollowerPropertiesTest {
         });
     }
 
-    /** What is told must chain from the last reset, snapshot or beginning. */
+    /** Asserts that the changes form a chain from the start, the last reset or the last snapshot. */
     private static class ChainListener extends RecordingListener {
 
         private final boolean logOnly;
         private final List<Change> sinceReset = new ArrayList<>();
         private Version position = Version.ABSENT;
-        private boolean snapshotGoesOn;
+        private boolean morePages;
 
         private ChainListener(boolean logOnly) {
             this.logOnly = logOnly;
@@ -84,16 +84,16 @@ class FollowerPropertiesTest {
         @Override
         public void onSnapshot(Page page) {
             assertThat(logOnly).isFalse();
-            if (!snapshotGoesOn) {
+            if (!morePages) {
                 position = page.head();
             }
-            snapshotGoesOn = page.more();
+            morePages = page.more();
             super.onSnapshot(page);
         }
 
         @Override
         public void onChanges(List<Change> commit) {
-            assertThat(snapshotGoesOn).isFalse();
+            assertThat(morePages).isFalse();
             assertThat(commit).hasSize(commit.get(0).count());
             for (int i = 0; i < commit.size(); i++) {
                 assertThat(commit.get(i).index()).isEqualTo(i);
@@ -110,13 +110,13 @@ class FollowerPropertiesTest {
         public void onReset(Version from, Version to) {
             assertThat(from).isEqualTo(position);
             position = to;
-            snapshotGoesOn = false;
+            morePages = false;
             sinceReset.clear();
             super.onReset(from, to);
         }
     }
 
-    /** What is told is newer than all that was told before, and names what was told of its key before as the version it had. */
+    /** Asserts that versions increase and that each change names the last delivered version of its key. */
     private static final class KeyListener extends RecordingListener {
 
         private final Set<String> keys;
@@ -153,11 +153,11 @@ class FollowerPropertiesTest {
         public void onChanges(List<Change> commit) {
             for (Change change : commit) {
                 assertThat(change.version().isNewerThan(last))
-                        .as("%s is newer than %s, which was told before", change, last)
+                        .as("%s is newer than the previously delivered %s", change, last)
                         .isTrue();
                 last = change.version();
                 assertThat(change.version().isNewerThan(newest.getOrDefault(change.key(), Version.ABSENT)))
-                        .as("%s is newer than what was told", change)
+                        .as("%s is newer than the last version of its key", change)
                         .isTrue();
                 assertThat(change.previous()).isEqualTo(current.getOrDefault(change.key(), Version.ABSENT));
                 newest.put(change.key(), change.version());
@@ -182,18 +182,18 @@ class FollowerPropertiesTest {
         private final Scope scope;
         private final Follower follower;
         private @Nullable AssertionError failure;
-        private Version fed = Version.ABSENT;
+        private Version feedPosition = Version.ABSENT;
 
         private Chaos(RandomValues random, Scope scope, RecordingListener listener) {
             this.random = random;
             this.listener = listener;
             this.scope = scope;
             int pageSize = random.between(1, 4);
-            this.follower =
-                    new Follower("t", begin(), scope, new Watching(), topic::read, topic::history, time, pageSize);
+            this.follower = new Follower(
+                    "t", begin(), scope, new FailureCapture(), topic::read, topic::history, time, pageSize);
         }
 
-        /** Nothing, or a position that was right at some time. */
+        /** Returns a random start position: absent, or a former head. */
         private Version begin() {
             times(random.below(10), this::commit);
             Version start = random.below(3) == 0 ? topic.head() : Version.ABSENT;
@@ -214,7 +214,7 @@ class FollowerPropertiesTest {
             }
             follower.start();
             times(random.count(0, 299), this::step);
-            quieten();
+            endFaults();
             if (failure != null) {
                 throw failure;
             }
@@ -227,7 +227,7 @@ class FollowerPropertiesTest {
                 case 5, 6, 7, 8 -> arrive(random.below(3)); // nearly in order
                 case 9 -> arrive(random.below(Math.max(1, network.size())));
                 case 10 -> lose();
-                case 11, 12, 13 -> answer();
+                case 11, 12, 13 -> respond();
                 case 14 -> sometimes(this::fail);
                 case 15 -> sometimes(() -> topic.rewindTo(Math.max(0, topic.size() - random.below(8))));
                 case 16 -> sometimes(topic::openEpoch);
@@ -255,17 +255,17 @@ class FollowerPropertiesTest {
             times(random.below(8) == 0 ? 2 : 1, () -> network.add(() -> feed(changes)));
         }
 
-        /** As the subscribers of a feed does. */
+        /** Routes changes as a feed and its {@link SubscriberIndex} do. */
         private void feed(List<Change> changes) {
             if (!(scope instanceof Scope.Keys)) {
                 follower.live(changes);
-            } else if (changes.get(0).previousLink() != fed.link()) {
+            } else if (changes.get(0).previousLink() != feedPosition.link()) {
                 follower.liveAfterGap(changes);
             } else if (changes.stream().anyMatch(change -> KEYS_FOLLOWED.contains(change.key()))) {
                 follower.live(changes);
             }
             Version end = changes.get(changes.size() - 1).version();
-            fed = end.isNewerThan(fed) ? end : fed;
+            feedPosition = end.isNewerThan(feedPosition) ? end : feedPosition;
         }
 
         private void checkHead() {
@@ -285,13 +285,13 @@ class FollowerPropertiesTest {
             }
         }
 
-        private void answer() {
+        private void respond() {
             if (topic.pendingReads() == 0) {
                 time.advance(Duration.ofSeconds(random.below(3)));
             } else if (random.below(3) == 0) {
                 topic.evaluateNext();
             } else {
-                topic.answerNext();
+                topic.completeNext();
             }
         }
 
@@ -308,17 +308,17 @@ class FollowerPropertiesTest {
             follower.connected();
         }
 
-        /** The feed is whole from now on, and a last check of the head says where the store is. */
-        private void quieten() {
+        /** Ends the faults, reports the final head and completes all reads. */
+        private void endFaults() {
             while (!network.isEmpty()) {
                 arrive(random.below(network.size()));
             }
             follower.connected();
             follower.head(topic.head());
-            topic.answerReadsAtOnce();
+            topic.completeReadsAtOnce();
             for (int i = 0; i < 1_000 && (topic.pendingReads() > 0 || time.pendingTasks() > 0); i++) {
                 if (topic.pendingReads() > 0) {
-                    topic.answerNext();
+                    topic.completeNext();
                 } else {
                     time.advanceToNextTask();
                 }
@@ -338,8 +338,8 @@ class FollowerPropertiesTest {
             }
         }
 
-        /** A follower swallows what a listener throws, so the first failed assertion is kept for the end. */
-        private final class Watching implements io.distsync.backend.ChangeListener {
+        /** Keeps the first failed assertion, because a follower catches the exceptions of its listener. */
+        private final class FailureCapture implements io.distsync.backend.ChangeListener {
 
             @Override
             public void onSnapshot(Page page) {

@@ -18,6 +18,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Test;
 
+/** Tests a follower on one thread. The class exceeds 400 lines because its nested groups of short cases share one fixture. */
 class FollowerTest {
 
     private final ScriptedTopic topic = new ScriptedTopic();
@@ -46,15 +47,15 @@ class FollowerTest {
     }
 
     @AfterEach
-    void timersAreLeftOnlyByFollowersThatStillRead() {
+    void atMostOneTimerIsPending() {
         assertThat(time.pendingTasks()).isLessThanOrEqualTo(1);
     }
 
     @Nested
-    class Beginning {
+    class Start {
 
         @Test
-        void entriesFromAbsentAreASnapshotThenChangesAndAllInlineWhenReadsAre() {
+        void immediateReadsDeliverSnapshotAndChangesWithoutATimer() {
             topic.commit("a");
             topic.commit("b", "c");
 
@@ -71,11 +72,11 @@ class FollowerTest {
 
             followEntries();
 
-            assertThat(topic.readsAsked()).isEqualTo(1);
+            assertThat(topic.readCount()).isEqualTo(1);
         }
 
         @Test
-        void entriesFromAPositionOnTheChainAreTheChangesAfterIt() {
+        void entriesScopeResumesAfterARetainedPosition() {
             topic.commit("a");
             Version seen = topic.head();
             topic.commit("b");
@@ -86,7 +87,7 @@ class FollowerTest {
         }
 
         @Test
-        void entriesFromATrimmedPositionAreAResetAndASnapshot() {
+        void trimmedPositionCausesAResetAndASnapshot() {
             topic.commit("a");
             Version seen = topic.head();
             topic.commit("b");
@@ -122,7 +123,7 @@ class FollowerTest {
         }
 
         @Test
-        void logFromAPositionOfALostHistoryIsAResetToTheOldestPosition() {
+        void logFromAPositionOfALostHistoryCausesAResetToTheOldestPosition() {
             topic.commit("a");
             topic.commit("b");
             Version lost = topic.head();
@@ -135,7 +136,7 @@ class FollowerTest {
         }
 
         @Test
-        void keysFromAbsentAreASnapshotOfThemThenTheirChanges() {
+        void keysScopeStartsWithASnapshotOfItsKeys() {
             topic.commit("a");
             topic.commit("b");
 
@@ -148,7 +149,7 @@ class FollowerTest {
         }
 
         @Test
-        void keysFromAPositionAreTheirChangesAfterIt() {
+        void keysScopeResumesAfterAPosition() {
             topic.commit("a");
             Version seen = topic.head();
             topic.commit("b");
@@ -178,7 +179,7 @@ class FollowerTest {
             follower.start();
             assertThat(takeCalls()).containsExactly("snapshot [a]");
 
-            topic.commit("b"); // goes to nobody
+            topic.commit("b"); // the feed is not attached yet
             follower.connected();
 
             assertThat(listener.calls).containsExactly("changes 2", "CURRENT");
@@ -194,7 +195,7 @@ class FollowerTest {
     }
 
     @Nested
-    class Seam {
+    class ChangesDuringSnapshot {
 
         @Test
         void changesThatArriveWhileTheSnapshotIsReadFollowIt() {
@@ -206,24 +207,24 @@ class FollowerTest {
             follower.live(topic.commit("c"));
             assertThat(takeCalls()).isEmpty();
 
-            topic.answerNext();
+            topic.completeNext();
             while (topic.pendingReads() > 0) {
-                topic.answerNext();
+                topic.completeNext();
             }
 
             assertThat(listener.calls).containsExactly("snapshot [a, b]", "changes 3", "CURRENT");
         }
 
         @Test
-        void changesBetweenThePagesOfASnapshotAreToldAfterIt() {
+        void changesBetweenThePagesOfASnapshotAreDeliveredAfterIt() {
             topic.commit("a", "b", "c");
             topic.holdReads();
             Follower follower = followEntries();
-            topic.answerNext();
+            topic.completeNext();
             follower.live(topic.commit("a"));
             follower.live(topic.commit("c"));
             while (topic.pendingReads() > 0) {
-                topic.answerNext();
+                topic.completeNext();
             }
 
             assertThat(listener.calls)
@@ -232,7 +233,7 @@ class FollowerTest {
         }
 
         @Test
-        void moreChangesThanMayBeHeldDuringASnapshotComeFromTheLog() {
+        void changesBeyondTheBufferAreReadFromTheLog() {
             topic.commit("a");
             topic.holdReads();
             Follower follower = followEntries();
@@ -241,8 +242,8 @@ class FollowerTest {
             for (int i = 0; i < 9; i++) {
                 follower.live(topic.commit("k" + i % 3));
             }
-            topic.answerReadsAtOnce();
-            topic.answerNext();
+            topic.completeReadsAtOnce();
+            topic.completeNext();
 
             assertThat(listener.state()).isEqualTo(FeedState.CURRENT);
             assertThat(listener.replica).isEqualTo(topic.versions());
@@ -251,10 +252,10 @@ class FollowerTest {
     }
 
     @Nested
-    class Trouble {
+    class Recovery {
 
         @Test
-        void holeIsFilledAndShowsInTheStateWhileItLasts() {
+        void gapIsFilledAndShowsInTheStateWhileItLasts() {
             Follower follower = followEntries();
             takeCalls();
             topic.holdReads();
@@ -262,13 +263,13 @@ class FollowerTest {
             follower.live(topic.commit("b"));
             assertThat(takeCalls()).containsExactly("RESYNCING");
 
-            topic.answerNext();
+            topic.completeNext();
 
             assertThat(listener.calls).containsExactly("changes 1", "changes 2", "CURRENT");
         }
 
         @Test
-        void holeFilledAtOnceDoesNotShowInTheState() {
+        void gapFilledAtOnceDoesNotShowInTheState() {
             Follower follower = followEntries();
             takeCalls();
             topic.commit("a");
@@ -279,7 +280,7 @@ class FollowerTest {
         }
 
         @Test
-        void headAheadBringsWhatWasMissed() {
+        void newerHeadDeliversMissedChanges() {
             Follower follower = followEntries();
             takeCalls();
             topic.commit("a");
@@ -290,7 +291,7 @@ class FollowerTest {
         }
 
         @Test
-        void rewindIsAResetAndASnapshot() {
+        void rewindCausesAResetAndASnapshot() {
             Follower follower = followEntries();
             follower.live(topic.commit("a"));
             follower.live(topic.commit("b"));
@@ -304,7 +305,7 @@ class FollowerTest {
         }
 
         @Test
-        void newEpochThatLinksIsNoReset() {
+        void newEpochThatLinksCausesNoReset() {
             Follower follower = followEntries();
             follower.live(topic.commit("a"));
             takeCalls();
@@ -323,7 +324,7 @@ class FollowerTest {
             topic.commit("a");
             follower.disconnected();
             follower.connected();
-            topic.answerNext();
+            topic.completeNext();
 
             assertThat(listener.calls)
                     .containsExactly("snapshot []", "CURRENT", "STALE", "RESYNCING", "changes 1", "CURRENT");
@@ -346,7 +347,7 @@ class FollowerTest {
         }
 
         @Test
-        void failingReadIsRepeatedUntilItWorks() {
+        void failedReadIsRetriedUntilItSucceeds() {
             topic.commit("a");
             topic.holdReads();
             followEntries();
@@ -362,19 +363,19 @@ class FollowerTest {
             }
             assertThat(listener.calls).isEmpty();
 
-            topic.answerNext();
+            topic.completeNext();
 
             assertThat(listener.calls).containsExactly("snapshot [a]", "CURRENT");
         }
 
         @Test
-        void readThatFailsBetweenPagesIsRepeatedForThatPageOnly() {
+        void readThatFailsBetweenPagesIsRetriedForThatPageOnly() {
             topic.commit("a", "b", "c");
             topic.holdReads();
             followEntries();
-            topic.answerNext();
+            topic.completeNext();
             topic.failNext();
-            topic.answerReadsAtOnce();
+            topic.completeReadsAtOnce();
 
             time.advanceToNextTask();
 
@@ -382,7 +383,7 @@ class FollowerTest {
         }
 
         @Test
-        void readThatIsNeverAnsweredIsRepeated() {
+        void readIsRetriedAfterATimeout() {
             topic.commit("a");
             topic.holdReads();
             followEntries();
@@ -390,9 +391,9 @@ class FollowerTest {
             time.advanceToNextTask();
             time.advanceToNextTask();
             assertThat(topic.pendingReads()).isEqualTo(2);
-            topic.answerAt(1);
+            topic.completeAt(1);
             topic.commit("b");
-            topic.answerNext(); // too late
+            topic.completeNext(); // too late
 
             assertThat(listener.calls).containsExactly("snapshot [a]", "CURRENT");
         }
@@ -425,36 +426,36 @@ class FollowerTest {
         }
 
         @Test
-        void changeThatLeadsToANewSnapshotEndsThePauseOfTheReadBeforeIt() {
+        void resetCancelsThePendingBackoff() {
             topic.commit("a", "b", "c");
             topic.holdReads();
             Follower follower = followEntries();
-            topic.answerNext();
-            List<Change> relic = topic.commit("c");
-            topic.answerNext();
+            topic.completeNext();
+            List<Change> lostCommit = topic.commit("c");
+            topic.completeNext();
             topic.rewindTo(3);
             List<Change> other = topic.commit("a");
-            topic.failNext(); // the log after the first page
+            topic.failNext(); // fails the log read that follows the snapshot
 
-            follower.live(other); // does not pass the head of the second page
+            follower.live(other); // bypasses the head of the second page
             follower.connected();
-            topic.answerReadsAtOnce();
+            topic.completeReadsAtOnce();
             while (topic.pendingReads() > 0) {
-                topic.answerNext();
+                topic.completeNext();
             }
 
             assertThat(listener.state()).isEqualTo(FeedState.CURRENT);
             assertThat(listener.replica).isEqualTo(topic.versions());
-            assertThat(relic).isNotEqualTo(other);
+            assertThat(lostCommit).isNotEqualTo(other);
         }
 
         @Test
-        void reconnectDoesNotWaitForThePause() {
+        void reconnectEndsTheBackoff() {
             topic.holdReads();
             Follower follower = followEntries();
             topic.failNext();
             follower.disconnected();
-            topic.answerReadsAtOnce();
+            topic.completeReadsAtOnce();
 
             follower.connected();
 
@@ -462,10 +463,10 @@ class FollowerTest {
         }
 
         @Test
-        void storeThatIsGoneEachTimeIsAskedWithPauses() {
+        void consecutiveResetsBackOff() {
             topic.commit("a");
             Version seen = topic.head();
-            int[] questions = {0};
+            int[] logReads = {0};
             Follower follower = new Follower(
                     "t",
                     seen,
@@ -473,18 +474,18 @@ class FollowerTest {
                     listener,
                     topic::read,
                     (after, limit) -> {
-                        questions[0]++;
+                        logReads[0]++;
                         return CompletableFuture.completedFuture(new History.Gone(topic.head(), topic.head()));
                     },
                     time);
             follower.connected();
 
             follower.start();
-            assertThat(questions[0]).isEqualTo(2);
+            assertThat(logReads[0]).isEqualTo(2);
             for (int i = 0; i < 5; i++) {
                 time.advanceToNextTask();
             }
-            assertThat(questions[0]).isEqualTo(7);
+            assertThat(logReads[0]).isEqualTo(7);
             follower.close();
         }
     }
@@ -493,7 +494,7 @@ class FollowerTest {
     class Keys {
 
         @Test
-        void holeIsFilledFromTheLog() {
+        void gapIsFilledFromTheLog() {
             topic.commit("a");
             Follower follower = follow(Version.ABSENT, Scope.keys(Set.of("a", "b")));
             takeCalls();
@@ -505,7 +506,7 @@ class FollowerTest {
         }
 
         @Test
-        void repetitionIsDropped() {
+        void duplicateIsDropped() {
             topic.commit("a");
             Follower follower = follow(Version.ABSENT, Scope.keys(Set.of("a", "b")));
             List<Change> second = topic.commit("a", "b");
@@ -513,13 +514,13 @@ class FollowerTest {
             follower.live(second);
             follower.live(third);
             takeCalls();
-            int reads = topic.readsAsked();
+            int reads = topic.readCount();
 
             follower.live(second);
             follower.live(third);
 
             assertThat(listener.calls).isEmpty();
-            assertThat(topic.readsAsked()).isEqualTo(reads);
+            assertThat(topic.readCount()).isEqualTo(reads);
         }
 
         @Test
@@ -533,7 +534,7 @@ class FollowerTest {
         }
 
         @Test
-        void rewindBehindTheLastChangeToldIsAReset() {
+        void rewindBehindTheLastChangeDeliveredCausesAReset() {
             topic.commit("a");
             Follower follower = follow(Version.ABSENT, Scope.keys(Set.of("a")));
             follower.live(topic.commit("a"));
@@ -548,7 +549,7 @@ class FollowerTest {
         }
 
         @Test
-        void relicBelowWhatTheLogHasConfirmedIsNotTold() {
+        void lostChangeBeforeTheVerifiedPositionIsNotDelivered() {
             topic.commit("a");
             List<Change> lost = topic.commit("a");
             topic.rewindTo(1);
@@ -562,7 +563,7 @@ class FollowerTest {
         }
 
         @Test
-        void firstChangeOfAKeyNeverHeardOfIsNotBelievedWithoutTheLog() {
+        void firstChangeOfAnUnknownKeyIsVerifiedAgainstTheLog() {
             topic.commit("a");
             topic.commit("x");
             topic.commit("x");
@@ -578,7 +579,7 @@ class FollowerTest {
         }
 
         @Test
-        void otherKeysTrimmedAwayAreNoResetIfOursAreUntouched() {
+        void trimmedChangesOfOtherKeysCauseNoReset() {
             topic.commit("a");
             Follower follower = follow(Version.ABSENT, Scope.keys(Set.of("a")));
             takeCalls();
@@ -594,7 +595,7 @@ class FollowerTest {
         }
 
         @Test
-        void ourKeyTrimmedAwayIsAReset() {
+        void trimmedChangeInScopeCausesAReset() {
             topic.commit("a");
             Follower follower = follow(Version.ABSENT, Scope.keys(Set.of("a")));
             takeCalls();
@@ -610,7 +611,7 @@ class FollowerTest {
         }
 
         @Test
-        void changeThatArrivesWhileTheLogIsReadIsToldAfterIt() {
+        void changeThatArrivesWhileTheLogIsReadIsDeliveredAfterIt() {
             topic.commit("a");
             Follower follower = follow(Version.ABSENT, Scope.keys(Set.of("a")));
             topic.holdReads();
@@ -620,8 +621,8 @@ class FollowerTest {
             follower.live(topic.commit("a"));
             takeCalls();
 
-            topic.answerReadsAtOnce();
-            topic.answerNext();
+            topic.completeReadsAtOnce();
+            topic.completeNext();
 
             assertThat(listener.calls).containsExactly("changes 2", "changes 3", "changes 4", "CURRENT");
         }
@@ -652,7 +653,7 @@ class FollowerTest {
         }
 
         @Test
-        void changeCommittedInsideACallbackIsToldAfterIt() {
+        void changeCommittedInsideACallbackIsDeliveredAfterIt() {
             Follower follower = followEntries();
             listener.duringChanges = () -> {
                 if (topic.size() < 4) {
@@ -677,14 +678,14 @@ class FollowerTest {
         }
 
         @Test
-        void closedInsideACallbackNothingFollows() {
+        void closeInsideACallbackStopsDelivery() {
             Follower follower = followEntries();
             List<Change> first = topic.commit("a");
             List<Change> second = topic.commit("a");
             listener.duringChanges = follower::close;
             takeCalls();
 
-            follower.live(second); // the fill brings both
+            follower.live(second); // the log read returns both commits
             follower.live(first);
             follower.disconnected();
 
@@ -692,14 +693,14 @@ class FollowerTest {
         }
 
         @Test
-        void closingLeavesNoTimerAndIsHarmlessTwice() {
+        void closeCancelsTheTimerAndIsIdempotent() {
             topic.holdReads();
             Follower follower = followEntries();
             assertThat(time.pendingTasks()).isEqualTo(1);
 
             follower.close();
             follower.close();
-            topic.answerNext();
+            topic.completeNext();
             follower.live(topic.commit("a"));
 
             assertThat(time.pendingTasks()).isZero();

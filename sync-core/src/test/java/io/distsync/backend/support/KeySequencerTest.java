@@ -17,7 +17,7 @@ class KeySequencerTest {
     private final KeySequencer sequencer = new KeySequencer(List.of("a", "b"), decisions);
 
     @BeforeEach
-    void settleBehindTheFirstCommit() {
+    void catchUpWithTheFirstCommit() {
         topic.commit("a");
         sequencer.awaitSnapshot(true);
         sequencer.snapshot(topic.readNow(Selection.keys("a", "b")));
@@ -26,7 +26,7 @@ class KeySequencerTest {
     }
 
     @Test
-    void changesOfOtherKeysAreNoHole() {
+    void changesOfOtherKeysAreNoGap() {
         topic.commit("other");
         sequencer.live(topic.commit("a", "other", "b"));
         topic.commit("other");
@@ -37,8 +37,8 @@ class KeySequencerTest {
     }
 
     @Test
-    void missedChangeOfAKeyIsAskedForBeforeTheNextIsTold() {
-        Version told = topic.head();
+    void missedChangeIsReadBeforeTheNextIsDelivered() {
+        Version verified = topic.head();
         topic.commit("a");
         List<Change> next = topic.commit("a");
 
@@ -46,13 +46,13 @@ class KeySequencerTest {
 
         assertThat(decisions.take()).containsExactly("fill 1");
         assertThat(sequencer.isCaughtUp()).isFalse();
-        sequencer.page(topic.historyNow(told, 10));
+        sequencer.page(topic.historyNow(verified, 10));
         assertThat(decisions.take()).containsExactly("2", "3");
         assertThat(sequencer.isCaughtUp()).isTrue();
     }
 
     @Test
-    void repetitionIsDroppedWithoutAQuestion() {
+    void duplicateIsDroppedWithoutALogRead() {
         List<Change> commit = topic.commit("a");
 
         sequencer.live(commit);
@@ -63,7 +63,7 @@ class KeySequencerTest {
     }
 
     @Test
-    void commitOfWhichOnlyAPartIsKnownLeadsToAQuestion() {
+    void commitOfWhichOnlyAPartIsKnownCausesALogRead() {
         List<Change> known = topic.commit("a");
         sequencer.live(known);
         decisions.take();
@@ -75,15 +75,15 @@ class KeySequencerTest {
     }
 
     @Test
-    void whatAGapMayHideIsToldBeforeWhatCameAfterIt() {
-        Version told = topic.head();
+    void changesInsideAGapAreDeliveredFirst() {
+        Version verified = topic.head();
         List<Change> late = topic.commit("a");
         List<Change> early = topic.commit("b");
 
         sequencer.liveAfterGap(early);
 
         assertThat(decisions.take()).containsExactly("fill 1");
-        sequencer.page(topic.historyNow(told, 10));
+        sequencer.page(topic.historyNow(verified, 10));
         assertThat(decisions.take()).containsExactly("2", "3");
         sequencer.liveAfterGap(late);
         assertThat(decisions.take()).isEmpty();
@@ -91,7 +91,7 @@ class KeySequencerTest {
     }
 
     @Test
-    void gapBehindAChangeOfAnotherKeyLeadsToAQuestion() {
+    void gapBehindAChangeOfAnotherKeyCausesALogRead() {
         topic.commit("a");
         sequencer.liveAfterGap(topic.commit("other"));
 
@@ -99,7 +99,7 @@ class KeySequencerTest {
     }
 
     @Test
-    void gapWithNothingInItIsNone() {
+    void reportedGapThatLinksToThePositionNeedsNoRead() {
         sequencer.liveAfterGap(topic.commit("a")); // the first that this feed brings
 
         assertThat(decisions.take()).containsExactly("2");
@@ -107,16 +107,16 @@ class KeySequencerTest {
     }
 
     @Test
-    void gapThatComesWhileTheLogIsAskedLeadsToAnotherQuestionIfTheAnswerDoesNotReachIt() {
-        Version told = topic.head();
+    void gapBeyondThePendingLogPageCausesAnotherRead() {
+        Version verified = topic.head();
         topic.commit("a");
         sequencer.verify();
         assertThat(decisions.take()).containsExactly("fill 1");
-        var answer = topic.historyNow(told, 10);
+        var response = topic.historyNow(verified, 10);
         topic.commit("b");
         sequencer.liveAfterGap(topic.commit("a"));
 
-        sequencer.page(answer);
+        sequencer.page(response);
 
         assertThat(decisions.take()).containsExactly("2", "fill 2");
     }

@@ -11,7 +11,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** Keeps what it was told, and a replica made of it as {@link ChangeListener} demands. */
+/** Records its calls and builds a replica from them, as {@link ChangeListener} specifies. */
 class RecordingListener implements ChangeListener {
 
     /** One line for each call. */
@@ -28,7 +28,7 @@ class RecordingListener implements ChangeListener {
     @Nullable
     Runnable duringChanges;
 
-    /** Takes what a follower that begins at a position knew there. */
+    /** Sets the entries that the listener already knows at its start position. */
     void beginAt(Version position, Map<String, Version> versions) {
         replica.putAll(versions);
         newest.putAll(versions);

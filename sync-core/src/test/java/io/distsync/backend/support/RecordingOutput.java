@@ -6,7 +6,7 @@ import io.distsync.version.Version;
 import java.util.ArrayList;
 import java.util.List;
 
-/** What a sequencer decided; the revisions of a commit are joined by a comma. */
+/** Records the decisions of a sequencer. A commit appears as its comma-separated revisions. */
 final class RecordingOutput implements Sequencer.Output {
 
     private final List<String> log = new ArrayList<>();

@@ -20,8 +20,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One topic whose history goes where the test wants it to: it can be trimmed, rewound and carried on in a new epoch.
- * Reads are answered at once, or wait until the test answers or fails them, in any order.
+ * A topic that a test can trim, rewind and move to a new epoch. Reads either complete immediately or wait until the
+ * test completes or fails them, in any order.
  */
 final class ScriptedTopic {
 
@@ -31,11 +31,11 @@ final class ScriptedTopic {
     private int trimmed;
     private long epoch = 1;
     private long requests;
-    private boolean answersAtOnce = true;
-    private int readsAsked;
+    private boolean repliesAtOnce = true;
+    private int readCount;
     private int payloadBytes;
 
-    /** Commits; a key that begins with {@code -} is deleted, any other is written. */
+    /** Commits the mutations. A key with the prefix {@code -} is deleted, and any other key is written. */
     synchronized List<Change> commit(String... mutations) {
         List<Change> commit = new ArrayList<>();
         requests++;
@@ -63,7 +63,7 @@ final class ScriptedTopic {
         return List.copyOf(commit);
     }
 
-    /** What is written from now on has payloads of this size. */
+    /** Sets the payload size of later writes. */
     synchronized void payloadBytes(int size) {
         payloadBytes = size;
     }
@@ -76,12 +76,12 @@ final class ScriptedTopic {
         return log.size();
     }
 
-    /** The whole log, what was trimmed included. */
+    /** Returns the whole log, including trimmed changes. */
     synchronized List<Change> log() {
         return List.copyOf(log);
     }
 
-    /** Forgets all but the given number of changes, on a commit boundary. */
+    /** Trims the log to the given number of changes, at a commit boundary. */
     synchronized void trimTo(int changes) {
         int cut = Math.max(trimmed, log.size() - changes);
         while (cut > 0 && !log.get(cut - 1).endsCommit()) {
@@ -90,7 +90,7 @@ final class ScriptedTopic {
         trimmed = Math.max(trimmed, cut);
     }
 
-    /** Goes back to an earlier length, on a commit boundary, as if the rest had never happened. */
+    /** Rewinds the topic to an earlier log size, at a commit boundary. */
     synchronized void rewindTo(int size) {
         int length = size;
         while (length > 0 && length < log.size() && !log.get(length - 1).endsCommit()) {
@@ -104,7 +104,7 @@ final class ScriptedTopic {
         log.forEach(this::apply);
     }
 
-    /** The next change opens a new epoch. */
+    /** Makes the next change open a new epoch. */
     synchronized void openEpoch() {
         epoch++;
     }
@@ -150,46 +150,45 @@ final class ScriptedTopic {
         return new History.Changes(log.subList(from, to), head());
     }
 
-    // Reads as a follower sees them.
+    // Asynchronous reads for a follower.
 
     CompletionStage<Page> read(Selection selection) {
-        return answer("read", () -> readNow(selection));
+        return respond("read", () -> readNow(selection));
     }
 
     CompletionStage<History> history(Version after, int limit) {
-        return answer("history after " + after, () -> historyNow(after, limit));
+        return respond("history after " + after, () -> historyNow(after, limit));
     }
 
-    /** From now on reads wait until the test deals with them. */
+    /** Makes later reads wait until the test completes or fails them. */
     synchronized void holdReads() {
-        answersAtOnce = false;
+        repliesAtOnce = false;
     }
 
-    /** From now on reads are answered at once; those that wait still do. */
-    synchronized void answerReadsAtOnce() {
-        answersAtOnce = true;
+    /** Makes later reads complete immediately. Pending reads keep waiting. */
+    synchronized void completeReadsAtOnce() {
+        repliesAtOnce = true;
     }
 
     synchronized int pendingReads() {
         return pending.size();
     }
 
-    /** How many reads were asked for so far. */
-    synchronized int readsAsked() {
-        return readsAsked;
+    synchronized int readCount() {
+        return readCount;
     }
 
-    /** Answers the oldest waiting read with what is there now. */
-    void answerNext() {
-        answerAt(0);
+    /** Completes the oldest pending read. */
+    void completeNext() {
+        completeAt(0);
     }
 
-    /** The store looks at its data now, but the answer is on its way until {@link #answerNext}. */
+    /** Evaluates the oldest pending read, but withholds its reply until {@link #completeNext}. */
     synchronized void evaluateNext() {
         pending.get(0).evaluate();
     }
 
-    void answerAt(int index) {
+    void completeAt(int index) {
         Pending<?> next;
         synchronized (this) {
             next = pending.remove(index);
@@ -197,20 +196,20 @@ final class ScriptedTopic {
         next.complete();
     }
 
-    /** Fails the oldest waiting read. */
+    /** Fails the oldest pending read. */
     void failNext() {
         Pending<?> next;
         synchronized (this) {
             next = pending.remove(0);
         }
-        next.future.completeExceptionally(new IllegalStateException("scripted failure of " + next.what));
+        next.future.completeExceptionally(new IllegalStateException("scripted failure of " + next.description));
     }
 
-    private <T> CompletionStage<T> answer(String what, Supplier<T> read) {
+    private <T> CompletionStage<T> respond(String description, Supplier<T> read) {
         synchronized (this) {
-            readsAsked++;
-            if (!answersAtOnce) {
-                Pending<T> waiting = new Pending<>(what, read);
+            readCount++;
+            if (!repliesAtOnce) {
+                Pending<T> waiting = new Pending<>(description, read);
                 pending.add(waiting);
                 return waiting.future;
             }
@@ -242,13 +241,13 @@ final class ScriptedTopic {
 
     private static final class Pending<T> {
 
-        private final String what;
+        private final String description;
         private final Supplier<T> read;
         private final CompletableFuture<T> future = new CompletableFuture<>();
         private @Nullable T evaluated;
 
-        private Pending(String what, Supplier<T> read) {
-            this.what = what;
+        private Pending(String description, Supplier<T> read) {
+            this.description = description;
             this.read = read;
         }
 
@@ -264,7 +263,7 @@ final class ScriptedTopic {
         }
     }
 
-    /** Versions by key, as a map that keeps the order in which they were put. */
+    /** Returns the version of each key, in the order of the entries. */
     static Map<String, Version> versionsOf(List<Entry> entries) {
         Map<String, Version> versions = new LinkedHashMap<>();
         entries.forEach(entry -> versions.put(entry.key(), entry.version()));

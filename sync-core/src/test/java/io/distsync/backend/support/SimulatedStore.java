@@ -41,14 +41,14 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
- * A store on the far side of a connection, played in one process: topic stores, clients that reach them through a
- * thread of their own, and everything that goes wrong between the two. It says some things twice, as networks do.
+ * Simulates a remote store in one process. Each client reaches the topic stores through its own thread. Tests can
+ * inject connection faults, and the feed duplicates some messages.
  */
 final class SimulatedStore {
 
     static final Duration SWEEP = Duration.ofMillis(500);
 
-    // The monitor of this object guards the topics; followers are told while it is held, in the order of the commits.
+    // The monitor of this object guards the topics. Followers receive commits under it, in order.
     private final VirtualTime time = new VirtualTime();
     private final Map<String, SimulatedTopic> topics = new HashMap<>();
     private final Set<Client> clients = ConcurrentHashMap.newKeySet();
@@ -61,7 +61,7 @@ final class SimulatedStore {
         return client;
     }
 
-    /** Moves the time in steps of a sweep, so that what falls due is found when it should be. */
+    /** Advances the time one sweep interval at a time, so that entries expire on schedule. */
     void advance(Duration step) {
         for (Duration left = step; left.compareTo(Duration.ZERO) > 0; left = left.minus(SWEEP)) {
             time.advance(left.compareTo(SWEEP) < 0 ? left : SWEEP);
@@ -73,8 +73,8 @@ final class SimulatedStore {
     }
 
     /**
-     * Remembers how far each topic has come; the task plays the calls up to there again, and no further. Nobody is told:
-     * followers have to find out from the changes that come next.
+     * Returns a task that rewinds each topic to its current state by replaying its calls. Followers are not notified
+     * and must detect the rewind from later changes.
      */
     synchronized Runnable remember() {
         Map<String, Integer> lengths = new HashMap<>();
@@ -87,7 +87,7 @@ final class SimulatedStore {
                 (name, length) -> Objects.requireNonNull(topics.get(name)).rewind(length));
     }
 
-    /** Loses all of a topic; nobody is told. */
+    /** Deletes a topic without notifying its followers. */
     synchronized void lose(String name) {
         topics.remove(name);
         topic(name);
@@ -97,7 +97,7 @@ final class SimulatedStore {
         return time.epochMillis();
     }
 
-    /** The topic, in a new epoch if it does not exist; what was known before its loss is then too old. */
+    /** Returns the topic, or creates it in a new epoch. Versions from before a loss are then too old. */
     private SimulatedTopic topic(String name) {
         return topics.computeIfAbsent(name, absent -> {
             highestEpoch = Math.max(now(), highestEpoch + 1);
@@ -107,10 +107,10 @@ final class SimulatedStore {
     }
 
     private void publish(String topic, List<Change> changes) {
-        clients.forEach(client -> client.hear(topic, changes));
+        clients.forEach(client -> client.receive(topic, changes));
     }
 
-    /** A topic store, and the calls that made it what it is. */
+    /** A topic store with the recorded calls that produced its state. */
     private final class SimulatedTopic {
 
         private final String name;
@@ -158,20 +158,20 @@ final class SimulatedStore {
                 try {
                     call.accept(store);
                 } catch (RejectedException e) {
-                    assertThat(e).as("rejected before, rejected again").isNotNull();
+                    assertThat(e).as("a replay repeats the original rejection").isNotNull();
                 }
             }
             replaying = false;
         }
     }
 
-    /** A client with one connection, whose thread carries each question there and its answer back. */
+    /** A client with one connection, whose thread transports requests and replies. */
     final class Client implements SyncBackend {
 
         private final ExecutorService wire =
                 Executors.newSingleThreadExecutor(work -> new Thread(work, "distsync-simulated-wire"));
         private final Map<Follower, String> followers = new ConcurrentHashMap<>();
-        private final AtomicInteger told = new AtomicInteger();
+        private final AtomicInteger messages = new AtomicInteger();
         private volatile boolean cut;
         private volatile boolean closed;
         private volatile boolean losesNextReply;
@@ -200,9 +200,9 @@ final class SimulatedStore {
         }
 
         /** Every third message arrives twice. */
-        void hear(String topic, List<Change> changes) {
+        void receive(String topic, List<Change> changes) {
             if (!cut) {
-                boolean twice = told.incrementAndGet() % 3 == 0;
+                boolean twice = messages.incrementAndGet() % 3 == 0;
                 followers.forEach((follower, followed) -> {
                     if (followed.equals(topic)) {
                         follower.live(changes);
@@ -218,7 +218,7 @@ final class SimulatedStore {
         public CompletionStage<Page> read(String topic, Selection selection) {
             Limits.checkTopic(topic);
             Objects.requireNonNull(selection, "selection");
-            return ask(() -> topics.containsKey(topic)
+            return send(() -> topics.containsKey(topic)
                     ? topic(topic).call(atNow(store -> now -> store.read(selection, now)))
                     : new Page(Version.ABSENT, List.of(), false));
         }
@@ -232,16 +232,16 @@ final class SimulatedStore {
             }
             if (refusesNext) {
                 refusesNext = false;
-                return CompletableFuture.failedFuture(new BackendUnavailableException("refused for once"));
+                return CompletableFuture.failedFuture(new BackendUnavailableException("scripted rejection"));
             }
             boolean lost = losesNextReply;
             losesNextReply = false;
-            CompletionStage<CommitResult> answer =
-                    ask(() -> topic(commit.topic()).call(atNow(store -> now -> store.commit(commit, now))));
+            CompletionStage<CommitResult> response =
+                    send(() -> topic(commit.topic()).call(atNow(store -> now -> store.commit(commit, now))));
             return lost
-                    ? answer.thenCompose(
+                    ? response.thenCompose(
                             reply -> CompletableFuture.failedFuture(new OutcomeUnknownException("the reply was lost")))
-                    : answer;
+                    : response;
         }
 
         @Override
@@ -258,7 +258,7 @@ final class SimulatedStore {
             if (limit < 1) {
                 throw new IllegalArgumentException("limit must be positive, but is " + limit);
             }
-            return ask(() -> topics.containsKey(topic)
+            return send(() -> topics.containsKey(topic)
                     ? topic(topic).store.history(after, limit)
                     : after.isAbsent()
                             ? new History.Changes(List.of(), Version.ABSENT)
@@ -293,7 +293,7 @@ final class SimulatedStore {
         @Override
         public CompletionStage<List<Lease>> keepAlive(Collection<Lease> leases) {
             leases.forEach(lease -> Limits.checkTopic(lease.topic()));
-            return ask(() -> leases.stream()
+            return send(() -> leases.stream()
                     .filter(lease -> !topics.containsKey(lease.topic())
                             || !topic(lease.topic())
                                     .call(atNow(store -> now -> store.keepAlive(lease.key(), lease.id(), now))))
@@ -309,39 +309,39 @@ final class SimulatedStore {
             wire.shutdown();
         }
 
-        /** The call as it was made: played again, it sees the time it saw first. */
+        /** Binds a call to the current time, so that a replay uses the same time. */
         private <R> Function<TopicStore, R> atNow(Function<TopicStore, Function<Long, R>> call) {
             long now = now();
             return store -> call.apply(store).apply(now);
         }
 
-        private <R> CompletionStage<R> ask(Supplier<R> question) {
+        private <R> CompletionStage<R> send(Supplier<R> request) {
             if (closed) {
                 return CompletableFuture.failedFuture(new ServiceClosedException("closed"));
             }
             if (cut) {
                 return CompletableFuture.failedFuture(new BackendUnavailableException("no connection"));
             }
-            CompletableFuture<R> answer = new CompletableFuture<>();
+            CompletableFuture<R> response = new CompletableFuture<>();
             try {
-                wire.execute(() -> carry(question, answer));
+                wire.execute(() -> transport(request, response));
             } catch (RejectedExecutionException e) {
-                answer.completeExceptionally(new ServiceClosedException("closed", e));
+                response.completeExceptionally(new ServiceClosedException("closed", e));
             }
-            return answer;
+            return response;
         }
 
-        private <R> void carry(Supplier<R> question, CompletableFuture<R> answer) {
+        private <R> void transport(Supplier<R> request, CompletableFuture<R> response) {
             R reply;
             try {
                 synchronized (SimulatedStore.this) {
-                    reply = question.get();
+                    reply = request.get();
                 }
             } catch (RuntimeException e) {
-                answer.completeExceptionally(e);
+                response.completeExceptionally(e);
                 return;
             }
-            answer.complete(reply);
+            response.complete(reply);
         }
     }
 }

@@ -11,8 +11,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Topic store and follower as a remote backend would use them: the suite's cases of broken connections and lost history
- * are played here without a server.
+ * Tests {@link TopicStore} and {@link Follower} as parts of a remote backend. The cases for broken connections and lost
+ * history run without a server.
  */
 class SimulatedStoreConformanceTest extends SyncBackendConformance {
 

@@ -15,19 +15,19 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a topic store has to do, said in the plainest way: a sorted map, no log, no memory, no sweeps. It copies itself
- * before each commit and knows nothing of revisions and links; those it is told.
+ * A minimal model of a topic store: a sorted map without log, request ids or sweeps. It evaluates each commit on a
+ * copy, and it takes versions from the store under test.
  */
 final class TopicStoreModel {
 
     /**
-     * An entry. A due one is not there, whether or not the store has noticed.
+     * An entry. A due entry counts as absent, even before the store expires it.
      *
-     * @param version as the store gave it
+     * @param version the version that the store assigned
      */
-    record Cell(String text, Version version, LeaseRule.@Nullable Set lease, long deadline) {}
+    record ModelEntry(String text, Version version, LeaseRule.@Nullable Set lease, long deadline) {}
 
-    private final TreeMap<String, Cell> cells = new TreeMap<>();
+    private final TreeMap<String, ModelEntry> cells = new TreeMap<>();
     private final Map<String, Version> fences = new HashMap<>();
     private long now;
 
@@ -40,23 +40,23 @@ final class TopicStoreModel {
     }
 
     @Nullable
-    Cell alive(String key) {
-        Cell cell = cells.get(key);
+    ModelEntry alive(String key) {
+        ModelEntry cell = cells.get(key);
         return cell == null || isDue(cell) ? null : cell;
     }
 
-    /** The entry, due or not. */
+    /** Returns the entry, even if it is due. */
     @Nullable
-    Cell any(String key) {
+    ModelEntry any(String key) {
         return cells.get(key);
     }
 
-    boolean isDue(Cell cell) {
+    boolean isDue(ModelEntry cell) {
         return cell.deadline() <= now;
     }
 
-    Map<String, Cell> allAlive() {
-        TreeMap<String, Cell> alive = new TreeMap<>(cells);
+    Map<String, ModelEntry> allAlive() {
+        TreeMap<String, ModelEntry> alive = new TreeMap<>(cells);
         alive.values().removeIf(this::isDue);
         return alive;
     }
@@ -66,7 +66,7 @@ final class TopicStoreModel {
     }
 
     boolean keepAlive(String key, String id) {
-        Cell cell = alive(key);
+        ModelEntry cell = alive(key);
         if (cell == null || cell.lease() == null || !cell.lease().id().equals(id)) {
             return false;
         }
@@ -79,7 +79,7 @@ final class TopicStoreModel {
         for (Check check : checks) {
             boolean holds;
             if (check instanceof Check.VersionIs is) {
-                Cell cell = alive(is.key());
+                ModelEntry cell = alive(is.key());
                 holds = is.version().equals(cell == null ? Version.ABSENT : cell.version());
             } else if (check instanceof Check.Exists exists) {
                 holds = alive(exists.key()) != null;
@@ -103,9 +103,9 @@ final class TopicStoreModel {
         }
     }
 
-    /** What each mutation will write, by key; null stands for a removal. Null as a whole if the commit is rejected. */
+    /** Returns the effect of each mutation, or {@code null} if the store must reject the commit. */
     @Nullable
-    List<Effect> foretell(List<Mutation> mutations) {
+    List<Effect> predict(List<Mutation> mutations) {
         Map<String, @Nullable String> texts = new HashMap<>();
         allAlive().forEach((key, cell) -> texts.put(key, cell.text()));
         List<Effect> effects = new ArrayList<>();
@@ -131,18 +131,18 @@ final class TopicStoreModel {
         return effects;
     }
 
-    /** What a mutation does; the key of a sequential one is its prefix. */
+    /** The effect of a mutation. A null text is a removal. The key of a sequential put is its prefix. */
     record Effect(String key, @Nullable String text, boolean hasEffect) {}
 
-    /** Writes what a mutation wrote. */
+    /** Applies the write of a mutation. */
     void write(String key, String text, Version version, LeaseRule rule) {
-        Cell before = alive(key);
+        ModelEntry before = alive(key);
         if (rule instanceof LeaseRule.Set set) {
             cells.put(key, leased(text, version, set));
         } else if (rule instanceof LeaseRule.Keep && before != null) {
-            cells.put(key, new Cell(text, version, before.lease(), before.deadline()));
+            cells.put(key, new ModelEntry(text, version, before.lease(), before.deadline()));
         } else {
-            cells.put(key, new Cell(text, version, null, Long.MAX_VALUE));
+            cells.put(key, new ModelEntry(text, version, null, Long.MAX_VALUE));
         }
     }
 
@@ -150,8 +150,8 @@ final class TopicStoreModel {
         cells.remove(key);
     }
 
-    private Cell leased(String text, Version version, LeaseRule.Set lease) {
-        return new Cell(text, version, lease, now + lease.ttlMillis());
+    private ModelEntry leased(String text, Version version, LeaseRule.Set lease) {
+        return new ModelEntry(text, version, lease, now + lease.ttlMillis());
     }
 
     private static @Nullable String sum(@Nullable String text, long delta) {

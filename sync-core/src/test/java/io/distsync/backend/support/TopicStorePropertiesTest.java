@@ -21,8 +21,8 @@ import io.distsync.backend.RequestId;
 import io.distsync.backend.Selection;
 import io.distsync.backend.TopicOptions;
 import io.distsync.backend.TopicOptions.Retention;
-import io.distsync.backend.support.TopicStoreModel.Cell;
 import io.distsync.backend.support.TopicStoreModel.Effect;
+import io.distsync.backend.support.TopicStoreModel.ModelEntry;
 import io.distsync.error.RejectedException;
 import io.distsync.testsupport.random.RandomTrials;
 import io.distsync.testsupport.random.RandomValues;
@@ -40,17 +40,20 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
-/** Random sequences of calls on topic stores. */
+/**
+ * Compares {@link TopicStore} with a model under random call sequences. The class exceeds 400 lines because the
+ * generator and the checker share the command types.
+ */
 @DisplayName("Topic store under random calls")
 class TopicStorePropertiesTest {
 
     private static final List<String> KEYS = List.of("a", "b", "c", "d");
 
     @Test
-    @DisplayName("does what the model does, and its log replays to its state")
+    @DisplayName("agrees with the model, and its log replays to its state")
     void storeAgreesWithTheModel() {
         RandomTrials.run(1_000, random -> {
-            Checked store = new Checked();
+            CheckedStore store = new CheckedStore();
             commands(random).forEach(store::run);
             store.finish();
         });
@@ -60,8 +63,8 @@ class TopicStorePropertiesTest {
     @DisplayName("is deterministic: the same calls give the same results, changes and links")
     void sameCallsGiveTheSameResults() {
         RandomTrials.run(500, random -> {
-            Checked one = new Checked();
-            Checked other = new Checked();
+            CheckedStore one = new CheckedStore();
+            CheckedStore other = new CheckedStore();
             for (Command command : commands(random)) {
                 assertThat(one.run(command)).isEqualTo(other.run(command));
                 assertThat(one.store.head()).isEqualTo(other.store.head());
@@ -74,7 +77,7 @@ class TopicStorePropertiesTest {
     }
 
     @Test
-    @DisplayName("trims whole commits, keeps what it must, and remembers as far as its log reaches")
+    @DisplayName("trims whole commits, honours the retention, and recognises retries within its log")
     void trimmingKeepsWholeCommits() {
         RandomTrials.run(
                 100, random -> checkTrimming(random.list(0, 60, () -> random.between(1, Limits.MAX_MUTATIONS))));
@@ -126,7 +129,7 @@ class TopicStorePropertiesTest {
     @DisplayName("pages of its log, of any size, add up to the log, and each ends with a commit")
     void pagesAddUpToTheLog() {
         RandomTrials.run(500, random -> {
-            Checked checked = new Checked();
+            CheckedStore checked = new CheckedStore();
             commands(random).forEach(checked::run);
             int limit = random.between(1, 20);
             List<Change> paged = new ArrayList<>();
@@ -148,7 +151,7 @@ class TopicStorePropertiesTest {
 
     // --- commands ---------------------------------------------------------------------------------------------------
 
-    /** One call. Versions and earlier commits are named by number, because they arise only as the calls are made. */
+    /** One call. It refers to versions and earlier commits by index, because they do not exist before the run. */
     sealed interface Command {}
 
     record DoCommit(List<CheckPlan> checks, List<Mutation> mutations) implements Command {}
@@ -167,7 +170,7 @@ class TopicStorePropertiesTest {
 
     record Advance(int millis) implements Command {}
 
-    /** A check that is still to be made of what the store has given out. */
+    /** The kind of a planned check, whose version is resolved during the run. */
     enum CheckKind {
         CURRENT,
         STALE,
@@ -248,8 +251,8 @@ class TopicStorePropertiesTest {
     /** A commit that took effect. */
     private record Remembered(Commit commit, Committed outcome) {}
 
-    /** A store, beside it the model, and the replay of its feed; compares the three after each call. */
-    private static final class Checked {
+    /** Compares a store, the model and a replay of the feed after each call. */
+    private static final class CheckedStore {
 
         private final List<List<Change>> fed = new ArrayList<>();
         private final TopicStore store = new TopicStore("topic", 7, Version.ABSENT, fed::add);
@@ -265,7 +268,7 @@ class TopicStorePropertiesTest {
             return fed.stream().flatMap(List::stream).toList();
         }
 
-        /** Makes the call, compares, and returns what was answered. */
+        /** Runs and verifies a command, and returns its result. */
         Object run(Command command) {
             if (command instanceof Advance advance) {
                 model.advance(advance.millis());
@@ -310,7 +313,7 @@ class TopicStorePropertiesTest {
         }
 
         private Check check(CheckPlan plan) {
-            Cell cell = model.any(plan.key());
+            ModelEntry cell = model.any(plan.key());
             Version current = cell == null ? Version.ABSENT : cell.version();
             return switch (plan.kind()) {
                 case CURRENT -> Check.versionIs(plan.key(), current);
@@ -334,7 +337,7 @@ class TopicStorePropertiesTest {
                 return sendAgain(commit, known);
             }
             List<Check> failing = model.failing(commit.checks());
-            List<Effect> effects = model.foretell(commit.mutations());
+            List<Effect> effects = model.predict(commit.mutations());
             CommitResult result;
             try {
                 result = store.commit(commit, model.now());
@@ -357,7 +360,7 @@ class TopicStorePropertiesTest {
             return result;
         }
 
-        /** The first outcome for the same content, a rejection for another; no change in either case. */
+        /** Expects the original outcome for the same content and a rejection otherwise. Neither causes a change. */
         private Object sendAgain(Commit commit, Remembered known) {
             Version head = store.head();
             Object answer;
@@ -384,7 +387,7 @@ class TopicStorePropertiesTest {
             if (isEffective) {
                 assertThat(fed.remove(fed.size() - 1)).isEqualTo(made);
             }
-            takeExpiries(); // what was due goes before what is written
+            takeExpiries(); // expiries precede the changes of the commit
             if (isEffective) {
                 fed.add(made);
                 remembered.put(commit.request(), new Remembered(commit, committed));
@@ -414,7 +417,7 @@ class TopicStorePropertiesTest {
                     ? effect.key() + String.format("%019d", change.version().revision())
                     : effect.key();
             assertThat(change.key()).isEqualTo(key);
-            Cell before = model.alive(key);
+            ModelEntry before = model.alive(key);
             assertThat(change.previous()).isEqualTo(before == null ? Version.ABSENT : before.version());
             if (effect.text() == null) {
                 assertThat(change.cause()).isEqualTo(Cause.DELETE);
@@ -437,13 +440,13 @@ class TopicStorePropertiesTest {
             return mutation instanceof Mutation.PutSequential put ? put.lease() : null;
         }
 
-        /** Takes what was fed and nobody asked for: expiries, of entries that are due; returns how many. */
+        /** Consumes expiries from the feed, asserts that their entries were due, and returns their number. */
         private int takeExpiries() {
             int expired = 0;
             while (seen < fed.size()) {
                 List<Change> commit = fed.get(seen);
                 Change change = commit.get(0);
-                Cell cell = Objects.requireNonNull(model.any(change.key()));
+                ModelEntry cell = Objects.requireNonNull(model.any(change.key()));
                 assertThat(commit).hasSize(1);
                 assertThat(change.cause()).isEqualTo(Cause.EXPIRED);
                 assertThat(change.request()).isEqualTo(RequestId.NONE);
@@ -456,7 +459,7 @@ class TopicStorePropertiesTest {
             return expired;
         }
 
-        /** Continues the chain and the replay. */
+        /** Verifies that the commit continues the chain, and replays it. */
         private void take(List<Change> commit) {
             for (Change change : commit) {
                 assertThat(change.version().revision()).isEqualTo(at.revision() + 1);
@@ -478,7 +481,7 @@ class TopicStorePropertiesTest {
                 keys.keys().stream().filter(key -> model.alive(key) != null).forEach(expected::add);
             } else {
                 Selection.Range range = (Selection.Range) selection;
-                TreeMap<String, Cell> alive = new TreeMap<>(model.allAlive());
+                TreeMap<String, ModelEntry> alive = new TreeMap<>(model.allAlive());
                 boolean ascending = range.order() == Selection.Order.ASCENDING;
                 String after = range.after();
                 for (String key : ascending ? alive.keySet() : alive.descendingKeySet()) {
@@ -497,14 +500,14 @@ class TopicStorePropertiesTest {
         }
 
         private void compareEntry(Entry entry) {
-            Cell cell = Objects.requireNonNull(model.alive(entry.key()));
+            ModelEntry cell = Objects.requireNonNull(model.alive(entry.key()));
             assertThat(TopicStoreModel.text(entry.payload())).isEqualTo(cell.text());
             assertThat(entry.version()).isEqualTo(cell.version());
             assertThat(entry.leaseId())
                     .isEqualTo(cell.lease() == null ? null : cell.lease().id());
         }
 
-        /** Lets everything due expire; then store, model, replay and log must be the same. */
+        /** Expires all due entries and asserts that store, model, replay and log agree. */
         void finish() {
             while (store.sweep(model.now(), TopicStore.MAX_SWEEP) > 0) {
                 takeExpiries();
