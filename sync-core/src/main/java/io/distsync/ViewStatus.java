@@ -13,7 +13,7 @@ final class ViewStatus {
     /* Threads. Any thread may call get() and currentAsOf(). The monitor of the replica guards the rest. */
 
     private final ServiceContext context;
-    private final List<CompletableFuture<Void>> awaitingCurrent = new ArrayList<>(0);
+    private List<CompletableFuture<Void>> awaitingCurrent = List.of();
     private volatile FeedStatus status;
     private volatile @Nullable Instant currentAsOf;
 
@@ -38,6 +38,9 @@ final class ViewStatus {
             return CompletableFuture.completedFuture(null);
         }
         CompletableFuture<Void> future = new CompletableFuture<>();
+        if (awaitingCurrent.isEmpty()) {
+            awaitingCurrent = new ArrayList<>(1);
+        }
         awaitingCurrent.add(future);
         return future;
     }
@@ -51,8 +54,8 @@ final class ViewStatus {
         if (state == FeedState.CURRENT) {
             status = new FeedStatus.Current();
             currentAsOf = null;
-            List<CompletableFuture<Void>> due = List.copyOf(awaitingCurrent);
-            awaitingCurrent.clear();
+            List<CompletableFuture<Void>> due = awaitingCurrent;
+            awaitingCurrent = List.of();
             due.forEach(future -> context.dispatcher().execute(() -> future.complete(null)));
             return true;
         }

@@ -4,8 +4,10 @@ import io.distsync.backend.Change;
 import io.distsync.backend.Payload;
 import io.distsync.version.Version;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Iterator;
 import java.util.List;
+import java.util.NavigableMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
@@ -15,7 +17,9 @@ final class ReorderBuffer {
     /** The approximate size of a change without its payload. */
     private static final long OVERHEAD_BYTES = 256;
 
-    private final TreeMap<Version, Buffered> changes = new TreeMap<>();
+    /** Allocated on demand, because most subscriptions never buffer a change. */
+    private NavigableMap<Version, Buffered> changes = Collections.emptyNavigableMap();
+
     private final long budgetBytes;
     private long usedBytes;
 
@@ -32,6 +36,9 @@ final class ReorderBuffer {
      * @return false if the budget was exceeded, in which case the buffer is cleared
      */
     boolean add(Change change, long logReadsBefore) {
+        if (changes.isEmpty()) {
+            changes = new TreeMap<>();
+        }
         Buffered replaced = changes.put(change.version(), new Buffered(change, logReadsBefore));
         usedBytes += size(change) - (replaced == null ? 0 : size(replaced.change));
         if (usedBytes <= budgetBytes) {
@@ -46,7 +53,7 @@ final class ReorderBuffer {
     }
 
     void clear() {
-        changes.clear();
+        changes = Collections.emptyNavigableMap();
         usedBytes = 0;
     }
 
