@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  * A lease that a {@link LeaseKeeper} renews until it is lost or released. Its validity counts from the time before the
  * last successful renewal was sent, on the monotonic clock of this process. An invalid lease never becomes valid again.
  */
-public final class KeptLease {
+final class KeptLease {
 
     /*
      * Threads. The keeper's monitor guards all mutable fields. "confirmedNanos" and "state" are also volatile, so a
@@ -61,7 +61,7 @@ public final class KeptLease {
     }
 
     /** Returns whether this process still holds the lease. Reads only the clock. */
-    public boolean isValid() {
+    boolean isValid() {
         if (state != State.ACTIVE) {
             return false;
         }
@@ -72,7 +72,7 @@ public final class KeptLease {
     }
 
     /** Returns how long the lease stays valid without a renewal, or zero if it is not valid. */
-    public Duration remaining() {
+    Duration remaining() {
         return isValid()
                 ? Duration.ofNanos(Math.max(0, schedule.expiresAt(confirmedNanos) - keeper.now()))
                 : Duration.ZERO;
@@ -83,12 +83,12 @@ public final class KeptLease {
      *
      * @return whether the lease was valid
      */
-    public boolean letGo() {
-        return isValid() && keeper.letGo(this);
+    boolean release() {
+        return isValid() && keeper.release(this);
     }
 
     /** Stops the renewals and calls the loss callback. Returns false if the lease had already ended. */
-    public boolean lose(LossReason cause) {
+    boolean lose(LossReason cause) {
         return keeper.lose(this, cause);
     }
 

@@ -84,7 +84,7 @@ public final class LeaseKeeper implements AutoCloseable {
      * @param sentNanos the value of {@link TimeSource#nanos()} before the commit that created the lease was sent
      * @param onLost runs at most once, on the thread that detects the loss, and must not block
      */
-    public KeptLease keep(SyncMap<?> map, Lease lease, Duration ttl, long sentNanos, Consumer<LossReason> onLost) {
+    KeptLease keep(SyncMap<?> map, Lease lease, Duration ttl, long sentNanos, Consumer<LossReason> onLost) {
         RenewalSchedule schedule =
                 new RenewalSchedule(Duration.ofMillis(Limits.checkLease(ttl)).toNanos());
         synchronized (this) {
@@ -135,7 +135,7 @@ public final class LeaseKeeper implements AutoCloseable {
         return true;
     }
 
-    synchronized boolean letGo(KeptLease kept) {
+    synchronized boolean release(KeptLease kept) {
         if (!kept.isActive()) {
             return false;
         }
@@ -260,7 +260,7 @@ public final class LeaseKeeper implements AutoCloseable {
     }
 
     /** Implements {@link LeasedEntry#renewNow}. */
-    public CompletableFuture<Boolean> renew(KeptLease kept, @Nullable Executor executor) {
+    CompletableFuture<Boolean> renew(KeptLease kept, @Nullable Executor executor) {
         long sentNanos = now();
         return InternalMapCalls.keepAliveAsync(kept.map(), List.of(kept.lease()), executor)
                 .thenApply(gone -> {

@@ -197,7 +197,7 @@ public final class LeasedEntry<V> {
     }
 
     private static boolean stopRenewing(@Nullable KeptLease lease) {
-        return lease != null && lease.letGo();
+        return lease != null && lease.release();
     }
 
     /** One mutation of an entry. The committer reports its result with either {@link #applied} or {@link #failed}. */

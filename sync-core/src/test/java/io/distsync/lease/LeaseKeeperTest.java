@@ -98,7 +98,7 @@ class LeaseKeeperTest {
         assertThat(kept.isValid()).isFalse();
         assertThat(kept.remaining()).isZero();
         assertThat(lost).containsExactly(LossReason.EXPIRED);
-        assertThat(kept.letGo()).isFalse();
+        assertThat(kept.release()).isFalse();
         assertThat(kept.lose(LossReason.MAXIMUM_HOLD)).isFalse();
         assertThat(lost).hasSize(1);
     }
@@ -141,8 +141,8 @@ class LeaseKeeperTest {
     @Test
     void leaseThatWasLetGoIsNotRenewed() {
         KeptLease kept = granted(1);
-        assertThat(kept.letGo()).isTrue();
-        assertThat(kept.letGo()).isFalse();
+        assertThat(kept.release()).isTrue();
+        assertThat(kept.release()).isFalse();
         assertThat(kept.isValid()).isFalse();
         time.advance(TTL.multipliedBy(3));
         assertThat(renewals.calls).isEmpty();
