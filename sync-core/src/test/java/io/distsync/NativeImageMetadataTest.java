@@ -25,12 +25,12 @@ import org.junit.jupiter.api.Test;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
-/** What the builder of a native image is told, against what the code needs. */
+/** Checks that the native-image metadata covers the reflection and the resources that the code uses. */
 class NativeImageMetadataTest {
 
     private static final String METADATA = "META-INF/native-image/io.distsync/sync-core/reachability-metadata.json";
 
-    /** Calls that end in a native image which was not told what they are for. */
+    /** Matches calls that fail in a native image without metadata. */
     private static final Pattern REFLECTIVE = Pattern.compile(
             "java\\.lang\\.Class\\.(forName|newInstance|getEnumConstants|get\\w*(Resource|Field|Method|Constructor|Class|Classes|RecordComponent)\\w*)"
                     + "|java\\.lang\\.(ClassLoader|Module|foreign\\..*)\\..*"
@@ -46,11 +46,11 @@ class NativeImageMetadataTest {
             .withImportOptions(List.of(new ImportOption.DoNotIncludeTests(), new WithoutTestSupport()))
             .importPackages("io.distsync");
 
-    private static final JsonNode TOLD = metadata();
+    private static final JsonNode REGISTERED = metadata();
 
-    /** Handles of fields that are named by constants are found by the builder itself. */
+    /** The image builder detects VarHandles with constant field names, so they need no metadata. */
     @Test
-    void reflectionIsUsedWhereItIsKnownToBe() {
+    void reflectionIsUsedOnlyInKnownPlaces() {
         assertThat(CODE.stream()
                         .flatMap(type -> type.getAccessesFromSelf().stream())
                         .filter(access -> REFLECTIVE.matcher(target(access)).matches())
@@ -58,7 +58,7 @@ class NativeImageMetadataTest {
                                 || !access.getOrigin().getName().equals("<clinit>"))
                         .map(access -> access.getOriginOwner().getFullName() + " " + target(access)))
                 .containsOnly(
-                        // The types of states; those of applications are known to them only.
+                        // State types, which each application must register itself.
                         "io.distsync.Topic java.lang.Class.getDeclaredConstructor",
                         "io.distsync.Topic java.lang.reflect.Constructor.newInstance",
                         "io.distsync.codec.JsonForm tools.jackson.databind.json.JsonMapper.readerFor",
@@ -66,7 +66,7 @@ class NativeImageMetadataTest {
                         "io.distsync.codec.JsonForm tools.jackson.databind.json.JsonMapper.writeValueAsBytes",
                         "io.distsync.codec.JsonForm tools.jackson.databind.ObjectReader.readValue",
                         "io.distsync.codec.JsonForm tools.jackson.databind.ObjectWriter.writeValue",
-                        // Fields and setters that an image does not know are taken to be none.
+                        // Unregistered fields and setters are treated as absent.
                         "io.distsync.Setters java.lang.Class.getMethods",
                         "io.distsync.codec.WrittenTypes java.lang.Class.getDeclaredFields",
                         "io.distsync.codec.WrittenTypes java.lang.reflect.Field.getModifiers",
@@ -77,7 +77,8 @@ class NativeImageMetadataTest {
     @Test
     void everyResourceIsIncluded() throws Exception {
         Path root = Path.of("src", "main", "resources");
-        List<String> globs = TOLD.at("/resources")
+        List<String> globs = REGISTERED
+                .at("/resources")
                 .valueStream()
                 .map(it -> it.at("/glob").asString())
                 .toList();
@@ -95,44 +96,49 @@ class NativeImageMetadataTest {
         }
     }
 
-    /** What the topics of the library itself hold, and what that is made of. */
+    /** Covers the value types of the library's own topics, including their record components. */
     @Test
     void typesThatBecomeJsonAreRegistered() throws Exception {
         Set<Class<?>> written = new LinkedHashSet<>();
-        for (JavaCodeUnit maker : makersOfTopics()) {
-            List<JavaClass> types = maker.getReferencedClassObjects().stream()
+        for (JavaCodeUnit factory : topicFactories()) {
+            List<JavaClass> types = factory.getReferencedClassObjects().stream()
                     .map(ReferencedClassObject::getRawType)
                     .toList();
-            assertThat(types).as("type of the topic in " + maker.getFullName()).isNotEmpty();
+            assertThat(types)
+                    .as("type of the topic in " + factory.getFullName())
+                    .isNotEmpty();
             for (JavaClass type : types) {
                 addWithParts(written, type.reflect());
             }
         }
 
-        assertThat(TOLD.at("/reflection").valueStream().map(it -> it.at("/type").asString()))
+        assertThat(REGISTERED
+                        .at("/reflection")
+                        .valueStream()
+                        .map(it -> it.at("/type").asString()))
                 .containsExactlyInAnyOrderElementsOf(
                         written.stream().map(Class::getName).toList());
-        assertThat(TOLD.at("/reflection").valueStream()).allSatisfy(told -> {
-            assertThat(told.at("/allDeclaredFields").asBoolean()).isTrue();
-            assertThat(told.at("/allDeclaredMethods").asBoolean()).isTrue();
-            assertThat(told.at("/allDeclaredConstructors").asBoolean())
-                    .isEqualTo(Class.forName(told.at("/type").asString()).isRecord());
+        assertThat(REGISTERED.at("/reflection").valueStream()).allSatisfy(entry -> {
+            assertThat(entry.at("/allDeclaredFields").asBoolean()).isTrue();
+            assertThat(entry.at("/allDeclaredMethods").asBoolean()).isTrue();
+            assertThat(entry.at("/allDeclaredConstructors").asBoolean())
+                    .isEqualTo(Class.forName(entry.at("/type").asString()).isRecord());
         });
     }
 
     @Test
-    void conditionsNameClassesThatAreThere() {
+    void conditionsNameExistingClasses() {
         assertThat(Stream.concat(
-                        TOLD.at("/reflection").valueStream(),
-                        TOLD.at("/resources").valueStream()))
-                .allSatisfy(told -> assertThat(
-                                CODE.contain(told.at("/condition/typeReached").asString()))
-                        .as(told.toString())
+                        REGISTERED.at("/reflection").valueStream(),
+                        REGISTERED.at("/resources").valueStream()))
+                .allSatisfy(entry -> assertThat(
+                                CODE.contain(entry.at("/condition/typeReached").asString()))
+                        .as(entry.toString())
                         .isTrue());
     }
 
-    private static List<JavaCodeUnit> makersOfTopics() {
-        List<JavaCodeUnit> makers = CODE.stream()
+    private static List<JavaCodeUnit> topicFactories() {
+        List<JavaCodeUnit> factories = CODE.stream()
                 .flatMap(type -> type.getMethodCallsFromSelf().stream())
                 .filter(call -> call.getTargetOwner().isEquivalentTo(Topic.class))
                 .filter(call -> call.getName().equals("ofGeneric")
@@ -141,8 +147,8 @@ class NativeImageMetadataTest {
                 .map(JavaAccess::getOrigin)
                 .distinct()
                 .toList();
-        assertThat(makers).isNotEmpty();
-        return makers;
+        assertThat(factories).isNotEmpty();
+        return factories;
     }
 
     private static void addWithParts(Set<Class<?>> types, Class<?> type) {

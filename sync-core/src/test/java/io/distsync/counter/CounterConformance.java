@@ -24,7 +24,7 @@ import java.util.stream.LongStream;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
-/** What {@link SyncCounters} promises, on every backend. */
+/** Verifies the guarantees of {@link SyncCounters} on a backend. */
 public abstract class CounterConformance extends RecipeConformance {
 
     private static final Duration LEASE = Duration.ofSeconds(6);
@@ -58,7 +58,7 @@ public abstract class CounterConformance extends RecipeConformance {
             return counters.leased("jobs");
         }
 
-        /** The shares of all nodes in the store. */
+        /** Returns the stored shares of all nodes. */
         List<Long> stored() {
             return service()
                     .map(Topic.of(prefix + "leased:jobs", Long.class))
@@ -78,7 +78,7 @@ public abstract class CounterConformance extends RecipeConformance {
     // --- counters ---------------------------------------------------------------------------------------------------
 
     @Test
-    @DisplayName("C1: threads of two nodes that count get each number once")
+    @DisplayName("C1: concurrent increments on two nodes return each number once")
     void sums() throws Exception {
         Node[] both = {new Node(nodes), new Node(nodes)};
         List<Future<List<Long>>> all = new ArrayList<>();
@@ -106,7 +106,7 @@ public abstract class CounterConformance extends RecipeConformance {
     }
 
     @Test
-    @DisplayName("C1: a counter begins at 0, takes any step, and knows its sum")
+    @DisplayName("C1: a counter starts at 0, accepts any delta and returns the new value")
     void steps() {
         SyncCounter counter = new Node(nodes).counter();
         assertThat(counter.get()).isZero();
@@ -118,7 +118,7 @@ public abstract class CounterConformance extends RecipeConformance {
     }
 
     @Test
-    @DisplayName("C2: a sum out of range is refused and changes nothing")
+    @DisplayName("C2: an addition that exceeds the range is rejected and changes nothing")
     void range() {
         SyncCounter counter = new Node(nodes).counter();
         assertThat(counter.add(LARGEST)).isEqualTo(LARGEST);
@@ -130,7 +130,7 @@ public abstract class CounterConformance extends RecipeConformance {
     // --- leased counters --------------------------------------------------------------------------------------------
 
     @Test
-    @DisplayName("C8: any text is a name, and two names never share a counter, leased or not")
+    @DisplayName("C8: any non-empty string is a valid name, and two names never share a plain or leased counter")
     void names() {
         SyncCounters a = new Node(nodes).counters;
         SyncCounters b = new Node(nodes).counters;
@@ -156,7 +156,7 @@ public abstract class CounterConformance extends RecipeConformance {
     }
 
     @Test
-    @DisplayName("C3: what all nodes have added is summed by key, the own share at once")
+    @DisplayName("C3: the shares of all nodes are summed by key, and the local share counts immediately")
     void totals() {
         LeasedCounter a = new Node(nodes).leased();
         LeasedCounter b = new Node(nodes).leased();
@@ -174,7 +174,7 @@ public abstract class CounterConformance extends RecipeConformance {
     }
 
     @Test
-    @DisplayName("C4: many changes are few writes, and a share of 0 leaves nothing in the store")
+    @DisplayName("C4: changes are coalesced into few writes, and a share of 0 leaves no entry")
     void coalesced() {
         Node a = new Node(nodes);
         LeasedCounter b = new Node(nodes).leased();
@@ -197,7 +197,7 @@ public abstract class CounterConformance extends RecipeConformance {
     }
 
     @Test
-    @DisplayName("C5: a node that is not heard of counts until its lease is over, and again when it is back")
+    @DisplayName("C5: the share of a paused node counts until its lease expires, and again after the node resumes")
     void pausedNode() {
         nodes.require(Capability.STORE_TIME);
         Node a = new Node(nodes);
@@ -209,7 +209,10 @@ public abstract class CounterConformance extends RecipeConformance {
         Set<Long> seen = new HashSet<>();
         eventually().until(() -> {
             long now = b.total("x");
-            if (now == 8 && !seen.contains(1L)) { // again, because a share that was lost returns within milliseconds
+            if (now == 8
+                    && !seen.contains(
+                            1L)) { // The poll can miss the expiry, because the node rewrites a lost share within
+                                   // milliseconds.
                 nodes.advance(LEASE);
                 a.wakeAfter(LEASE);
             }
@@ -222,7 +225,7 @@ public abstract class CounterConformance extends RecipeConformance {
     }
 
     @Test
-    @DisplayName("C6: a node that is closed takes back its share at once")
+    @DisplayName("C6: closing removes the node's share immediately")
     void closing() {
         Node a = new Node(nodes);
         Node b = new Node(nodes);
@@ -239,7 +242,7 @@ public abstract class CounterConformance extends RecipeConformance {
     }
 
     @Test
-    @DisplayName("C6: a node that is closed by an interrupted thread takes back its share, and the flag stays set")
+    @DisplayName("C6: closing on an interrupted thread removes the share and keeps the interrupt flag")
     void closingWhileInterrupted() {
         Node a = new Node(nodes);
         Node b = new Node(nodes);
@@ -252,8 +255,8 @@ public abstract class CounterConformance extends RecipeConformance {
     }
 
     @Test
-    @DisplayName("C7: a store that is away: what was known stays, and what was added meanwhile is told when it is back")
-    void storeIsAway() {
+    @DisplayName("C7: during an outage the known totals remain, and additions are written afterwards")
+    void outage() {
         nodes.require(Capability.CONNECTION);
         Node a = new Node(nodes);
         LeasedCounter b = new Node(nodes).leased();
@@ -270,8 +273,8 @@ public abstract class CounterConformance extends RecipeConformance {
     }
 
     @Test
-    @DisplayName("C7: a share that came back to its old number while it could not be written is written all the same")
-    void backToTheOldNumber() {
+    @DisplayName("C7: a share that returns to its old value during an outage is still written")
+    void shareReturnsToItsOldValue() {
         nodes.require(Capability.CONNECTION);
         Duration lease = Duration.ofSeconds(1);
         Node a = new Node(nodes, lease);
@@ -295,7 +298,7 @@ public abstract class CounterConformance extends RecipeConformance {
     }
 
     @Test
-    @DisplayName("C4: more keys than one round takes are all written")
+    @DisplayName("C4: all keys are written even if they exceed one commit")
     void manyKeys() {
         Node a = new Node(nodes);
         LeasedCounter b = new Node(nodes).leased();

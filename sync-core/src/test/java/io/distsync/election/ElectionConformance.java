@@ -26,7 +26,10 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
-/** What {@link SyncElections} promises, on every backend. */
+/**
+ * Verifies the guarantees of {@link SyncElections} on a backend. The suite is one long class so that each backend runs
+ * all cases through a single subclass.
+ */
 public abstract class ElectionConformance extends RecipeConformance {
 
     private static final Duration LEASE = Duration.ofSeconds(6);
@@ -55,19 +58,19 @@ public abstract class ElectionConformance extends RecipeConformance {
         }
     }
 
-    /** A candidate with what it was told. */
-    private record Standing(Candidacy candidacy, RecordingListener told) {
+    /** A candidacy with its recording listener. */
+    private record Participant(Candidacy candidacy, RecordingListener events) {
 
         LeaderTerm term(int number) {
-            return told.term(number);
+            return events.term(number);
         }
 
         RevocationReason reason(int number) {
-            return told.reason(number);
+            return events.reason(number);
         }
 
         List<RevocationReason> reasons() {
-            return told.reasons();
+            return events.reasons();
         }
 
         boolean isLeader() {
@@ -87,53 +90,53 @@ public abstract class ElectionConformance extends RecipeConformance {
         return CandidateOptions.defaults().withLease(LEASE);
     }
 
-    /** Joins, and waits until the store knows. */
-    private Standing join(Node node, CandidateOptions options) {
+    /** Joins the election and waits until the store has the entry. */
+    private Participant join(Node node, CandidateOptions options) {
         return join(node, options, new RecordingListener());
     }
 
-    private Standing join(Node node, CandidateOptions options, RecordingListener listener) {
+    private Participant join(Node node, CandidateOptions options, RecordingListener listener) {
         int before = members(node);
         Candidacy candidacy = node.elections().join("x", options, listener);
         eventually().until(() -> members(node) == before + 1);
-        return new Standing(candidacy, listener);
+        return new Participant(candidacy, listener);
     }
 
-    private static void assertLeads(Standing standing, int number) {
-        LeaderTerm term = standing.term(number);
+    private static void assertLeads(Participant participant, int number) {
+        LeaderTerm term = participant.term(number);
         assertThat(term.isValid()).isTrue();
         assertThat(term.remaining()).isPositive();
-        assertThat(standing.isLeader()).isTrue();
-        assertThat(standing.candidacy().term()).contains(term);
+        assertThat(participant.isLeader()).isTrue();
+        assertThat(participant.candidacy().term()).contains(term);
     }
 
-    private static void assertNeverLed(Standing standing) {
-        assertThat(standing.told().terms()).isEmpty();
-        assertThat(standing.isLeader()).isFalse();
-        assertThat(standing.candidacy().term()).isEmpty();
+    private static void assertNeverLed(Participant participant) {
+        assertThat(participant.events().terms()).isEmpty();
+        assertThat(participant.isLeader()).isFalse();
+        assertThat(participant.candidacy().term()).isEmpty();
     }
 
     // --- terms ------------------------------------------------------------------------------------------------------
 
     @Test
-    @DisplayName("E1: of many candidates one leads, and the others wait")
+    @DisplayName("E1: exactly one of many candidates leads, and the others wait")
     void oneLeads() {
         Node[] both = {new Node(nodes), new Node(nodes)};
-        List<Standing> all = new ArrayList<>();
+        List<Participant> all = new ArrayList<>();
         for (int i = 0; i < 6; i++) {
             RecordingListener listener = new RecordingListener();
-            all.add(new Standing(both[i % 2].elections().join("x", options(), listener), listener));
+            all.add(new Participant(both[i % 2].elections().join("x", options(), listener), listener));
         }
         eventually().until(() -> members(both[0]) == 6 && leaders(all) == 1 && terms(all) > 0);
         assertThat(terms(all)).isEqualTo(1);
     }
 
-    private static int terms(List<Standing> all) {
-        return all.stream().mapToInt(each -> each.told().terms().size()).sum();
+    private static int terms(List<Participant> all) {
+        return all.stream().mapToInt(each -> each.events().terms().size()).sum();
     }
 
-    private static long leaders(List<Standing> all) {
-        return all.stream().filter(Standing::isLeader).count();
+    private static long leaders(List<Participant> all) {
+        return all.stream().filter(Participant::isLeader).count();
     }
 
     @Test
@@ -171,31 +174,31 @@ public abstract class ElectionConformance extends RecipeConformance {
     }
 
     @Test
-    @DisplayName("E2: each term is told once, with a larger token than any before, over deletion and loss")
+    @DisplayName("E2: each term is announced once and has a larger token, even after deletion or loss of the entries")
     void tokenGrows() {
         Node a = new Node(nodes);
         Node b = new Node(nodes);
-        Standing first = join(a, options());
+        Participant first = join(a, options());
         List<FencingToken> tokens = new ArrayList<>();
         tokens.add(first.term(1).token());
         first.resign();
         tokens.add(first.term(2).token());
         clear(b);
         tokens.add(first.term(3).token());
-        Standing second = join(b, options());
+        Participant second = join(b, options());
         first.close();
         tokens.add(second.term(1).token());
         assertThat(tokens).isSorted().doesNotHaveDuplicates();
         assertThat(tokens.stream().map(FencingToken::toString)).isSorted();
         assertThat(first.reasons())
                 .containsExactly(RevocationReason.RESIGNED, RevocationReason.GONE, RevocationReason.CLOSED);
-        assertThat(second.told().terms()).hasSize(1);
+        assertThat(second.events().terms()).hasSize(1);
     }
 
     // --- callbacks --------------------------------------------------------------------------------------------------
 
-    /** Stays in its callbacks until it is let go. */
-    private static final class Slow extends RecordingListener {
+    /** Blocks in its callbacks until the test releases it. */
+    private static final class BlockingListener extends RecordingListener {
 
         private final CountDownLatch endOfElected = new CountDownLatch(1);
         private final CountDownLatch endOfRevoked = new CountDownLatch(1);
@@ -218,20 +221,20 @@ public abstract class ElectionConformance extends RecipeConformance {
     }
 
     @Test
-    @DisplayName("E3: a slow elected learns from its term that it is over, and revoked waits for it")
+    @DisplayName("E3: a term can end while elected is running, and revoked waits for elected to return")
     void slowElected() throws Exception {
         Node a = new Node(nodes);
-        Slow slow = new Slow();
-        Standing standing = join(a, options(), slow);
+        BlockingListener slow = new BlockingListener();
+        Participant participant = join(a, options(), slow);
         LeaderTerm term = slow.begun.get(20, TimeUnit.SECONDS);
         assertThat(term.isValid()).isTrue();
         List<RevocationReason> lost = new CopyOnWriteArrayList<>();
         term.onLost(lost::add);
-        standing.resign();
+        participant.resign();
         eventually().untilAsserted(() -> assertThat(lost).containsExactly(RevocationReason.RESIGNED));
         assertThat(term.isValid()).isFalse();
         assertThat(term.remaining()).isZero();
-        assertThat(standing.isLeader()).isFalse();
+        assertThat(participant.isLeader()).isFalse();
         assertThat(slow.inRevoked.getCount()).isEqualTo(1);
         slow.endOfElected.countDown();
         slow.endOfRevoked.countDown();
@@ -244,18 +247,18 @@ public abstract class ElectionConformance extends RecipeConformance {
     }
 
     @Test
-    @DisplayName("E3: who gives way by choice is followed only when revoked has returned")
+    @DisplayName("E3: after a resignation, the successor is elected only when revoked has returned")
     void slowRevoked() throws Exception {
         Node a = new Node(nodes);
         Node b = new Node(nodes);
-        Slow slow = new Slow();
+        BlockingListener slow = new BlockingListener();
         slow.endOfElected.countDown();
-        Standing first = join(a, options(), slow);
+        Participant first = join(a, options(), slow);
         slow.term(1);
-        Standing second = join(b, options());
+        Participant second = join(b, options());
         first.resign();
         assertThat(slow.inRevoked.await(20, TimeUnit.SECONDS)).isTrue();
-        assertThat(leader(b)).as("the entry of the first").isPresent();
+        assertThat(leader(b)).as("the entry of the resigning leader").isPresent();
         assertNeverLed(second);
         slow.endOfRevoked.countDown();
         assertLeads(second, 1);
@@ -263,16 +266,17 @@ public abstract class ElectionConformance extends RecipeConformance {
     }
 
     @Test
-    @DisplayName("E3: a revoked that does not return keeps this node from leading, and others only for the lease")
+    @DisplayName("E3: a blocked revoked callback keeps its candidate from leading and delays others by at "
+            + "most one lease")
     void revokedThatDoesNotReturn() throws Exception {
         nodes.require(Capability.STORE_TIME);
         Node a = new Node(nodes);
         Node b = new Node(nodes);
-        Slow slow = new Slow();
+        BlockingListener slow = new BlockingListener();
         slow.endOfElected.countDown();
-        Standing first = join(a, options().withPriority(1), slow);
+        Participant first = join(a, options().withPriority(1), slow);
         slow.term(1);
-        Standing second = join(b, options());
+        Participant second = join(b, options());
         first.resign();
         assertThat(slow.inRevoked.await(20, TimeUnit.SECONDS)).isTrue();
         nodes.advance(LEASE);
@@ -284,7 +288,7 @@ public abstract class ElectionConformance extends RecipeConformance {
     }
 
     @Test
-    @DisplayName("E4: an elected that throws ends the term, and another candidate is elected")
+    @DisplayName("E4: an exception from elected ends the term, and another candidate is elected")
     void electedThrows() {
         Node a = new Node(nodes);
         Node b = new Node(nodes);
@@ -292,20 +296,20 @@ public abstract class ElectionConformance extends RecipeConformance {
             @Override
             public void elected(LeaderTerm term) throws Exception {
                 super.elected(term);
-                throw new IllegalStateException("by the listener");
+                throw new IllegalStateException("thrown by the listener");
             }
         };
         Candidacy failing = a.elections().join("x", options().withPriority(1), throwing);
         throwing.term(1);
-        RecordingListener told = new RecordingListener();
-        Standing other = new Standing(b.elections().join("x", options(), told), told);
+        RecordingListener events = new RecordingListener();
+        Participant other = new Participant(b.elections().join("x", options(), events), events);
         assertThat(throwing.reason(1)).isEqualTo(RevocationReason.FAILED);
         assertLeads(other, 1);
         assertThat(failing.isLeader()).isFalse();
     }
 
     @Test
-    @DisplayName("E4: an elected that threw is tried again after the time of a lease")
+    @DisplayName("E4: after an exception from elected, the candidate rejoins one lease later")
     void electedThrowsOnce() {
         Node a = new Node(nodes);
         RecordingListener throwing = new RecordingListener() {
@@ -313,42 +317,43 @@ public abstract class ElectionConformance extends RecipeConformance {
             public void elected(LeaderTerm term) throws Exception {
                 super.elected(term);
                 if (terms().size() == 1) {
-                    throw new Exception("by the listener");
+                    throw new Exception("thrown by the listener");
                 }
             }
         };
-        Standing standing = new Standing(a.elections().join("x", options().withLease(SHORT), throwing), throwing);
+        Participant participant =
+                new Participant(a.elections().join("x", options().withLease(SHORT), throwing), throwing);
         assertThat(throwing.reason(1)).isEqualTo(RevocationReason.FAILED);
-        assertLeads(standing, 2);
+        assertLeads(participant, 2);
     }
 
     @Test
-    @DisplayName("E4: a revoked that throws changes nothing")
+    @DisplayName("E4: an exception from revoked does not affect the election")
     void revokedThrows() {
         Node a = new Node(nodes);
-        Standing standing = join(a, options(), new RecordingListener() {
+        Participant participant = join(a, options(), new RecordingListener() {
             @Override
             public void revoked(LeaderTerm term, RevocationReason reason) throws Exception {
                 super.revoked(term, reason);
-                throw new AssertionError("by the listener");
+                throw new AssertionError("thrown by the listener");
             }
         });
-        standing.term(1);
-        standing.resign();
-        assertLeads(standing, 2);
+        participant.term(1);
+        participant.resign();
+        assertLeads(participant, 2);
     }
 
-    // --- the way out ------------------------------------------------------------------------------------------------
+    // --- resigning and closing --------------------------------------------------------------------------------------
 
     @Test
-    @DisplayName("E5: who resigns becomes the last of its equals")
+    @DisplayName("E5: a leader that resigns queues behind all candidates of its priority")
     void resign() {
         Node a = new Node(nodes);
         Node b = new Node(nodes);
-        Standing first = join(a, options());
+        Participant first = join(a, options());
         first.term(1);
-        Standing second = join(b, options());
-        Standing third = join(a, options());
+        Participant second = join(b, options());
+        Participant third = join(a, options());
         first.resign();
         assertLeads(second, 1);
         assertNeverLed(third);
@@ -361,12 +366,12 @@ public abstract class ElectionConformance extends RecipeConformance {
     }
 
     @Test
-    @DisplayName("E5: with the last candidate the leader goes, and nothing is left in the store")
+    @DisplayName("E5: the last candidate leaves no entry in the store")
     void lastLeaves() {
         Node a = new Node(nodes);
         Node b = new Node(nodes);
-        Standing first = join(a, options());
-        Standing second = join(b, options());
+        Participant first = join(a, options());
+        Participant second = join(b, options());
         first.term(1);
         second.close();
         assertLeads(first, 1);
@@ -379,14 +384,14 @@ public abstract class ElectionConformance extends RecipeConformance {
     }
 
     @Test
-    @DisplayName("E6: closing ends the term and leads to the next one at once; nobody joins any more")
+    @DisplayName("E6: closing ends the term, elects the successor immediately and rejects further joins")
     void closing() {
         Node a = new Node(nodes);
         Node b = new Node(nodes);
-        Standing first = join(a, options());
+        Participant first = join(a, options());
         first.term(1);
-        Standing waiting = join(a, options());
-        Standing second = join(b, options());
+        Participant waiting = join(a, options());
+        Participant second = join(b, options());
         long begin = System.nanoTime();
         a.elections().close();
         assertThat(first.reasons()).containsExactly(RevocationReason.CLOSED);
@@ -421,16 +426,15 @@ public abstract class ElectionConformance extends RecipeConformance {
     // --- leases -----------------------------------------------------------------------------------------------------
 
     @Test
-    @DisplayName(
-            "E7: a leader that was paused beyond its lease knows before it writes, and the store refuses its token")
+    @DisplayName("E7: a leader that was paused beyond its lease sees an invalid term, and the store rejects its token")
     void pausedLeader() {
         nodes.require(Capability.STORE_TIME);
         Node a = new Node(nodes);
         Node b = new Node(nodes);
         Topic<String> guarded = Topic.of("guarded:" + nodes.unique("g"), String.class);
-        Standing first = join(a, options());
+        Participant first = join(a, options());
         LeaderTerm old = first.term(1);
-        Standing second = join(b, options().withLease(LEASE.multipliedBy(2))); // so its place stays
+        Participant second = join(b, options().withLease(LEASE.multipliedBy(2))); // outlasts the pause
         SyncMap<String> byA = a.service().map(guarded);
         SyncMap<String> byB = b.service().map(guarded);
         assertThat(write(byA, old, "a")).isTrue();
@@ -460,18 +464,18 @@ public abstract class ElectionConformance extends RecipeConformance {
     }
 
     @Test
-    @DisplayName("E7: a leader that is isolated stops itself, and joins again when it is not")
+    @DisplayName("E7: an isolated leader ends its own term and rejoins after reconnecting")
     void isolated() {
         nodes.require(Capability.CONNECTION, Capability.STORE_TIME);
         Node a = new Node(nodes);
         Node b = new Node(nodes);
-        Standing first = join(a, options().withLease(SHORT));
+        Participant first = join(a, options().withLease(SHORT));
         LeaderTerm old = first.term(1);
-        Standing second = join(b, options().withLease(SHORT));
+        Participant second = join(b, options().withLease(SHORT));
         a.cut();
         assertThat(first.reason(1)).isEqualTo(RevocationReason.EXPIRED);
         assertThat(old.isValid()).isFalse();
-        assertThat(second.told().terms()).isEmpty();
+        assertThat(second.events().terms()).isEmpty();
         nodes.advance(SHORT);
         assertThat(second.term(1).token()).isGreaterThan(old.token());
         a.heal();
@@ -482,15 +486,15 @@ public abstract class ElectionConformance extends RecipeConformance {
     }
 
     @Test
-    @DisplayName("E8: a term is renewed for as long as it lasts, and so are the places of those who wait")
+    @DisplayName("E8: the leases of the leader and of waiting candidates are renewed")
     void renewal() {
         nodes.require(Capability.STORE_TIME);
         Node a = new Node(nodes);
         Node b = new Node(nodes);
         Duration lease = Duration.ofMillis(1_500);
-        Standing first = join(a, options().withLease(lease));
+        Participant first = join(a, options().withLease(lease));
         LeaderTerm term = first.term(1);
-        Standing second = join(b, options().withLease(lease));
+        Participant second = join(b, options().withLease(lease));
         long head = revision(a);
         for (int i = 0; i < 4; i++) {
             awaitRenewal(term::remaining);
@@ -503,11 +507,11 @@ public abstract class ElectionConformance extends RecipeConformance {
     }
 
     @Test
-    @DisplayName("E8: a store that is away for less than the lease costs nothing")
+    @DisplayName("E8: a term survives an outage that is shorter than the lease")
     void shortOutage() {
         nodes.require(Capability.CONNECTION);
         Node a = new Node(nodes);
-        Standing first = join(a, options().withLease(Duration.ofSeconds(3)));
+        Participant first = join(a, options().withLease(Duration.ofSeconds(3)));
         LeaderTerm term = first.term(1);
         a.cut();
         eventually().until(() -> term.remaining().toMillis() < 1_500);
@@ -518,12 +522,11 @@ public abstract class ElectionConformance extends RecipeConformance {
     }
 
     @Test
-    @DisplayName(
-            "E8: a store that is away for longer than the lease: revoked once, and elected again with another term")
+    @DisplayName("E8: an outage longer than the lease revokes the term once, and a new term follows")
     void longOutage() {
         nodes.require(Capability.CONNECTION);
         Node a = new Node(nodes);
-        Standing first = join(a, options().withLease(SHORT));
+        Participant first = join(a, options().withLease(SHORT));
         LeaderTerm old = first.term(1);
         a.cut();
         assertThat(first.reason(1)).isEqualTo(RevocationReason.EXPIRED);
@@ -534,13 +537,13 @@ public abstract class ElectionConformance extends RecipeConformance {
     }
 
     @Test
-    @DisplayName("E9: what the store has lost is lost, told once, and somebody is elected again")
+    @DisplayName("E9: when the store loses the entries, the term is revoked once and a leader is elected again")
     void lostByTheStore() {
         Node a = new Node(nodes);
         Node b = new Node(nodes);
-        Standing first = join(a, options());
+        Participant first = join(a, options());
         first.term(1);
-        Standing second = join(b, options());
+        Participant second = join(b, options());
         clear(b);
         assertThat(first.reason(1)).isEqualTo(RevocationReason.GONE);
         eventually().until(() -> leaders(List.of(first, second)) == 1 && members(a) == 2);
@@ -548,13 +551,13 @@ public abstract class ElectionConformance extends RecipeConformance {
     }
 
     @Test
-    @DisplayName("E9: a candidate whose place is lost joins again")
-    void placeIsLost() {
+    @DisplayName("E9: a candidate rejoins after losing its queue entry")
+    void queueEntryIsLost() {
         Node a = new Node(nodes);
         Node b = new Node(nodes);
-        Standing first = join(a, options());
+        Participant first = join(a, options());
         first.term(1);
-        Standing second = join(b, options());
+        Participant second = join(b, options());
         String place = stored(a)
                 .read(Selection.first(Succession.QUEUE_PREFIX, 1))
                 .entries()
@@ -569,15 +572,15 @@ public abstract class ElectionConformance extends RecipeConformance {
     // --- priorities and health --------------------------------------------------------------------------------------
 
     @Test
-    @DisplayName("E10: the highest priority is elected, whoever came first")
+    @DisplayName("E10: the highest priority wins regardless of the order of joining")
     void failOver() {
         Node a = new Node(nodes);
         Node b = new Node(nodes);
-        Standing primary = join(a, options().withPriority(10));
+        Participant primary = join(a, options().withPriority(10));
         primary.term(1);
-        Standing low = join(b, options().withPriority(-1));
-        Standing second = join(b, options().withPriority(5));
-        Standing same = join(a, options().withPriority(5));
+        Participant low = join(b, options().withPriority(-1));
+        Participant second = join(b, options().withPriority(5));
+        Participant same = join(a, options().withPriority(5));
         primary.close();
         assertLeads(second, 1);
         second.close();
@@ -587,14 +590,14 @@ public abstract class ElectionConformance extends RecipeConformance {
     }
 
     @Test
-    @DisplayName("E10: who does not ask for it waits, though its priority is higher")
+    @DisplayName("E10: without fail-back, a candidate with a higher priority waits")
     void noFailBack() {
         Node a = new Node(nodes);
         Node b = new Node(nodes);
-        Standing backup = join(a, options());
+        Participant backup = join(a, options());
         backup.term(1);
-        Standing primary = join(b, options().withPriority(1));
-        Standing equal = join(b, options().withFailBack(Duration.ZERO));
+        Participant primary = join(b, options().withPriority(1));
+        Participant equal = join(b, options().withFailBack(Duration.ZERO));
         long head = revision(a);
         Candidacy other = a.elections().join("y", options(), new RecordingListener());
         eventually().until(other::isLeader);
@@ -607,15 +610,15 @@ public abstract class ElectionConformance extends RecipeConformance {
     }
 
     @Test
-    @DisplayName("E10: who asks for it leads again after the delay, once the other has been told")
+    @DisplayName("E10: with fail-back, a candidate takes over after the delay and the revocation of the leader")
     void failBack() {
         Node a = new Node(nodes);
         Node b = new Node(nodes);
-        Standing backup = join(a, options());
+        Participant backup = join(a, options());
         backup.term(1);
         Duration delay = Duration.ofMillis(300);
         long begin = System.nanoTime();
-        Standing primary = join(b, options().withPriority(1).withFailBack(delay));
+        Participant primary = join(b, options().withPriority(1).withFailBack(delay));
         assertLeads(primary, 1);
         assertThat(Duration.ofNanos(System.nanoTime() - begin)).isGreaterThanOrEqualTo(delay);
         assertThat(backup.reasons()).containsExactly(RevocationReason.FAIL_BACK);
@@ -624,7 +627,7 @@ public abstract class ElectionConformance extends RecipeConformance {
     }
 
     @Test
-    @DisplayName("E11: a leader that is not healthy steps down, and joins again behind its equals")
+    @DisplayName("E11: an unhealthy leader steps down and later rejoins behind candidates of its priority")
     void health() {
         Node a = new Node(nodes);
         Node b = new Node(nodes);
@@ -632,8 +635,8 @@ public abstract class ElectionConformance extends RecipeConformance {
         RecordingListener listener = new RecordingListener();
         Candidacy candidacy = a.elections()
                 .join("x", options().withPriority(1).withHealth(healthy::get, Duration.ofMillis(100)), listener);
-        Standing first = new Standing(candidacy, listener);
-        Standing second = join(b, options().withPriority(1));
+        Participant first = new Participant(candidacy, listener);
+        Participant second = join(b, options().withPriority(1));
         assertLeads(second, 1);
         healthy.set(true);
         eventually().until(() -> members(a) == 2);
@@ -643,7 +646,7 @@ public abstract class ElectionConformance extends RecipeConformance {
         assertThat(listener.reason(1)).isEqualTo(RevocationReason.UNHEALTHY);
         assertLeads(second, 2);
         assertThat(members(a)).isEqualTo(1);
-        Standing third = join(b, options().withPriority(1));
+        Participant third = join(b, options().withPriority(1));
         healthy.set(true);
         eventually().until(() -> members(a) == 3);
         second.close();
@@ -653,7 +656,7 @@ public abstract class ElectionConformance extends RecipeConformance {
     }
 
     @Test
-    @DisplayName("E11: a check that throws or does not return counts as not healthy")
+    @DisplayName("E11: a health check that throws or blocks counts as unhealthy")
     void healthThatFails() {
         Node a = new Node(nodes);
         CountDownLatch end = new CountDownLatch(1);
@@ -666,7 +669,7 @@ public abstract class ElectionConformance extends RecipeConformance {
                             () -> {
                                 overlaps.addAndGet(running.getAndIncrement());
                                 try {
-                                    return answer(mode.get(), end);
+                                    return checkResult(mode.get(), end);
                                 } finally {
                                     running.decrementAndGet();
                                 }
@@ -692,9 +695,9 @@ public abstract class ElectionConformance extends RecipeConformance {
         }
     }
 
-    private static boolean answer(int mode, CountDownLatch end) {
+    private static boolean checkResult(int mode, CountDownLatch end) {
         if (mode == 1) {
-            throw new IllegalStateException("by the check");
+            throw new IllegalStateException("thrown by the check");
         }
         try {
             return mode == 0 || end.await(30, TimeUnit.SECONDS);
@@ -704,34 +707,34 @@ public abstract class ElectionConformance extends RecipeConformance {
         }
     }
 
-    // --- many -------------------------------------------------------------------------------------------------------
+    // --- scale, views and arguments ---------------------------------------------------------------------------------
 
     @Test
     @DisplayName("E12: elections of different names do not disturb each other")
     void otherNames() {
         Node a = new Node(nodes);
         Node b = new Node(nodes);
-        RecordingListener[] told = new RecordingListener[4];
+        RecordingListener[] events = new RecordingListener[4];
         Candidacy[] all = new Candidacy[4];
         for (int i = 0; i < 4; i++) {
-            told[i] = new RecordingListener();
-            all[i] = (i % 2 == 0 ? a : b).elections().join("name" + i, options(), told[i]);
+            events[i] = new RecordingListener();
+            all[i] = (i % 2 == 0 ? a : b).elections().join("name" + i, options(), events[i]);
         }
-        for (RecordingListener each : told) {
+        for (RecordingListener each : events) {
             each.term(1);
         }
         all[0].close();
         for (int i = 1; i < 4; i++) {
             assertThat(all[i].isLeader()).isTrue();
-            assertThat(told[i].reasons()).isEmpty();
+            assertThat(events[i].reasons()).isEmpty();
         }
     }
 
     @Test
-    @DisplayName("E13: a change of the leader takes four revisions, however many wait")
+    @DisplayName("E13: a change of leader takes four revisions for any number of candidates")
     void fewWrites() {
         Node[] both = {new Node(nodes), new Node(nodes)};
-        List<Standing> all = new ArrayList<>();
+        List<Participant> all = new ArrayList<>();
         for (int i = 0; i < 8; i++) {
             all.add(join(both[i % 2], options()));
         }
@@ -746,16 +749,16 @@ public abstract class ElectionConformance extends RecipeConformance {
     }
 
     @Test
-    @DisplayName("E14: who does not stand sees who leads, without asking the store")
+    @DisplayName("E14: an observer sees the leader without reading from the store")
     void observers() {
         Node a = new Node(nodes);
         Node b = new Node(nodes);
-        List<Optional<Leader>> told = new CopyOnWriteArrayList<>();
+        List<Optional<Leader>> events = new CopyOnWriteArrayList<>();
         try (ElectionView view = b.elections().observe("x")) {
             assertThat(view.leader()).isEmpty();
             eventually().until(() -> view.status().isCurrent());
-            Subscription listening = view.onChange(told::add);
-            Standing first = join(a, options().withPriority(3));
+            Subscription listening = view.onChange(events::add);
+            Participant first = join(a, options().withPriority(3));
             LeaderTerm term = first.term(1);
             eventually()
                     .untilAsserted(() -> assertThat(view.leader()).get().satisfies(leader -> {
@@ -767,7 +770,7 @@ public abstract class ElectionConformance extends RecipeConformance {
             first.close();
             eventually().until(() -> view.leader().isEmpty());
             eventually()
-                    .untilAsserted(() -> assertThat(told.stream()
+                    .untilAsserted(() -> assertThat(events.stream()
                                     .map(leader -> leader.map(Leader::token))
                                     .toList())
                             .containsExactly(Optional.empty(), Optional.of(term.token()), Optional.empty()));
@@ -776,7 +779,7 @@ public abstract class ElectionConformance extends RecipeConformance {
     }
 
     @Test
-    @DisplayName("E18: any text is a name, and each name has a leader of its own")
+    @DisplayName("E18: any non-empty string is a valid name, and each name has its own leader")
     void names() {
         Node a = new Node(nodes);
         Node b = new Node(nodes);
@@ -793,7 +796,7 @@ public abstract class ElectionConformance extends RecipeConformance {
     }
 
     @Test
-    @DisplayName("E16: what cannot be is refused before anything is asked")
+    @DisplayName("E16: invalid arguments are rejected before any call to the store")
     void badArguments() {
         Node a = new Node(nodes);
         RecordingListener listener = new RecordingListener();
@@ -821,7 +824,7 @@ public abstract class ElectionConformance extends RecipeConformance {
                 .map(Topic.of("election:" + nodes.unique("x"), Member.class).withIdleExpiry(Duration.ofHours(1)));
     }
 
-    /** The leader and those who wait. */
+    /** Counts the entries of the leader and the waiting candidates. */
     private int members(Node by) {
         return stored(by).read(Selection.first("", 1_000)).entries().size();
     }

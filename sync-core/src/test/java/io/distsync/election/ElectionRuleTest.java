@@ -36,25 +36,26 @@ class ElectionRuleTest {
         return new Version(1, revision, revision * 31);
     }
 
-    private static Entry place(String id, long revision, int priority) {
-        return place(id, revision, priority, -1, 0);
+    private static Entry candidate(String id, long revision, int priority) {
+        return candidate(id, revision, priority, -1, 0);
     }
 
-    private static Entry place(String id, long revision, int priority, long failBackMillis, long seenAt) {
+    private static Entry candidate(String id, long revision, int priority, long failBackMillis, long seenAt) {
         return new Entry(version(revision), new Member(id, "", priority, failBackMillis, 0), seenAt);
     }
 
-    private static Succession succession(@Nullable Entry leader, Entry... line) {
+    private static Succession succession(@Nullable Entry leader, Entry... queue) {
         Map<Entry, String> keys = new TreeMap<>(Comparator.comparing(Entry::version));
-        for (Entry place : line) {
-            keys.put(place, Succession.key(place.member().id()));
+        for (Entry candidate : queue) {
+            keys.put(candidate, Succession.key(candidate.member().id()));
         }
         if (leader != null) {
             keys.put(leader, Succession.LEADER);
         }
         Succession succession = new Succession();
-        keys.forEach((place, key) -> succession.apply(
-                List.of(written(key, new Versioned<>(place.member(), place.version(), true))), place.seenAt()));
+        keys.forEach((candidate, key) -> succession.apply(
+                List.of(written(key, new Versioned<>(candidate.member(), candidate.version(), true))),
+                candidate.seenAt()));
         return succession;
     }
 
@@ -70,28 +71,28 @@ class ElectionRuleTest {
         return new Self(id, priority, null, null, version(term));
     }
 
-    private static Self unwilling(String id, @Nullable Long term) {
+    private static Self ineligible(String id, @Nullable Long term) {
         return new Self(id, 0, RevocationReason.UNHEALTHY, null, term == null ? null : version(term));
     }
 
     // --- waiting ----------------------------------------------------------------------------------------------------
 
     @Test
-    void joinsWhatItIsNotIn() {
+    void joinsWithoutAValidQueueEntry() {
         assertThat(ElectionRule.next(waiting("a", null), new Succession(), 0)).isEqualTo(new Join());
         assertThat(ElectionRule.next(waiting("a", 3L), succession(null), 0))
-                .as("its entry has gone")
+                .as("the queue entry is missing")
                 .isEqualTo(new Join());
-        assertThat(ElectionRule.next(waiting("a", 3L), succession(null, place("a", 4, 0)), 0))
-                .as("an entry it has no lease of")
+        assertThat(ElectionRule.next(waiting("a", 3L), succession(null, candidate("a", 4, 0)), 0))
+                .as("the candidate does not hold the lease of the queue entry")
                 .isEqualTo(new Join());
     }
 
     @Test
     void onlyTheFirstCampaignsAndOnlyWithoutALeader() {
-        Entry a = place("a", 1, 0);
-        Entry b = place("b", 2, 0);
-        Entry high = place("high", 9, 5);
+        Entry a = candidate("a", 1, 0);
+        Entry b = candidate("b", 2, 0);
+        Entry high = candidate("high", 9, 5);
         assertThat(ElectionRule.next(waiting("a", 1L), succession(null, a, b), 0))
                 .isEqualTo(new Campaign(version(1)));
         assertThat(ElectionRule.next(waiting("b", 2L), succession(null, a, b), 0))
@@ -100,77 +101,79 @@ class ElectionRuleTest {
                 .isEqualTo(new Idle(null));
         assertThat(ElectionRule.next(waiting("high", 9L), succession(null, a, b, high), 0))
                 .isEqualTo(new Campaign(version(9)));
-        assertThat(ElectionRule.next(waiting("a", 1L), succession(place("c", 3, 0), a), 0))
+        assertThat(ElectionRule.next(waiting("a", 1L), succession(candidate("c", 3, 0), a), 0))
                 .isEqualTo(new Idle(null));
     }
 
     @Test
     void extremePrioritiesAreOrdered() {
-        Succession line = succession(null, place("least", 1, Integer.MIN_VALUE), place("most", 2, Integer.MAX_VALUE));
-        assertThat(line.next()).isEqualTo(line.waiting("most"));
+        Succession queue =
+                succession(null, candidate("least", 1, Integer.MIN_VALUE), candidate("most", 2, Integer.MAX_VALUE));
+        assertThat(queue.next()).isEqualTo(queue.waiting("most"));
     }
 
     @Test
-    void termThatIsHeldByNobodyIsGivenBack() {
-        Entry mine = place("a", 7, 0);
+    void leaderEntryWithoutATermIsVacated() {
+        Entry mine = candidate("a", 7, 0);
         assertThat(ElectionRule.next(waiting("a", null), succession(mine), 0)).isEqualTo(new Vacate(version(7), true));
-        assertThat(ElectionRule.next(unwilling("a", null), succession(mine), 0))
+        assertThat(ElectionRule.next(ineligible("a", null), succession(mine), 0))
                 .isEqualTo(new Vacate(version(7), false));
     }
 
     @Test
-    void whoDoesNotWantToLeadLeaves() {
-        assertThat(ElectionRule.next(unwilling("a", null), succession(null, place("a", 1, 0)), 0))
+    void ineligibleCandidateLeavesTheQueue() {
+        assertThat(ElectionRule.next(ineligible("a", null), succession(null, candidate("a", 1, 0)), 0))
                 .isEqualTo(new Leave(version(1)));
-        assertThat(ElectionRule.next(unwilling("a", null), succession(null), 0)).isEqualTo(new Idle(null));
+        assertThat(ElectionRule.next(ineligible("a", null), succession(null), 0))
+                .isEqualTo(new Idle(null));
     }
 
     @Test
-    void nothingIsDecidedOnWhatIsOld() {
+    void waitsForTheReplicaWhenEntriesAreStale() {
         assertThat(ElectionRule.next(waiting("a", 1L), null, 0)).isEqualTo(new AwaitReplica());
         assertThat(ElectionRule.next(leading("a", 0, 1), null, 0)).isEqualTo(new AwaitReplica());
-        assertThat(ElectionRule.next(unwilling("a", 1L), null, 0))
-                .as("which needs no look")
+        assertThat(ElectionRule.next(ineligible("a", 1L), null, 0))
+                .as("ending a term does not need current entries")
                 .isEqualTo(new EndTerm(RevocationReason.UNHEALTHY));
     }
 
     // --- leading ----------------------------------------------------------------------------------------------------
 
     @Test
-    void leaderRestsWhileItsEntryIsThere() {
-        assertThat(ElectionRule.next(leading("a", 0, 7), succession(place("a", 7, 0), place("b", 3, 0)), 0))
+    void leaderIdlesWhileItsEntryExists() {
+        assertThat(ElectionRule.next(leading("a", 0, 7), succession(candidate("a", 7, 0), candidate("b", 3, 0)), 0))
                 .isEqualTo(new Idle(null));
         assertThat(ElectionRule.next(leading("a", 0, 7), succession(null), 0))
                 .isEqualTo(new EndTerm(RevocationReason.GONE));
-        assertThat(ElectionRule.next(leading("a", 0, 7), succession(place("b", 8, 0)), 0))
+        assertThat(ElectionRule.next(leading("a", 0, 7), succession(candidate("b", 8, 0)), 0))
                 .isEqualTo(new EndTerm(RevocationReason.GONE));
     }
 
     @Test
-    void leaderGivesWayToWhoAskedForItAndHasWaited() {
-        Entry leader = place("a", 7, 1);
-        Entry asked = place("b", 9, 2, 3_000, 10 * SECOND);
-        assertThat(ElectionRule.next(leading("a", 1, 7), succession(leader, asked), 11 * SECOND))
+    void leaderStepsDownAfterTheFailBackDelay() {
+        Entry leader = candidate("a", 7, 1);
+        Entry withFailBack = candidate("b", 9, 2, 3_000, 10 * SECOND);
+        assertThat(ElectionRule.next(leading("a", 1, 7), succession(leader, withFailBack), 11 * SECOND))
                 .isEqualTo(new Idle(2 * SECOND));
-        assertThat(ElectionRule.next(leading("a", 1, 7), succession(leader, asked), 13 * SECOND))
+        assertThat(ElectionRule.next(leading("a", 1, 7), succession(leader, withFailBack), 13 * SECOND))
                 .isEqualTo(new EndTerm(RevocationReason.FAIL_BACK));
-        assertThat(ElectionRule.next(leading("a", 1, 7), succession(leader, place("b", 9, 2)), 13 * SECOND))
-                .as("who did not ask")
+        assertThat(ElectionRule.next(leading("a", 1, 7), succession(leader, candidate("b", 9, 2)), 13 * SECOND))
+                .as("a candidate without fail-back")
                 .isEqualTo(new Idle(null));
-        assertThat(ElectionRule.next(leading("a", 2, 7), succession(leader, asked), 13 * SECOND))
-                .as("an equal")
+        assertThat(ElectionRule.next(leading("a", 2, 7), succession(leader, withFailBack), 13 * SECOND))
+                .as("a candidate with the same priority")
                 .isEqualTo(new Idle(null));
     }
 
     @Test
-    void successionRemembersWhenAPlaceWasSeenFirst() {
+    void successionRemembersWhenAnEntryWasFirstSeen() {
         Succession succession = new Succession();
         succession.replace(List.of(entry("a", 1)), version(1), 10);
         succession.replace(List.of(entry("a", 1), entry("b", 2)), version(2), 20);
         assertThat(seenAt(succession, "a")).isEqualTo(10);
         assertThat(seenAt(succession, "b")).isEqualTo(20);
         succession.apply(List.of(written("candidate/b", stored("b", 2))), 30);
-        assertThat(seenAt(succession, "b")).as("a change that is known").isEqualTo(20);
+        assertThat(seenAt(succession, "b")).as("a duplicate change").isEqualTo(20);
         succession.apply(List.of(written("candidate/a", stored("a", 3))), 30);
         assertThat(seenAt(succession, "a")).isEqualTo(30);
     }
@@ -187,22 +190,22 @@ class ElectionRuleTest {
         return new Versioned<>(new Member(id, "", 0, -1, 0), version(revision), true);
     }
 
-    // --- many of them, against a store ------------------------------------------------------------------------------
+    // --- simulation -------------------------------------------------------------------------------------------------
 
     /**
-     * Candidates that do what the rule says on views of any age, with leases that end and minds that change: never two terms at
-     * once, tokens grow, and once everything is quiet one of the willing leads and the others wait.
+     * Simulates candidates with stale views, expiring leases and changing eligibility. Terms must never overlap, and
+     * tokens must grow. After the last event, one eligible candidate must lead while the others wait.
      */
     @Test
     void candidatesElectOneLeaderAtATime() {
         RandomTrials.run(500, random -> {
-            Play play = new Play(random.list(1, 5, () -> random.between(0, 2)));
-            random.list(0, 120, () -> random.between(0, 999)).forEach(play::event);
-            play.quiet();
+            Simulation simulation = new Simulation(random.list(1, 5, () -> random.between(0, 2)));
+            random.list(0, 120, () -> random.between(0, 999)).forEach(simulation::event);
+            simulation.runUntilStable();
         });
     }
 
-    private static final class Play {
+    private static final class Simulation {
 
         private final Map<String, Versioned<Member>> store = new TreeMap<>();
         private final List<MapChange<Member>> changes = new ArrayList<>();
@@ -227,8 +230,7 @@ class ElectionRuleTest {
                 this.priority = priority;
             }
 
-            /** Reads the entries. */
-            void look() {
+            void reload() {
                 view.replace(
                         store.entrySet().stream()
                                 .map(each -> new MapEntry<>(each.getKey(), each.getValue(), null))
@@ -237,8 +239,8 @@ class ElectionRuleTest {
                         now);
             }
 
-            /** Hears of all changes, some of which it knows. */
-            void listen() {
+            /** Applies all changes, including duplicates. */
+            void applyChanges() {
                 view.apply(changes, now);
             }
 
@@ -249,7 +251,7 @@ class ElectionRuleTest {
                     return false;
                 }
                 if (step instanceof EndTerm) {
-                    term = null; // and is told at once
+                    term = null; // The simulated listener returns immediately.
                     return true;
                 }
                 writes++;
@@ -288,19 +290,19 @@ class ElectionRuleTest {
             }
         }
 
-        Play(List<Integer> priorities) {
+        Simulation(List<Integer> priorities) {
             for (int i = 0; i < priorities.size(); i++) {
                 nodes.add(new Node("n" + i, priorities.get(i)));
             }
         }
 
         private boolean delete(String key, Version expected) {
-            Versioned<Member> there = store.get(key);
-            if (there == null || !there.version().equals(expected)) {
+            Versioned<Member> current = store.get(key);
+            if (current == null || !current.version().equals(expected)) {
                 return false;
             }
             store.remove(key);
-            Versioned<Member> deleted = new Versioned<>(there.value(), version(++revision), false);
+            Versioned<Member> deleted = new Versioned<>(current.value(), version(++revision), false);
             changes.add(new MapChange<>(key, deleted, expected, Cause.DELETE));
             return true;
         }
@@ -309,24 +311,24 @@ class ElectionRuleTest {
             now++;
             Node node = nodes.get(number % nodes.size());
             switch (number / 7 % 7) {
-                case 0 -> node.look();
-                case 1 -> node.listen();
+                case 0 -> node.reload();
+                case 1 -> node.applyChanges();
                 case 2, 3 -> node.step();
                 case 4 -> node.ineligibility = node.ineligibility == null ? RevocationReason.UNHEALTHY : null;
                 case 5 -> expire(node);
-                default -> node.term = null; // lost by its own clock; the store has it still
+                default -> node.term = null; // The lease expires locally, but the store keeps the entry.
             }
             check();
         }
 
-        /** The store's lease is over, so by the rule of leases the node's was before. */
+        /** Expires the node's entry. A lease always expires locally before it expires in the store. */
         private void expire(Node node) {
             for (String key : Arrays.asList(Succession.key(node.id), Succession.LEADER)) {
-                Versioned<Member> there = store.get(key);
-                if (there != null && there.value().id().equals(node.id)) {
+                Versioned<Member> current = store.get(key);
+                if (current != null && current.value().id().equals(node.id)) {
                     node.queueVersion = null;
                     node.term = null;
-                    delete(key, there.version());
+                    delete(key, current.version());
                 }
             }
         }
@@ -335,22 +337,22 @@ class ElectionRuleTest {
             assertThat(nodes.stream().filter(node -> node.term != null)).hasSizeLessThanOrEqualTo(1);
         }
 
-        void quiet() {
+        void runUntilStable() {
             writes = 0;
             boolean busy = true;
             while (busy) {
                 busy = false;
                 for (Node node : nodes) {
-                    node.listen();
+                    node.applyChanges();
                     busy |= node.step();
                     check();
                 }
-                assertThat(writes).as("each settles with a few writes").isLessThanOrEqualTo(4 * nodes.size());
+                assertThat(writes).as("writes until the election is stable").isLessThanOrEqualTo(4 * nodes.size());
             }
-            List<Node> willing =
+            List<Node> eligible =
                     nodes.stream().filter(node -> node.ineligibility == null).toList();
-            assertThat(willing.stream().filter(node -> node.term != null)).hasSize(Math.min(1, willing.size()));
-            assertThat(store).hasSize(willing.size());
+            assertThat(eligible.stream().filter(node -> node.term != null)).hasSize(Math.min(1, eligible.size()));
+            assertThat(store).hasSize(eligible.size());
         }
     }
 }

@@ -34,7 +34,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The work of one candidate while many others wait, as counts of reads. */
+/** Counts the reads of a candidate while many other candidates wait. */
 @Timeout(60)
 class ManyCandidatesTest {
 
@@ -44,14 +44,14 @@ class ManyCandidatesTest {
     final NothingLeftBehind nothingLeftBehind = new NothingLeftBehind();
 
     private final LocalSyncBackend store = LocalSyncBackend.create();
-    private final Counting counting = new Counting(store);
+    private final CountingBackend counting = new CountingBackend(store);
     private final SyncService service = SyncService.using(counting);
     private final SyncService others = SyncService.using(store);
-    private final VirtualTime alarms = new VirtualTime();
+    private final VirtualTime timers = new VirtualTime();
     private final SyncElections elections =
-            SyncElections.builder(service).scheduler(alarms).build();
+            SyncElections.builder(service).scheduler(timers).build();
     private final SyncElections otherElections =
-            SyncElections.builder(others).scheduler(alarms).build();
+            SyncElections.builder(others).scheduler(timers).build();
 
     @AfterEach
     void close() {
@@ -72,15 +72,15 @@ class ManyCandidatesTest {
 
     @ParameterizedTest
     @ValueSource(ints = {50, 100})
-    @DisplayName("E13: at rest a candidate reads two heads in a lease and no entries, however many wait")
-    void atRest(int candidates) {
+    @DisplayName("E13: an idle candidate reads the head twice per lease and no entries, for any number of candidates")
+    void idleCandidatesReadOnlyTheHead(int candidates) {
         for (int i = 0; i < candidates; i++) {
             elections.join("x", OPTIONS, new RecordingListener());
         }
         eventually().untilAsserted(() -> {
             counting.reads.set(0);
             counting.entries.set(0);
-            alarms.advance(OPTIONS.lease());
+            timers.advance(OPTIONS.lease());
             assertThat(counting.entries).hasValue(0);
             assertThat(counting.reads).hasValue(2 * candidates);
         });
@@ -89,7 +89,7 @@ class ManyCandidatesTest {
 
     @ParameterizedTest
     @ValueSource(ints = {50, 100})
-    @DisplayName("E13: a candidate that waits looks at each other one that joins once")
+    @DisplayName("E13: a waiting candidate processes each joining candidate once")
     void joining(int candidates) {
         AtomicInteger seen = new AtomicInteger();
         AtomicInteger changes = new AtomicInteger();
@@ -105,7 +105,7 @@ class ManyCandidatesTest {
         assertThat(seen).hasValueLessThan(2 * candidates);
     }
 
-    /** @param seen counts entries that are handed over, in whatever way, and {@code changes} those that have changed */
+    /** Returns a map that counts all delivered entries in {@code seen}, and changed entries in {@code changes}. */
     @SuppressWarnings("unchecked") // a proxy of the interface
     private SyncMap<Member> watched(AtomicInteger seen, AtomicInteger changes) {
         return (SyncMap<Member>) watched(SyncMap.class, stored(service), seen, changes);
@@ -147,12 +147,12 @@ class ManyCandidatesTest {
     }
 
     /** Counts reads, and the entries they return. */
-    private static final class Counting extends DelegatingBackend {
+    private static final class CountingBackend extends DelegatingBackend {
 
         private final AtomicInteger reads = new AtomicInteger();
         private final AtomicInteger entries = new AtomicInteger();
 
-        Counting(SyncBackend backend) {
+        CountingBackend(SyncBackend backend) {
             super(backend);
         }
 

@@ -26,7 +26,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** Time stands still until a test moves it, for the store and for the keeper alike. */
+/** The store and the keeper share a virtual clock that only the test advances. */
 class LeaseKeeperTest {
 
     private static final Duration TTL = Duration.ofSeconds(30);
@@ -70,12 +70,12 @@ class LeaseKeeperTest {
         List<KeptLease> all = new ArrayList<>();
         for (int i = 0; i < 2_500; i++) {
             all.add(granted(i));
-            time.advance(Duration.ofNanos(100_000)); // a quarter of a second in all
+            time.advance(Duration.ofNanos(100_000)); // 250 ms in total
         }
         time.advance(THIRD.minus(Duration.ofMillis(250)));
 
         eventually().until(() -> all.stream().allMatch(kept -> kept.remaining().toSeconds() >= 28));
-        assertThat(renewals.calls).as("one for each topic").hasSize(10).allMatch(leases -> leases.size() == 250);
+        assertThat(renewals.calls).as("one call for each topic").hasSize(10).allMatch(leases -> leases.size() == 250);
         for (int i = 0; i < 10; i++) {
             time.advance(THIRD);
             eventually()
@@ -86,9 +86,9 @@ class LeaseKeeperTest {
     }
 
     @Test
-    void leaseIsOverHereBeforeItIsInTheStore() {
+    void leaseExpiresLocallyBeforeItExpiresInTheStore() {
         KeptLease kept = granted(1);
-        renewals.answering = false;
+        renewals.replying = false;
         time.advance(TTL.minus(Duration.ofMillis(301)));
         assertThat(kept.isValid()).isTrue();
         assertThat(lost).isEmpty();
@@ -104,25 +104,27 @@ class LeaseKeeperTest {
     }
 
     @Test
-    void renewalIsTriedAgainUntilItIsTooLate() {
+    void renewalIsRetriedUntilTheLeaseExpires() {
         KeptLease kept = granted(1);
-        renewals.answering = false;
+        renewals.replying = false;
         time.advance(TTL.multipliedBy(2));
-        assertThat(renewals.calls).as("after a third, and each further sixth").hasSize(4);
+        assertThat(renewals.calls)
+                .as("renewals after a third of the lease and after each further sixth")
+                .hasSize(4);
 
-        renewals.answerAll();
+        renewals.replyToAll();
 
-        assertThat(kept.isValid()).as("an answer that comes too late").isFalse();
+        assertThat(kept.isValid()).as("validity after a late reply").isFalse();
         assertThat(lost).containsExactly(LossReason.EXPIRED);
     }
 
     @Test
-    void renewalCountsFromWhenItWasAskedFor() {
+    void renewalCountsFromItsSendTime() {
         KeptLease kept = granted(1);
-        renewals.answering = false;
+        renewals.replying = false;
         time.advance(THIRD.plusSeconds(4));
 
-        renewals.answerAll();
+        renewals.replyToAll();
 
         eventually().until(() -> kept.remaining().compareTo(Duration.ofSeconds(20)) > 0);
         assertThat(kept.remaining()).isEqualTo(TTL.minusMillis(300).minusSeconds(4));
@@ -139,7 +141,7 @@ class LeaseKeeperTest {
     }
 
     @Test
-    void leaseThatWasLetGoIsNotRenewed() {
+    void releasedLeaseIsNotRenewed() {
         KeptLease kept = granted(1);
         assertThat(kept.release()).isTrue();
         assertThat(kept.release()).isFalse();
@@ -161,7 +163,7 @@ class LeaseKeeperTest {
 
         eventually().until(() -> second.remaining().toSeconds() >= 28);
         assertThat(first.isValid()).isTrue();
-        assertThat(renewals.calls).hasSize(1); // the other one could not even be asked
+        assertThat(renewals.calls).hasSize(1); // The renewal through the closed map never reaches the backend.
     }
 
     @Test
@@ -178,12 +180,14 @@ class LeaseKeeperTest {
     }
 
     @Test
-    void silenceAboutOneTopicDoesNotCostOthersTheirLeases() {
+    void unresponsiveTopicDoesNotExpireLeasesOfOtherTopics() {
         KeptLease first = granted(1);
         KeptLease second = granted(2);
-        renewals.mute = "topic1";
+        renewals.unresponsiveTopic = "topic1";
         time.advance(THIRD);
-        assertThat(renewals.calls).as("both in one, which is not answered").hasSize(1);
+        assertThat(renewals.calls)
+                .as("one call for both leases, which gets no reply")
+                .hasSize(1);
         assertThat(second.remaining()).isLessThan(TTL.minus(THIRD));
 
         time.advance(TTL.dividedBy(6));
@@ -194,31 +198,31 @@ class LeaseKeeperTest {
         assertThat(second.isValid()).isTrue();
     }
 
-    /** The backend, and what was asked of it. */
+    /** Records renewals and can withhold their replies. */
     private static final class Renewals extends DelegatingBackend {
 
         private final List<List<Lease>> calls = new CopyOnWriteArrayList<>();
-        private final List<CompletableFuture<List<Lease>>> unanswered = new CopyOnWriteArrayList<>();
-        private volatile boolean answering = true;
-        private volatile String mute = "";
+        private final List<CompletableFuture<List<Lease>>> pendingReplies = new CopyOnWriteArrayList<>();
+        private volatile boolean replying = true;
+        private volatile String unresponsiveTopic = "";
 
         Renewals(SyncBackend backend) {
             super(backend);
         }
 
-        void answerAll() {
-            unanswered.forEach(answer -> answer.complete(List.of()));
+        void replyToAll() {
+            pendingReplies.forEach(reply -> reply.complete(List.of()));
         }
 
         @Override
         public CompletionStage<List<Lease>> keepAlive(Collection<Lease> leases) {
             calls.add(List.copyOf(leases));
-            if (answering && leases.stream().noneMatch(lease -> lease.topic().equals(mute))) {
+            if (replying && leases.stream().noneMatch(lease -> lease.topic().equals(unresponsiveTopic))) {
                 return super.keepAlive(leases);
             }
-            CompletableFuture<List<Lease>> answer = new CompletableFuture<>();
-            unanswered.add(answer);
-            return answer;
+            CompletableFuture<List<Lease>> reply = new CompletableFuture<>();
+            pendingReplies.add(reply);
+            return reply;
         }
     }
 }

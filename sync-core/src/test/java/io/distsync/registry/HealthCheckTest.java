@@ -31,7 +31,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** Checks of real sockets, and when the verdict is given. */
+/** Tests the TCP and HTTP checks on loopback sockets, and the timing of periodic checks. */
 @Timeout(60)
 class HealthCheckTest {
 
@@ -51,8 +51,8 @@ class HealthCheckTest {
 
     private static boolean healthy(HealthCheck check, int port, Duration timeout) {
         try {
-            CompletionStage<?> answer = check.check(at(port), timeout);
-            return answer.handle((any, failure) -> failure == null)
+            CompletionStage<?> response = check.check(at(port), timeout);
+            return response.handle((any, failure) -> failure == null)
                     .toCompletableFuture()
                     .join();
         } catch (Exception e) {
@@ -69,7 +69,7 @@ class HealthCheckTest {
     // --- TCP --------------------------------------------------------------------------------------------------------
 
     @Test
-    void tcpAsksWhetherThePortTakesConnections() throws Exception {
+    void tcpChecksWhetherThePortAcceptsConnections() throws Exception {
         try (ServerSocket socket = new ServerSocket(0, 10, LOOPBACK)) {
             assertThat(healthy(HealthCheck.tcp(), socket.getLocalPort())).isTrue();
         }
@@ -79,14 +79,14 @@ class HealthCheckTest {
     // --- HTTP -------------------------------------------------------------------------------------------------------
 
     @Test
-    void httpExpectsASuccessAndFollowsNothing() throws Exception {
+    void httpRequires2xxAndFollowsNoRedirect() throws Exception {
         HttpServer server = HttpServer.create(new InetSocketAddress(LOOPBACK, 0), 0);
         ExecutorService threads = Executors.newSingleThreadExecutor();
         server.setExecutor(threads);
         AtomicInteger reached = new AtomicInteger();
-        answer(server, "/ok", 200);
-        answer(server, "/empty", 204);
-        answer(server, "/down", 503);
+        respondWith(server, "/ok", 200);
+        respondWith(server, "/empty", 204);
+        respondWith(server, "/down", 503);
         server.createContext("/moved", exchange -> {
             exchange.getResponseHeaders().add("Location", "/target");
             exchange.sendResponseHeaders(302, -1);
@@ -114,7 +114,7 @@ class HealthCheckTest {
         assertThat(healthy(HealthCheck.http("/ok"), port)).isFalse();
     }
 
-    private static void answer(HttpServer server, String path, int status) {
+    private static void respondWith(HttpServer server, String path, int status) {
         server.createContext(path, exchange -> {
             exchange.sendResponseHeaders(status, -1);
             exchange.close();
@@ -123,7 +123,7 @@ class HealthCheckTest {
 
     @Test
     void httpDoesNotWaitForTheBody() throws Exception {
-        CountDownLatch answered = new CountDownLatch(1);
+        CountDownLatch checked = new CountDownLatch(1);
         try (ServerSocket socket = new ServerSocket(0, 10, LOOPBACK)) {
             Thread endless = new Thread(() -> {
                 try (Socket client = socket.accept();
@@ -131,20 +131,20 @@ class HealthCheckTest {
                     out.write("HTTP/1.1 200 OK\r\nContent-Length: 1000000000\r\n\r\nmore"
                             .getBytes(StandardCharsets.US_ASCII));
                     out.flush();
-                    answered.await();
+                    checked.await();
                 } catch (IOException | InterruptedException e) {
                     Thread.currentThread().interrupt();
                 }
             });
             endless.start();
             assertThat(healthy(HealthCheck.http("/"), socket.getLocalPort())).isTrue();
-            answered.countDown();
+            checked.countDown();
             endless.join();
         }
     }
 
     @Test
-    void httpAsksNamesAndAddresses() {
+    void httpSupportsHostNamesAndIpv6Addresses() {
         HttpHealthCheck check = new HttpHealthCheck("/ok");
         assertThat(check.target(ServiceInstance.of("orders", "a.example", 80))).hasToString("http://a.example:80/ok");
         assertThat(check.target(ServiceInstance.of("orders", "::1", 80))).hasToString("http://[::1]:80/ok");
@@ -152,7 +152,7 @@ class HealthCheckTest {
     }
 
     @Test
-    void hostThatHttpCannotAskIsRefusedBeforeAnythingIsWritten() {
+    void invalidHttpHostIsRejectedBeforeAnyWrite() {
         RegistrationOptions checked = RegistrationOptions.defaults().withHealthCheck(HealthCheck.http("/ok"));
         try (LocalSyncBackend store = LocalSyncBackend.create();
                 SyncService service = SyncService.using(store);
@@ -167,25 +167,25 @@ class HealthCheckTest {
     }
 
     @Test
-    void httpGivesUpAfterTheTimeout() throws Exception {
+    void httpFailsAfterTheTimeout() throws Exception {
         try (ServerSocket silent = new ServerSocket(0, 10, LOOPBACK)) {
             assertThat(healthy(HealthCheck.http("/"), silent.getLocalPort(), Duration.ofMillis(100)))
                     .isFalse();
         }
     }
 
-    // --- again and again --------------------------------------------------------------------------------------------
+    // --- periodic checks --------------------------------------------------------------------------------------------
 
     private final VirtualTime time = new VirtualTime();
     private final Callbacks callbacks = new Callbacks("distsync-test-callback");
-    private final List<Boolean> verdicts = new CopyOnWriteArrayList<>();
+    private final List<Boolean> healthChanges = new CopyOnWriteArrayList<>();
     private final HealthCheckOptions options = HealthCheckOptions.defaults()
             .withInterval(Duration.ofSeconds(10))
             .withTimeout(Duration.ofSeconds(2))
             .withThresholds(1, 1);
 
     private HealthChecker checker(HealthCheck check) {
-        return new HealthChecker(check, options, () -> at(1), verdicts::add, time, callbacks);
+        return new HealthChecker(check, options, () -> at(1), healthChanges::add, time, callbacks);
     }
 
     private static ConditionFactory eventually() {
@@ -193,21 +193,21 @@ class HealthCheckTest {
     }
 
     @Test
-    void checkWithoutAnAnswerFailsAfterTheTimeout() {
+    void checkWithoutAResultFailsAfterTheTimeout() {
         AtomicInteger calls = new AtomicInteger();
         try (callbacks;
                 HealthChecker checker = checker((instance, timeout) -> calls.incrementAndGet() == 1
                         ? CompletableFuture.completedFuture(null)
                         : new CompletableFuture<>())) {
             checker.start();
-            eventually().until(() -> verdicts.equals(List.of(true)));
+            eventually().until(() -> healthChanges.equals(List.of(true)));
             eventually().until(() -> time.pendingTasks() == 1);
             time.advance(Duration.ofSeconds(10));
             eventually().until(() -> calls.get() == 2);
             time.advance(Duration.ofMillis(1_999));
-            assertThat(verdicts).containsExactly(true);
+            assertThat(healthChanges).containsExactly(true);
             time.advance(Duration.ofMillis(1));
-            eventually().until(() -> verdicts.equals(List.of(true, false)));
+            eventually().until(() -> healthChanges.equals(List.of(true, false)));
         }
         assertThat(time.pendingTasks()).isZero();
     }
@@ -228,12 +228,12 @@ class HealthCheckTest {
             time.advance(Duration.ofSeconds(10));
             eventually().until(() -> calls.get() == 2);
             time.advance(Duration.ofSeconds(100));
-            assertThat(verdicts).containsExactly(true, false);
+            assertThat(healthChanges).containsExactly(true, false);
             assertThat(time.pendingTasks()).isZero();
             gate.countDown();
             eventually().until(() -> time.pendingTasks() == 1);
             time.advance(Duration.ofSeconds(10));
-            eventually().until(() -> verdicts.equals(List.of(true, false, true)));
+            eventually().until(() -> healthChanges.equals(List.of(true, false, true)));
             assertThat(calls).hasValue(3);
         }
     }
@@ -244,14 +244,14 @@ class HealthCheckTest {
         try (callbacks;
                 HealthChecker checker = checker((instance, timeout) -> {
                     if (calls.incrementAndGet() == 2) {
-                        throw new IllegalStateException("by a check");
+                        throw new IllegalStateException("thrown by the check");
                     }
                     return CompletableFuture.completedFuture(null);
                 })) {
             checker.start();
-            eventually().until(() -> time.pendingTasks() == 1 && verdicts.equals(List.of(true)));
+            eventually().until(() -> time.pendingTasks() == 1 && healthChanges.equals(List.of(true)));
             time.advance(Duration.ofSeconds(10));
-            eventually().until(() -> verdicts.equals(List.of(true, false)));
+            eventually().until(() -> healthChanges.equals(List.of(true, false)));
         }
     }
 }

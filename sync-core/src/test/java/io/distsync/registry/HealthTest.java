@@ -18,7 +18,7 @@ class HealthTest {
     }
 
     @Test
-    void nothingIsKnownAtFirstAndOneSuccessIsEnough() {
+    void startsDownAndNeedsOneSuccess() {
         Health unknown = Health.unknown(OPTIONS);
         assertThat(unknown.up()).isFalse();
         assertThat(after(unknown, true).up()).isTrue();
@@ -32,7 +32,7 @@ class HealthTest {
     }
 
     @Test
-    void failuresInARowTurnItDown() {
+    void consecutiveFailuresMarkTheInstanceDown() {
         Health up = new Health(true, 0);
         assertThat(after(up, false, false).up()).isTrue();
         assertThat(after(up, false, false, true, false, false).up()).isTrue();
@@ -40,7 +40,7 @@ class HealthTest {
     }
 
     @Test
-    void successesInARowTurnItUp() {
+    void consecutiveSuccessesMarkTheInstanceUp() {
         Health down = new Health(false, 0);
         assertThat(after(down, true, false, true).up()).isFalse();
         assertThat(after(down, true, true).up()).isTrue();

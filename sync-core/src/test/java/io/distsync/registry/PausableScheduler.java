@@ -5,7 +5,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
-/** A scheduler that can stand still, as that of a process that is stopped; what was due meanwhile runs when it goes on. */
+/** A scheduler that simulates a paused process. Tasks that become due during the pause run after it. */
 final class PausableScheduler implements Scheduler {
 
     private final Scheduler scheduler = Scheduler.threaded("distsync-test-scheduler");

@@ -23,44 +23,44 @@ class RegistrationStateTest {
     }
 
     @Test
-    void firstWriteTakesWhateverIsThere() {
+    void firstWriteReplacesAnyEntry() {
         assertThat(RegistrationState.NEW.expected()).isNull();
         assertThat(RegistrationState.NEW.next()).isEqualTo(Next.WRITE);
         assertState(REGISTERED, RegistrationStatus.REGISTERED, V1, Next.IDLE);
     }
 
     @Test
-    void firstWriteWithoutAnAnswerIsRepeatedAsItWas() {
+    void failedFirstWriteIsRetriedUnchanged() {
         RegistrationState waiting = RegistrationState.NEW.writeFailed();
         assertThat(waiting.next()).isEqualTo(Next.WRITE_AFTER_BACKOFF);
         assertThat(waiting.due()).isEqualTo(RegistrationState.NEW);
     }
 
     @Test
-    void lostEntryIsWrittenAfterAWhileIfItIsStillWhatItWas() {
+    void lostEntryIsRewrittenAfterJitterWithAVersionCheck() {
         RegistrationState lost = REGISTERED.lost();
         assertState(lost, RegistrationStatus.RETRYING, V1, Next.WRITE_AFTER_JITTER);
         assertState(lost.due(), RegistrationStatus.RETRYING, V1, Next.WRITE);
     }
 
     @Test
-    void entryThatIsGoneIsMadeAnewOnlyIfThereIsNoOther() {
+    void missingEntryIsRecreatedOnlyIfStillAbsent() {
         assertState(REGISTERED.lost().due().foundNoEntry(), RegistrationStatus.RETRYING, Version.ABSENT, Next.WRITE);
     }
 
     @Test
-    void entryThatIsThereAfterAllIsWrittenOver() {
+    void ownEntryWithAnotherVersionIsOverwritten() {
         assertState(REGISTERED.lost().due().foundOwnEntry(V2), RegistrationStatus.RETRYING, V2, Next.WRITE);
     }
 
     @Test
-    void entryOfAnotherIsLeftAlone() {
+    void newerRegistrationIsNotOverwritten() {
         assertState(REGISTERED.lost().due().foundOtherEntry(V2), RegistrationStatus.REPLACED, V1, Next.END);
         assertState(REGISTERED.changed().foundOtherEntry(V2), RegistrationStatus.REPLACED, V1, Next.END);
     }
 
     @Test
-    void entryOfWhoCameBeforeIsReplacedAgain() {
+    void olderRegistrationIsReplacedAgain() {
         RegistrationState newer = RegistrationState.NEW.written(V2);
         assertState(newer.lost().due().foundOtherEntry(V1), RegistrationStatus.RETRYING, V1, Next.WRITE);
         assertState(newer.closed().foundOtherEntry(V1), RegistrationStatus.CLOSED, V1, Next.DELETE);
@@ -70,44 +70,44 @@ class RegistrationStateTest {
     }
 
     @Test
-    void storeThatIsBackIsToldWhatItMissed() {
+    void failedUpdateIsRetriedAfterBackoff() {
         RegistrationState failed = REGISTERED.changed().writeFailed();
         assertState(failed, RegistrationStatus.RETRYING, V1, Next.WRITE_AFTER_BACKOFF);
         assertState(failed.due().written(V2), RegistrationStatus.REGISTERED, V2, Next.IDLE);
     }
 
     @Test
-    void changeIsWrittenAtOnceUnlessAWriteIsToCome() {
+    void changeIsWrittenImmediatelyUnlessAWriteIsScheduled() {
         assertState(REGISTERED.changed(), RegistrationStatus.REGISTERED, V1, Next.WRITE);
         assertThat(REGISTERED.lost().changed()).isEqualTo(REGISTERED.lost());
         assertThat(RegistrationState.NEW.writeFailed().changed()).isEqualTo(RegistrationState.NEW.writeFailed());
     }
 
     @Test
-    void closingDeletesWhatIsKnownToBeThere() {
+    void closeDeletesTheKnownVersion() {
         assertState(CLOSED, RegistrationStatus.CLOSED, V1, Next.DELETE);
         assertState(RegistrationState.NEW.closed(), RegistrationStatus.CLOSED, null, Next.DELETE);
     }
 
     @Test
-    void whatIsAnsweredAfterClosingIsStillDeleted() {
+    void entryConfirmedAfterCloseIsDeleted() {
         assertState(CLOSED.written(V2), RegistrationStatus.CLOSED, V2, Next.DELETE);
         assertState(CLOSED.foundOwnEntry(V2), RegistrationStatus.CLOSED, V2, Next.DELETE);
         assertThat(CLOSED.writeFailed().next()).isEqualTo(Next.DELETE);
     }
 
     @Test
-    void closedOneHasNothingToDoIfTheEntryIsNotItsOwn() {
+    void closeEndsIfTheEntryIsMissingOrForeign() {
         assertThat(CLOSED.foundNoEntry()).isEqualTo(CLOSED.ended());
         assertThat(CLOSED.foundOtherEntry(V2)).isEqualTo(CLOSED.ended());
         assertThat(CLOSED.ended().next()).isEqualTo(Next.END);
     }
 
     @Test
-    void whatIsOverStaysSo() {
-        List<UnaryOperator<RegistrationState>> happenings = List.of(
+    void finalStatesIgnoreEvents() {
+        List<UnaryOperator<RegistrationState>> events = List.of(
                 RegistrationState::lost, RegistrationState::changed, RegistrationState::due, RegistrationState::closed);
-        for (UnaryOperator<RegistrationState> event : happenings) {
+        for (UnaryOperator<RegistrationState> event : events) {
             assertThat(event.apply(REPLACED)).isEqualTo(REPLACED);
             assertThat(event.apply(CLOSED.ended())).isEqualTo(CLOSED.ended());
         }

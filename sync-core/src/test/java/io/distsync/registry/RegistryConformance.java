@@ -33,7 +33,10 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
-/** What {@link SyncRegistry} promises, on every backend. */
+/**
+ * Verifies the guarantees of {@link SyncRegistry} on a backend. The suite is one long class so that each backend runs
+ * all cases through a single subclass.
+ */
 public abstract class RegistryConformance extends RecipeConformance {
 
     private static final Duration LEASE = Duration.ofSeconds(3);
@@ -43,9 +46,9 @@ public abstract class RegistryConformance extends RecipeConformance {
             RegistrationOptions.defaults().withLease(Duration.ofSeconds(30));
 
     private final List<Subscription> recordings = new ArrayList<>();
-    /** Loses all that the store has, this topic included, as a restart without its data would. */
+    /** Deletes all data of the store, including the topic, like a restart without persistence. */
     protected void loseEverything(String topic) {
-        assumeTrue(false, "not played here: the store is in the memory of the nodes, and ends with them");
+        assumeTrue(false, "an in-memory store cannot restart independently of its nodes");
     }
 
     @AfterEach
@@ -76,19 +79,19 @@ public abstract class RegistryConformance extends RecipeConformance {
             return registry.register(instance, OPTIONS);
         }
 
-        /** The current view. */
+        /** Opens a view and waits until it is current. */
         ServiceView view(String service) {
             ServiceView view = registry.instances(service);
             assertThat(view.whenCurrent()).succeedsWithin(BOUND).isSameAs(view);
             return view;
         }
 
-        /** The process stands still: no heartbeats. */
+        /** Simulates a paused process, which sends no heartbeats. */
         void pause() {
             scheduler.pause();
         }
 
-        /** It goes on, and finds that so much time has passed. */
+        /** Advances the node's clock by the pause and resumes its timers. */
         void resumeAfter(Duration pause) {
             wakeAfter(pause);
             scheduler.resume();
@@ -121,26 +124,26 @@ public abstract class RegistryConformance extends RecipeConformance {
     // --- being listed -----------------------------------------------------------------------------------------------
 
     @Test
-    @DisplayName("R1: an instance is listed on every node with all it says, and goes when it is closed")
+    @DisplayName("R1: every node lists an instance with all its properties until the registration is closed")
     void listed() {
         Node a = new Node(nodes);
         Node b = new Node(nodes);
         ServiceView onB = b.view("orders");
         assertThat(onB.all()).isEmpty();
-        ServiceInstance said = instance("one")
+        ServiceInstance described = instance("one")
                 .withSecure(true)
                 .withWeight(7)
                 .withPool("blue")
                 .withZone("eu-1")
                 .withMetadata(Map.of("version", "2"));
 
-        Registration registration = a.registry().register(said);
+        Registration registration = a.registry().register(described);
 
         assertThat(registration.status()).isEqualTo(RegistrationStatus.REGISTERED);
         awaitIds(onB, "one");
-        assertThat(onB.all()).containsExactly(said);
-        assertThat(a.view("orders").all()).containsExactly(said);
-        assertThat(b.registry().fetch("orders").all()).containsExactly(said);
+        assertThat(onB.all()).containsExactly(described);
+        assertThat(a.view("orders").all()).containsExactly(described);
+        assertThat(b.registry().fetch("orders").all()).containsExactly(described);
 
         registration.close();
 
@@ -151,7 +154,7 @@ public abstract class RegistryConformance extends RecipeConformance {
     }
 
     @Test
-    @DisplayName("R1: an instance that crashed goes when its lease is over")
+    @DisplayName("R1: a crashed instance is removed when its lease expires")
     void crash() {
         nodes.require(Capability.STORE_TIME);
         Node a = new Node(nodes);
@@ -168,7 +171,7 @@ public abstract class RegistryConformance extends RecipeConformance {
     }
 
     @Test
-    @DisplayName("R1: an instance that is closed goes at once from a view that has fallen behind, too")
+    @DisplayName("R1: a view that has fallen behind removes a closed instance without a grace period")
     void closedWhileAViewIsBehind() {
         Node a = new Node(nodes);
         Node b = new Node(nodes);
@@ -177,7 +180,7 @@ public abstract class RegistryConformance extends RecipeConformance {
         Registration busy = a.registry().register(instance("busy"), options);
         ServiceView onB = b.view("orders");
         awaitIds(onB, "busy", "closing");
-        synchronized (onB) { // so that the view takes one change at most, and its buffer of 1,024 runs over
+        synchronized (onB) { // Blocks the view, so its buffer of 1,024 changes overflows.
             busy.drain();
             closing.close();
             for (int i = 0; i < 1_100; i++) {
@@ -199,7 +202,7 @@ public abstract class RegistryConformance extends RecipeConformance {
     }
 
     @Test
-    @DisplayName("R2: an id that is registered twice by one process is listed once, as the newer registration says")
+    @DisplayName("R2: if one process registers an id twice, only the newer registration is listed")
     void twiceByOneProcess() {
         Node a = new Node(nodes);
         Recording log = record(a);
@@ -215,29 +218,28 @@ public abstract class RegistryConformance extends RecipeConformance {
     }
 
     @Test
-    @DisplayName(
-            "R2: an id that another process registers is the newer one's, and the older one is told and stays away")
+    @DisplayName("R2: if another process registers the same id, the older registration is notified and stops writing")
     void twiceByTwoProcesses() {
         Node a = new Node(nodes);
         Node b = new Node(nodes);
         Recording log = record(b);
         Registration older = a.register(instance("one").withWeight(1));
-        List<RegistrationStatus> told = new CopyOnWriteArrayList<>();
-        older.onStatus(told::add);
+        List<RegistrationStatus> delivered = new CopyOnWriteArrayList<>();
+        older.onStatus(delivered::add);
         Registration newer = b.register(instance("one").withWeight(2));
-        eventually().untilAsserted(() -> assertThat(told).endsWith(RegistrationStatus.REPLACED));
+        eventually().untilAsserted(() -> assertThat(delivered).endsWith(RegistrationStatus.REPLACED));
         assertThat(older.update(instance -> instance.withWeight(9))).isEqualTo(RegistrationStatus.REPLACED);
         older.close();
         awaitRenewal(newer::remaining);
         assertThat(newer.status()).isEqualTo(RegistrationStatus.REGISTERED);
         assertThat(a.registry().fetch("orders").all()).containsExactly(newer.instance());
         assertThat(log.causes()).containsExactly(Cause.WRITE, Cause.WRITE);
-        assertThat(told).containsOnlyOnce(RegistrationStatus.REPLACED);
+        assertThat(delivered).containsOnlyOnce(RegistrationStatus.REPLACED);
     }
 
     @Test
-    @DisplayName("R2: an update that meets a newer registration changes nothing")
-    void updateOfTheOlderOne() {
+    @DisplayName("R2: an update that conflicts with a newer registration changes nothing")
+    void updateOfAReplacedRegistration() {
         Node a = new Node(nodes);
         Node b = new Node(nodes);
         Registration older = a.registry().register(instance("one").withWeight(1));
@@ -249,7 +251,7 @@ public abstract class RegistryConformance extends RecipeConformance {
     // --- heartbeats -------------------------------------------------------------------------------------------------
 
     @Test
-    @DisplayName("R3: heartbeats keep an instance listed and tell nobody anything")
+    @DisplayName("R3: heartbeats keep an instance listed and cause no changes")
     void heartbeats() {
         nodes.require(Capability.STORE_TIME);
         Node a = new Node(nodes);
@@ -268,7 +270,7 @@ public abstract class RegistryConformance extends RecipeConformance {
     }
 
     @Test
-    @DisplayName("R3: heartbeats that pause for longer than the lease and go on register once more")
+    @DisplayName("R3: an instance registers again after a pause that is longer than its lease")
     void pausedHeartbeats() {
         nodes.require(Capability.STORE_TIME);
         Node a = new Node(nodes);
@@ -286,11 +288,10 @@ public abstract class RegistryConformance extends RecipeConformance {
         assertThat(log.causes()).containsExactly(Cause.WRITE, Cause.EXPIRED, Cause.WRITE);
     }
 
-    // --- what an instance says
-    // ----------------------------------------------------------------------------------------
+    // --- updates ----------------------------------------------------------------------------------------------------
 
     @Test
-    @DisplayName("R4: an instance that drains is listed and not available")
+    @DisplayName("R4: a draining instance is listed but not available")
     void draining() {
         Node a = new Node(nodes);
         ServiceView view = a.view("orders");
@@ -304,7 +305,7 @@ public abstract class RegistryConformance extends RecipeConformance {
     }
 
     @Test
-    @DisplayName("R4: an update is told, and one that changes nothing is not")
+    @DisplayName("R4: an update is written only if it changes the instance")
     void update() {
         Node a = new Node(nodes);
         Node b = new Node(nodes);
@@ -321,7 +322,7 @@ public abstract class RegistryConformance extends RecipeConformance {
     }
 
     @Test
-    @DisplayName("R4: updates of many threads are all in the end, and the last one is told")
+    @DisplayName("R4: all concurrent updates take effect, and the store receives the final instance")
     void concurrentUpdates() {
         Node a = new Node(nodes);
         Registration registration = a.registry().register(instance("one").withWeight(0));
@@ -344,17 +345,17 @@ public abstract class RegistryConformance extends RecipeConformance {
         ServiceView onB = b.view("orders");
         Registration registration = a.register(instance("one"));
         awaitIds(onB, "one");
-        List<RegistrationStatus> told = new CopyOnWriteArrayList<>();
-        registration.onStatus(told::add);
+        List<RegistrationStatus> delivered = new CopyOnWriteArrayList<>();
+        registration.onStatus(delivered::add);
         Recording log = record(b);
         stored(b).remove("one");
         eventually().untilAsserted(() -> assertThat(log.causes()).endsWith(Cause.DELETE, Cause.WRITE));
         awaitIds(onB, "one");
-        eventually().untilAsserted(() -> assertThat(told).endsWith(RegistrationStatus.REGISTERED));
+        eventually().untilAsserted(() -> assertThat(delivered).endsWith(RegistrationStatus.REGISTERED));
     }
 
     @Test
-    @DisplayName("R5: when the store was restarted empty, all instances register again, and no list is empty meanwhile")
+    @DisplayName("R5: after the store restarts empty, all live instances register again and stay listed meanwhile")
     void storeRestartedEmpty() {
         Node a = new Node(nodes);
         Node b = new Node(nodes);
@@ -383,7 +384,7 @@ public abstract class RegistryConformance extends RecipeConformance {
     // --- lookups ----------------------------------------------------------------------------------------------------
 
     @Test
-    @DisplayName("R6: lookups with no instance, one, none that is up, and one without weight")
+    @DisplayName("R6: only instances that are up and have a positive weight are available")
     void available() {
         Node a = new Node(nodes);
         ServiceView view = a.view("orders");
@@ -406,7 +407,7 @@ public abstract class RegistryConformance extends RecipeConformance {
     }
 
     @Test
-    @DisplayName("R7: lookups by pool, zone and metadata, of many services at once, and from the store")
+    @DisplayName("R7: lookups can filter by pool, zone and metadata, span services, and read from the store")
     void lookups() {
         Node a = new Node(nodes);
         ServiceInstance blue = instance("b").withPool("blue").withZone("eu-1").withMetadata(Map.of("version", "2"));
@@ -432,7 +433,7 @@ public abstract class RegistryConformance extends RecipeConformance {
     }
 
     @Test
-    @DisplayName("R7: a service with more instances than fit a page is read as a whole")
+    @DisplayName("R7: a service that exceeds one page is read completely")
     void manyInstances() {
         Node a = new Node(nodes);
         SyncMap<Stored> stored = stored(a);
@@ -465,46 +466,46 @@ public abstract class RegistryConformance extends RecipeConformance {
     }
 
     @Test
-    @DisplayName("R8: who watches is told each time what was before and what is now, until the subscription is closed")
+    @DisplayName("R8: a listener receives the previous and the current snapshot until its subscription is closed")
     void watch() {
         Node a = new Node(nodes);
         Node b = new Node(nodes);
         Registration one = a.registry().register(instance("one"));
         ServiceView onB = b.view("orders");
         awaitIds(onB, "one");
-        List<ServiceSnapshot> told = new CopyOnWriteArrayList<>();
+        List<ServiceSnapshot> delivered = new CopyOnWriteArrayList<>();
         AtomicReference<ServiceSnapshot> last = new AtomicReference<>();
         AtomicBoolean gap = new AtomicBoolean();
         Subscription watching = onB.onChange((before, after) -> {
             ServiceSnapshot known = last.getAndSet(after);
             gap.compareAndSet(false, (known != null && known != before) || before == after);
-            told.add(after);
+            delivered.add(after);
         });
         onB.onChange((before, after) -> {
-            throw new IllegalStateException("by a listener");
+            throw new IllegalStateException("thrown by the listener");
         });
-        eventually().untilAsserted(() -> assertThat(told).hasSize(1));
+        eventually().untilAsserted(() -> assertThat(delivered).hasSize(1));
         Registration two = a.registry().register(instance("two"));
-        eventually().untilAsserted(() -> assertThat(told).hasSize(2));
+        eventually().untilAsserted(() -> assertThat(delivered).hasSize(2));
         one.close();
-        eventually().untilAsserted(() -> assertThat(told).hasSize(3));
-        assertThat(told.stream()
+        eventually().untilAsserted(() -> assertThat(delivered).hasSize(3));
+        assertThat(delivered.stream()
                         .map(each ->
                                 each.all().stream().map(ServiceInstance::id).toList()))
                 .containsExactly(List.of("one"), List.of("one", "two"), List.of("two"));
         assertThat(gap).isFalse();
-        assertThat(told.stream().map(ServiceSnapshot::version)).isSorted();
+        assertThat(delivered.stream().map(ServiceSnapshot::version)).isSorted();
         watching.close();
         two.close();
         awaitIds(onB);
-        assertThat(told).hasSize(3);
+        assertThat(delivered).hasSize(3);
     }
 
-    // --- the store is away ------------------------------------------------------------------------------------------
+    // --- outages ----------------------------------------------------------------------------------------------------
 
     @Test
-    @DisplayName("R9: while the store is away the last known list stays and is marked stale")
-    void storeAway() {
+    @DisplayName("R9: during an outage a view keeps its last list and reports that it is stale")
+    void outage() {
         nodes.require(Capability.CONNECTION);
         Node a = new Node(nodes);
         Node b = new Node(nodes);
@@ -522,7 +523,7 @@ public abstract class RegistryConformance extends RecipeConformance {
     }
 
     @Test
-    @DisplayName("R9: instances whose leases ended while the store was away for all are listed until they are back")
+    @DisplayName("R9: instances whose leases expire during an outage stay listed until they register again")
     void outageLongerThanTheLease() {
         nodes.require(Capability.CONNECTION, Capability.STORE_TIME);
         Node a = new Node(nodes);
@@ -550,8 +551,8 @@ public abstract class RegistryConformance extends RecipeConformance {
     }
 
     @Test
-    @DisplayName("R9: who registers while the store is away is registered when it is back")
-    void registeredWhileTheStoreIsAway() {
+    @DisplayName("R9: a registration made during an outage is written after the outage")
+    void registeredDuringAnOutage() {
         nodes.require(Capability.CONNECTION);
         Node a = new Node(nodes);
         Node b = new Node(nodes);
@@ -573,7 +574,7 @@ public abstract class RegistryConformance extends RecipeConformance {
     // --- health checks ----------------------------------------------------------------------------------------------
 
     @Test
-    @DisplayName("R10: health checks turn an instance down and up, by their thresholds, and tell only when it turns")
+    @DisplayName("R10: health checks mark an instance down or up at their thresholds and write only on a change")
     void healthChecks() {
         Node a = new Node(nodes);
         Node b = new Node(nodes);
@@ -609,7 +610,10 @@ public abstract class RegistryConformance extends RecipeConformance {
             int downSince = checks.get();
             eventually().until(() -> checks.get() > downSince + 10);
         }
-        assertThat(log.causes()).as("one for each turn").hasSize(5).containsOnly(Cause.WRITE);
+        assertThat(log.causes())
+                .as("the first write and one write for each change of health")
+                .hasSize(5)
+                .containsOnly(Cause.WRITE);
         one.drain();
         healthy.set(true);
         int drained = checks.get();
@@ -620,13 +624,13 @@ public abstract class RegistryConformance extends RecipeConformance {
         Registration other = a.registry().register(instance("two"));
         awaitIds(onB, "two");
         other.close();
-        assertThat(checks.get()).as("checks after the end").isLessThanOrEqualTo(closed + 1);
+        assertThat(checks.get()).as("checks after close").isLessThanOrEqualTo(closed + 1);
     }
 
-    // --- the end ----------------------------------------------------------------------------------------------------
+    // --- closing and arguments --------------------------------------------------------------------------------------
 
     @Test
-    @DisplayName("R11: a registry that is closed takes its instances off the lists, and its views stay as they were")
+    @DisplayName("R11: closing a registry deregisters its instances, and its views keep their last lists")
     void closing() {
         Node a = new Node(nodes);
         Node b = new Node(nodes);
@@ -652,16 +656,16 @@ public abstract class RegistryConformance extends RecipeConformance {
     }
 
     @Test
-    @DisplayName("R11: a future that is cancelled leaves nothing registered")
+    @DisplayName("R11: a cancelled future leaves nothing registered")
     void cancelled() {
         Node a = new Node(nodes);
-        CompletableFuture<Registration> asked = a.registry().registerAsync(instance("one"));
-        if (asked.cancel(false)) {
+        CompletableFuture<Registration> future = a.registry().registerAsync(instance("one"));
+        if (future.cancel(false)) {
             eventually()
                     .untilAsserted(
                             () -> assertThat(a.registry().fetch("orders").all()).isEmpty());
         } else {
-            asked.join().close();
+            future.join().close();
         }
         assertThat(a.registry().registerAsync(instance("two")))
                 .succeedsWithin(BOUND)
@@ -671,7 +675,7 @@ public abstract class RegistryConformance extends RecipeConformance {
     }
 
     @Test
-    @DisplayName("R13: any text is the name of a service, and two names never share a list")
+    @DisplayName("R13: any non-empty string is a valid service name, and two names never share a list")
     void names() {
         Node a = new Node(nodes);
         Node b = new Node(nodes);
@@ -689,7 +693,7 @@ public abstract class RegistryConformance extends RecipeConformance {
     }
 
     @Test
-    @DisplayName("R12: what cannot be is refused before anything is asked")
+    @DisplayName("R12: invalid arguments are rejected before any call to the store")
     void badArguments() {
         Node a = new Node(nodes);
         SyncRegistry registry = a.registry();
@@ -709,7 +713,7 @@ public abstract class RegistryConformance extends RecipeConformance {
         assertThatThrownBy(() -> one.update(instance -> instance.withId("two")))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContaining("'two'");
-        IllegalStateException thrown = new IllegalStateException("by the update");
+        IllegalStateException thrown = new IllegalStateException("thrown by the update");
         assertThatThrownBy(() -> one.update(instance -> {
                     throw thrown;
                 }))
@@ -744,7 +748,7 @@ public abstract class RegistryConformance extends RecipeConformance {
         return by.service().map(topic());
     }
 
-    /** What happens in the topic from now on. */
+    /** Records the changes in the log of the topic. */
     private Recording record(Node by) {
         Recording recording = new Recording();
         recordings.add(stored(by).follow(Scope.log(), Version.ABSENT, recording));

@@ -14,7 +14,7 @@ import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Times are in seconds; each instance has a lease of ten. */
+/** Times are in seconds. Each instance has a lease of ten seconds. */
 class RosterTest {
 
     private static final Duration LEASE = Duration.ofSeconds(10);
@@ -71,16 +71,16 @@ class RosterTest {
     }
 
     @Test
-    void listsWhatIsThereInTheOrderOfIds() {
+    void listsInstancesSortedById() {
         assertThat(snapshot(0, "b", "a")).isTrue();
         assertThat(snapshot(0, "a", "b")).isFalse();
         assertThat(written(1, "0")).isTrue();
-        assertThat(written(1, "0")).as("the same again").isFalse();
+        assertThat(written(1, "0")).as("a repeated write").isFalse();
         assertThat(ids()).containsExactly("0", "a", "b");
     }
 
     @Test
-    void takesTheStoreAtItsWord() {
+    void removesExpiredAndDeletedInstancesImmediately() {
         snapshot(0, "a", "b");
         assertThat(gone(1, "a", Cause.EXPIRED)).isTrue();
         assertThat(gone(1, "b", Cause.DELETE)).isTrue();
@@ -106,7 +106,7 @@ class RosterTest {
     }
 
     @Test
-    void olderSnapshotIsThatOfAStoreThatLostData() {
+    void olderSnapshotIndicatesDataLoss() {
         snapshot(0, "a");
         written(0, "b");
         assertThat(snapshot(Version.ABSENT, 5)).isFalse();
@@ -115,7 +115,7 @@ class RosterTest {
     }
 
     @Test
-    void snapshotAfterSkippedChangesIsBelieved() {
+    void snapshotAfterSkippedChangesHasNoGracePeriod() {
         snapshot(0, "a", "b");
         assertThat(snapshot(new Version(1, 5_000, 9), 1, "b")).isTrue();
         assertThat(ids()).containsExactly("b");
@@ -125,7 +125,7 @@ class RosterTest {
     }
 
     @Test
-    void expiryWhileTheStoreWasAwayIsDoubtedForOneLease() {
+    void expiryDuringAnOutageHasAGracePeriodOfOneLease() {
         snapshot(0, "a", "b");
         roster.state(FeedState.STALE, at(1));
         roster.state(FeedState.RESYNCING, at(100));
@@ -140,7 +140,7 @@ class RosterTest {
     }
 
     @Test
-    void expiryLongAfterAnOutageIsBelieved() {
+    void expiryLongAfterAnOutageHasNoGracePeriod() {
         snapshot(0, "a");
         outage(1, 5);
         assertThat(gone(15, "a", Cause.EXPIRED)).isTrue();
@@ -148,7 +148,7 @@ class RosterTest {
     }
 
     @Test
-    void expiryThatIsToldLateByAFeedThatWasNotCutIsBelieved() {
+    void lateExpiryWithoutAnOutageHasNoGracePeriod() {
         snapshot(0, "a");
         roster.state(FeedState.RESYNCING, at(1));
         assertThat(gone(1, "a", Cause.EXPIRED)).isTrue();
@@ -158,7 +158,7 @@ class RosterTest {
     }
 
     @Test
-    void deletionIsNeverDoubted() {
+    void deletionNeverHasAGracePeriod() {
         snapshot(0, "a", "b");
         outage(1, 5);
         gone(6, "b", Cause.EXPIRED);
@@ -169,7 +169,7 @@ class RosterTest {
     }
 
     @Test
-    void anotherOutageBeginsTheWaitAnew() {
+    void anotherOutageRestartsTheGracePeriod() {
         snapshot(0, "a");
         outage(1, 5);
         gone(6, "a", Cause.EXPIRED);

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.slf4j.LoggerFactory;
 
-/** Entries that this process cannot decode: a newer release may have written them, or somebody by hand. */
+/** Tests entries that this process cannot decode, such as entries from a newer release or a manual edit. */
 @Timeout(60)
 class UndecodableInstanceTest {
 
@@ -68,7 +68,7 @@ class UndecodableInstanceTest {
     }
 
     @Test
-    void fetchReturnsTheOthersAndReportsTheBrokenOne() {
+    void fetchSkipsAndReportsAnUndecodableEntry() {
         registry.register(INSTANCE);
         foreign.put("bad", "no instance");
         assertThat(registry.fetch("orders").all()).containsExactly(INSTANCE);
@@ -76,7 +76,7 @@ class UndecodableInstanceTest {
     }
 
     @Test
-    void fetchReadsOnBehindAPageOfBrokenOnes() {
+    void fetchContinuesAfterAPageOfUndecodableEntries() {
         for (int i = 0; i < 1_001; i++) {
             foreign.put("bad" + i, "no instance");
         }
@@ -85,7 +85,7 @@ class UndecodableInstanceTest {
     }
 
     @Test
-    void viewListsTheOthersAndReportsTheBrokenOne() {
+    void viewSkipsAndReportsAnUndecodableEntry() {
         foreign.put("bad", "no instance");
         registry.register(INSTANCE);
         ServiceView view = registry.instances("orders");
@@ -101,7 +101,7 @@ class UndecodableInstanceTest {
     }
 
     @Test
-    void registrationThatMeetsABrokenEntryUnderItsIdIsReplaced() {
+    void undecodableEntryWithTheSameIdReplacesTheRegistration() {
         Registration registration = registry.register(INSTANCE);
         foreign.put("good", "no instance");
         assertThat(registration.update(instance -> instance.withWeight(2))).isEqualTo(RegistrationStatus.REPLACED);

@@ -25,7 +25,7 @@ class WatcherTest {
 
     private final Callbacks callbacks = new Callbacks("distsync-test-callback");
     private final List<Watcher<String>> all = new CopyOnWriteArrayList<>();
-    private final List<String> told = new CopyOnWriteArrayList<>();
+    private final List<String> delivered = new CopyOnWriteArrayList<>();
     private volatile String newest = "a";
 
     @AfterEach
@@ -42,37 +42,37 @@ class WatcherTest {
         all.forEach(Watcher::wake);
     }
 
-    private void awaitTold(String... pairs) {
+    private void awaitDelivered(String... pairs) {
         await().atMost(Duration.ofSeconds(20))
-                .untilAsserted(() -> assertThat(told).containsExactly(pairs));
+                .untilAsserted(() -> assertThat(delivered).containsExactly(pairs));
     }
 
     @Test
-    void whatChangesWhileTheListenerIsBusyIsToldAsOne() {
+    void changesDuringACallAreCoalesced() {
         CountDownLatch gate = new CountDownLatch(1);
         Watcher<String> watcher = watch((before, after) -> {
-            told.add(before + ">" + after);
+            delivered.add(before + ">" + after);
             awaitQuietly(gate);
         });
-        awaitTold(">a");
+        awaitDelivered(">a");
         change("b");
         change("c");
         change("d");
         gate.countDown();
-        awaitTold(">a", "a>d");
+        awaitDelivered(">a", "a>d");
         watcher.close();
         assertThat(all).isEmpty();
     }
 
     @Test
-    void listenerThatThrowsAnErrorIsToldTheNextChange() {
+    void listenerThatThrowsAnErrorReceivesTheNextChange() {
         Watcher<String> watcher = watch((before, after) -> {
-            told.add(before + ">" + after);
-            throw new AssertionError("by a listener");
+            delivered.add(before + ">" + after);
+            throw new AssertionError("thrown by the listener");
         });
-        awaitTold(">a");
+        awaitDelivered(">a");
         change("b");
-        awaitTold(">a", "a>b");
+        awaitDelivered(">a", "a>b");
         watcher.close();
     }
 
@@ -83,28 +83,28 @@ class WatcherTest {
         self.set(watch((before, after) -> {
             awaitQuietly(known);
             Objects.requireNonNull(self.get()).close();
-            told.add(after);
+            delivered.add(after);
         }));
         known.countDown();
-        awaitTold("a");
+        awaitDelivered("a");
         change("b");
         assertThat(all).isEmpty();
-        assertThat(told).containsExactly("a");
+        assertThat(delivered).containsExactly("a");
     }
 
     @Test
-    void closingWaitsForTheCallUnderWay() {
+    void closeWaitsForTheRunningCall() {
         CountDownLatch called = new CountDownLatch(1);
         CountDownLatch gate = new CountDownLatch(1);
         Watcher<String> watcher = watch((before, after) -> {
             called.countDown();
             awaitQuietly(gate);
-            told.add(after);
+            delivered.add(after);
         });
         awaitQuietly(called);
         callbacks.run(gate::countDown);
         watcher.close();
-        assertThat(told).containsExactly("a");
+        assertThat(delivered).containsExactly("a");
     }
 
     private static void awaitQuietly(CountDownLatch latch) {

@@ -39,9 +39,9 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.slf4j.LoggerFactory;
 
-/** Answers of the store that do not come, and such as nobody likes. */
+/** Tests registrations with lost replies, delayed replies and rejected writes. */
 @Timeout(60)
-class RegistrationAnswersTest {
+class RegistrationFaultTest {
 
     private static final Duration BOUND = Duration.ofSeconds(20);
     private static final ServiceInstance INSTANCE =
@@ -53,23 +53,23 @@ class RegistrationAnswersTest {
     private final VirtualTime time = new VirtualTime();
     private final LocalSyncBackend store =
             LocalSyncBackend.builder().time(time).scheduler(time).build();
-    private final Troubled troubled = new Troubled(store);
+    private final FaultyBackend backend = new FaultyBackend(store);
     private final SyncService service =
-            SyncService.builder(troubled).timeout(Duration.ofMillis(300)).build();
-    private final SyncService patient = SyncService.using(troubled);
+            SyncService.builder(backend).timeout(Duration.ofMillis(300)).build();
+    private final SyncService longTimeoutService = SyncService.using(backend);
     private final SyncService others = SyncService.using(store);
     private final SyncRegistry registry = SyncRegistry.using(service);
-    private final SyncRegistry patientRegistry = SyncRegistry.using(patient);
+    private final SyncRegistry longTimeoutRegistry = SyncRegistry.using(longTimeoutService);
     private final SyncRegistry otherRegistry = SyncRegistry.using(others);
 
     @AfterEach
     void close() {
-        troubled.trouble = Trouble.NONE;
+        backend.fault = Fault.NONE;
         registry.close();
-        patientRegistry.close();
+        longTimeoutRegistry.close();
         otherRegistry.close();
         service.close();
-        patient.close();
+        longTimeoutService.close();
         others.close();
         store.close();
     }
@@ -87,12 +87,12 @@ class RegistrationAnswersTest {
     }
 
     @Test
-    void registrationWithoutAnAnswerIsMadeAgain() {
-        troubled.trouble = Trouble.LOST_REPLIES;
+    void registrationIsRetriedAfterALostReply() {
+        backend.fault = Fault.LOST_REPLIES;
         Registration registration = registry.register(INSTANCE);
         assertThat(registration.status()).isEqualTo(RegistrationStatus.RETRYING);
         assertThat(stored()).containsExactly(INSTANCE);
-        troubled.trouble = Trouble.NONE;
+        backend.fault = Fault.NONE;
         awaitRegistered(registration);
         assertThat(stored()).containsExactly(INSTANCE);
     }
@@ -104,9 +104,9 @@ class RegistrationAnswersTest {
         lines.start();
         log.addAppender(lines);
         try {
-            troubled.trouble = Trouble.LOST_REPLIES;
+            backend.fault = Fault.LOST_REPLIES;
             Registration registration = registry.register(INSTANCE);
-            troubled.trouble = Trouble.NONE;
+            backend.fault = Fault.NONE;
             awaitRegistered(registration);
             registration.update(instance -> instance.withWeight(2));
         } finally {
@@ -119,83 +119,83 @@ class RegistrationAnswersTest {
     }
 
     @Test
-    void registrationThatIsClosedWithoutAnAnswerIsDeletedIfItIsThere() {
-        troubled.trouble = Trouble.LOST_REPLIES;
+    void closeAfterALostReplyDeletesTheEntry() {
+        backend.fault = Fault.LOST_REPLIES;
         Registration registration = registry.register(INSTANCE);
         assertThat(stored()).containsExactly(INSTANCE);
-        troubled.trouble = Trouble.NONE;
+        backend.fault = Fault.NONE;
         registration.close();
         assertThat(stored()).isEmpty();
     }
 
     @Test
-    void updateWithoutAnAnswerIsMadeAgain() {
+    void updateIsRetriedAfterALostReply() {
         Registration registration = registry.register(INSTANCE);
-        troubled.trouble = Trouble.LOST_REPLIES;
+        backend.fault = Fault.LOST_REPLIES;
         assertThat(registration.update(instance -> instance.withWeight(2))).isEqualTo(RegistrationStatus.RETRYING);
-        troubled.trouble = Trouble.NONE;
+        backend.fault = Fault.NONE;
         awaitRegistered(registration);
         assertThat(stored()).containsExactly(INSTANCE.withWeight(2));
     }
 
     @Test
-    void closedRegistrationDoesNotDeleteWhatAnotherMade() {
-        troubled.trouble = Trouble.LOST_REPLIES;
+    void closeDoesNotDeleteAnotherRegistration() {
+        backend.fault = Fault.LOST_REPLIES;
         Registration registration = registry.register(INSTANCE);
         otherRegistry.register(INSTANCE.withWeight(5));
-        troubled.trouble = Trouble.NONE;
+        backend.fault = Fault.NONE;
         registration.close();
         assertThat(stored()).containsExactly(INSTANCE.withWeight(5));
     }
 
     @Test
-    void refusedRegistrationIsNone() {
-        troubled.trouble = Trouble.REFUSAL;
+    void rejectedRegistrationThrowsAndStoresNothing() {
+        backend.fault = Fault.REJECTION;
         assertThatThrownBy(() -> registry.register(INSTANCE)).isInstanceOf(RejectedException.class);
         assertThatThrownBy(() -> registry.registerAsync(INSTANCE).join()).hasCauseInstanceOf(RejectedException.class);
-        troubled.trouble = Trouble.NONE;
+        backend.fault = Fault.NONE;
         assertThat(stored()).isEmpty();
     }
 
     @Test
-    void refusedUpdateIsForgotten() {
+    void rejectedUpdateIsReverted() {
         Registration registration = registry.register(INSTANCE);
-        troubled.trouble = Trouble.REFUSAL;
+        backend.fault = Fault.REJECTION;
         assertThatThrownBy(() -> registration.update(instance -> instance.withWeight(2)))
                 .isInstanceOf(RejectedException.class);
         assertThat(registration.instance()).isEqualTo(INSTANCE);
-        troubled.trouble = Trouble.NONE;
+        backend.fault = Fault.NONE;
         awaitRegistered(registration);
         assertThat(stored()).containsExactly(INSTANCE);
     }
 
     @Test
-    void updateIsAnsweredThoughOthersFollowAllTheTime() {
-        Registration registration = patientRegistry.register(INSTANCE);
-        troubled.hold();
+    void laterUpdatesDoNotStarveAnEarlierCaller() {
+        Registration registration = longTimeoutRegistry.register(INSTANCE);
+        backend.hold();
         CompletableFuture<RegistrationStatus> before = registration.updateAsync(instance -> instance.withWeight(2));
         for (int weight = 3; weight < 10; weight++) {
-            troubled.awaitCommit();
+            backend.awaitCommit();
             CompletableFuture<RegistrationStatus> next = registration.updateAsync(withWeight(weight));
-            troubled.answerOne(); // and the next write is begun
+            backend.applyOne(); // This also starts the next write.
             assertThat(before.orTimeout(5, TimeUnit.SECONDS).join()).isEqualTo(RegistrationStatus.REGISTERED);
             before = next;
         }
-        troubled.answerOne();
+        backend.applyOne();
         assertThat(before.join()).isEqualTo(RegistrationStatus.REGISTERED);
         assertThat(stored()).containsExactly(INSTANCE.withWeight(9));
     }
 
     @Test
-    void updateAfterOneThatIsRefusedIsTold() {
-        Registration registration = patientRegistry.register(INSTANCE);
-        troubled.hold();
+    void updateAfterARejectedUpdateIsWritten() {
+        Registration registration = longTimeoutRegistry.register(INSTANCE);
+        backend.hold();
         CompletableFuture<RegistrationStatus> first = registration.updateAsync(withWeight(2));
-        troubled.awaitCommit();
+        backend.awaitCommit();
         CompletableFuture<RegistrationStatus> second = registration.updateAsync(withWeight(3));
-        troubled.refuseOne();
+        backend.rejectOne();
         assertThatThrownBy(first::join).hasCauseInstanceOf(RejectedException.class);
-        troubled.answerOne();
+        backend.applyOne();
         assertThat(second.join()).isEqualTo(RegistrationStatus.REGISTERED);
         assertThat(stored()).containsExactly(INSTANCE.withWeight(3));
     }
@@ -206,11 +206,11 @@ class RegistrationAnswersTest {
 
     @Test
     void interruptWithdrawsTheRegistration() {
-        troubled.trouble = Trouble.LOST_REPLIES;
+        backend.fault = Fault.LOST_REPLIES;
         Thread.currentThread().interrupt();
         assertThatThrownBy(() -> registry.register(INSTANCE)).isInstanceOf(OutcomeUnknownException.class);
         assertThat(Thread.interrupted()).isTrue();
-        troubled.trouble = Trouble.NONE;
+        backend.fault = Fault.NONE;
         eventually().until(() -> stored().isEmpty());
     }
 
@@ -220,11 +220,11 @@ class RegistrationAnswersTest {
         service.close();
         registry.close();
         assertThat(registration.status()).isEqualTo(RegistrationStatus.CLOSED);
-        assertThat(stored()).as("until the lease is over").containsExactly(INSTANCE);
+        assertThat(stored()).as("instances before the lease expires").containsExactly(INSTANCE);
     }
 
     @Test
-    void lostEntriesComeBackOneAfterAnother() {
+    void jitterSpreadsTheWritesOfLostEntries() {
         Duration lease = Duration.ofSeconds(30);
         RegistrationOptions options =
                 RegistrationOptions.defaults().withLease(lease).withJitter(Duration.ofSeconds(4));
@@ -242,7 +242,9 @@ class RegistrationAnswersTest {
                     .until(() -> registered(all) == 0 && jitterTimers.count().get() >= 60);
             time.advance(Duration.ofSeconds(2));
             eventually().until(() -> registered(all) > 0);
-            assertThat(registered(all)).as("after half of the time").isLessThan(60);
+            assertThat(registered(all))
+                    .as("registrations after half of the jitter")
+                    .isLessThan(60);
             time.advance(Duration.ofSeconds(2));
             eventually().until(() -> registered(all) == 60);
         }
@@ -270,27 +272,27 @@ class RegistrationAnswersTest {
         public void close() {}
     }
 
-    private enum Trouble {
+    private enum Fault {
         NONE,
         LOST_REPLIES,
-        REFUSAL,
-        NO_HURRY
+        REJECTION,
+        HELD_COMMITS
     }
 
-    private static final class Troubled extends DelegatingBackend {
+    private static final class FaultyBackend extends DelegatingBackend {
 
         private record Held(Commit commit, CompletableFuture<CommitResult> result) {}
 
         private final Queue<Held> held = new ConcurrentLinkedQueue<>();
-        private volatile Trouble trouble = Trouble.NONE;
+        private volatile Fault fault = Fault.NONE;
 
-        Troubled(SyncBackend backend) {
+        FaultyBackend(SyncBackend backend) {
             super(backend);
         }
 
-        /** What is committed from now on waits until it is answered or refused. */
+        /** Holds each further commit until the test applies or rejects it. */
         void hold() {
-            trouble = Trouble.NO_HURRY;
+            fault = Fault.HELD_COMMITS;
         }
 
         /** Waits until a commit is held, so that the next update needs another commit. */
@@ -298,13 +300,13 @@ class RegistrationAnswersTest {
             eventually().until(() -> !held.isEmpty());
         }
 
-        void answerOne() {
+        void applyOne() {
             Held next = awaitHeld();
             super.commit(next.commit).thenAccept(next.result::complete);
         }
 
-        void refuseOne() {
-            awaitHeld().result.completeExceptionally(new RejectedException("refused"));
+        void rejectOne() {
+            awaitHeld().result.completeExceptionally(new RejectedException("rejected"));
         }
 
         private Held awaitHeld() {
@@ -313,8 +315,8 @@ class RegistrationAnswersTest {
 
         @Override
         public CompletionStage<CommitResult> commit(Commit commit) {
-            return switch (trouble) {
-                case NO_HURRY -> {
+            return switch (fault) {
+                case HELD_COMMITS -> {
                     Held waiting = new Held(commit, new CompletableFuture<>());
                     held.add(waiting);
                     yield waiting.result;
@@ -324,7 +326,7 @@ class RegistrationAnswersTest {
                     super.commit(commit)
                             .thenCompose(result ->
                                     CompletableFuture.failedFuture(new OutcomeUnknownException("reply lost")));
-                case REFUSAL -> CompletableFuture.failedFuture(new RejectedException("refused"));
+                case REJECTION -> CompletableFuture.failedFuture(new RejectedException("rejected"));
             };
         }
     }

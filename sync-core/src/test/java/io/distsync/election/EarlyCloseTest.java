@@ -34,9 +34,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** Candidacies that end while they begin. */
+/** Tests candidacies that are closed while they start. */
 @Timeout(60)
-class GivenUpCandidacyTest {
+class EarlyCloseTest {
 
     private static final CandidateOptions OPTIONS = CandidateOptions.defaults();
 
@@ -44,12 +44,12 @@ class GivenUpCandidacyTest {
     final NothingLeftBehind nothingLeftBehind = new NothingLeftBehind();
 
     private final LocalSyncBackend store = LocalSyncBackend.create();
-    private final Held held = new Held(store);
+    private final HoldingBackend held = new HoldingBackend(store);
     private final SyncService service = SyncService.using(nothingLeftBehind.watch(held));
-    private final VirtualTime alarms = new VirtualTime();
+    private final VirtualTime timers = new VirtualTime();
     private final SyncElections elections =
-            SyncElections.builder(service).scheduler(alarms).build();
-    private final RecordingListener told = new RecordingListener();
+            SyncElections.builder(service).scheduler(timers).build();
+    private final RecordingListener events = new RecordingListener();
 
     @AfterEach
     void close() {
@@ -82,32 +82,32 @@ class GivenUpCandidacyTest {
 
     private void assertThatNothingIsLeft() {
         assertThat(stored().read(Selection.first("", 10)).entries()).isEmpty();
-        assertThat(told.terms()).isEmpty();
+        assertThat(events.terms()).isEmpty();
         assertThat(elections.status()).isEmpty();
-        assertThatNoAlarmIsLeft();
+        assertThatNoTimerIsLeft();
     }
 
-    private void assertThatNoAlarmIsLeft() {
-        assertThat(alarms.pendingTasks())
-                .as("alarms, that of the keeper of leases included")
+    private void assertThatNoTimerIsLeft() {
+        assertThat(timers.pendingTasks())
+                .as("pending timers, including the timer of the lease keeper")
                 .isLessThanOrEqualTo(1);
     }
 
     @Test
-    void oneThatIsClosedWhileItsPlaceIsWrittenLeavesNothing() {
-        held.hold(GivenUpCandidacyTest::joins);
-        closeWhileHeld(elections.join("x", OPTIONS, told));
+    void closeDuringJoinLeavesNothing() {
+        held.hold(EarlyCloseTest::joins);
+        closeWhileHeld(elections.join("x", OPTIONS, events));
         assertThatNothingIsLeft();
     }
 
     @Test
-    void oneThatIsClosedWhileItIsElectedLeavesNothingAndIsNotTold() {
-        held.hold(GivenUpCandidacyTest::leads);
-        closeWhileHeld(elections.join("x", OPTIONS, told));
+    void closeDuringCampaignLeavesNothingAndStartsNoTerm() {
+        held.hold(EarlyCloseTest::leads);
+        closeWhileHeld(elections.join("x", OPTIONS, events));
         assertThatNothingIsLeft();
     }
 
-    /** The close comes before the answer, and waits for it. */
+    /** Closes the candidacy before the reply arrives, and checks that closing waits for the reply. */
     private void closeWhileHeld(Candidacy candidacy) {
         eventually().until(held::isHolding);
         CompletableFuture<Void> gone = ((Candidate) candidacy).leave();
@@ -118,50 +118,50 @@ class GivenUpCandidacyTest {
     }
 
     @Test
-    void aLeaderThatIsClosedLeavesNoAlarm() {
-        Candidacy candidacy = elections.join("x", OPTIONS.withHealth(() -> true, Duration.ofHours(1)), told);
-        told.term(1);
-        assertThat(alarms.pendingTasks()).isGreaterThan(1);
+    void closedLeaderLeavesNoTimer() {
+        Candidacy candidacy = elections.join("x", OPTIONS.withHealth(() -> true, Duration.ofHours(1)), events);
+        events.term(1);
+        assertThat(timers.pendingTasks()).isGreaterThan(1);
         candidacy.close();
-        assertThat(told.reasons()).containsExactly(RevocationReason.CLOSED);
-        assertThatNoAlarmIsLeft();
+        assertThat(events.reasons()).containsExactly(RevocationReason.CLOSED);
+        assertThatNoTimerIsLeft();
     }
 
     @Test
-    void oneThatIsAskedForWhileTheElectionsAreClosedIsRefusedAndLeavesNothing() {
+    void joinDuringCloseIsRejectedAndLeavesNothing() {
         held.beforeFollowing(elections::close);
-        assertThatThrownBy(() -> elections.join("x", OPTIONS, told)).isInstanceOf(ServiceClosedException.class);
+        assertThatThrownBy(() -> elections.join("x", OPTIONS, events)).isInstanceOf(ServiceClosedException.class);
         assertThatNothingIsLeft();
     }
 
     @Test
-    void oneThatIsGivenUpBeforeItBeginsDoesNotBegin() {
+    void closedCandidateDoesNotStart() {
         CompletableFuture<Void> busy = new CompletableFuture<>();
         Callbacks oneThread = new Callbacks(Executors.newSingleThreadExecutor());
-        oneThread.run(busy::join); // so that it is not gone yet when it would begin
+        oneThread.run(busy::join); // Delays the cleanup until after start().
         try (SyncElections slow = SyncElections.builder(service)
-                .scheduler(alarms)
+                .scheduler(timers)
                 .callbacks(oneThread)
                 .build()) {
-            Candidate candidate = new Candidate(slow, "x", OPTIONS, told, stored());
+            Candidate candidate = new Candidate(slow, "x", OPTIONS, events, stored());
             CompletableFuture<Void> gone = candidate.leave();
             candidate.start();
-            assertThat(alarms.pendingTasks()).as("alarms").isZero();
+            assertThat(timers.pendingTasks()).as("timers").isZero();
             busy.complete(null);
             assertThat(gone).succeedsWithin(RecordingListener.BOUND);
             assertThatNothingIsLeft();
         }
     }
 
-    /** Keeps a commit from the store until it is released. */
-    private static final class Held extends DelegatingBackend {
+    /** Holds matching commits back until the test releases them. */
+    private static final class HoldingBackend extends DelegatingBackend {
 
         private final CompletableFuture<Void> released = new CompletableFuture<>();
         private volatile Predicate<Commit> holding = commit -> false;
         private volatile boolean held;
         private volatile @Nullable Runnable beforeFollowing;
 
-        Held(SyncBackend backend) {
+        HoldingBackend(SyncBackend backend) {
             super(backend);
         }
 
@@ -178,7 +178,7 @@ class GivenUpCandidacyTest {
             released.complete(null);
         }
 
-        /** Once. */
+        /** Runs the action once, before the next subscription. */
         void beforeFollowing(Runnable what) {
             beforeFollowing = what;
         }

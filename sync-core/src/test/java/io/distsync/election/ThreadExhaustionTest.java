@@ -21,9 +21,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** Candidates of a process that can make no threads for what it has to call. */
+/** Tests candidates in a process that cannot create callback threads. */
 @Timeout(60)
-class ScarceThreadsTest {
+class ThreadExhaustionTest {
 
     private static final CandidateOptions OPTIONS = CandidateOptions.defaults().withLease(Duration.ofSeconds(1));
 
@@ -37,12 +37,12 @@ class ScarceThreadsTest {
     private final SyncElections elections =
             SyncElections.builder(service).callbacks(new Callbacks(threads)).build();
     private final SyncElections otherElections = SyncElections.using(others);
-    private final RecordingListener told = new RecordingListener();
-    private final RecordingListener otherTold = new RecordingListener();
+    private final RecordingListener events = new RecordingListener();
+    private final RecordingListener otherEvents = new RecordingListener();
 
     @AfterEach
     void close() {
-        threads.none = false;
+        threads.exhausted = false;
         elections.close();
         otherElections.close();
         service.close();
@@ -55,84 +55,84 @@ class ScarceThreadsTest {
     }
 
     @Test
-    void electedThatCannotBeCalledLeavesTheElectionToAnother() {
-        threads.none = true;
-        Candidacy candidacy = elections.join("x", OPTIONS.withPriority(1), told);
-        eventually().until(() -> threads.refused.get() >= 2); // elected, and revoked
-        Candidacy other = otherElections.join("x", OPTIONS, otherTold);
-        otherTold.term(1);
+    void anotherCandidateWinsIfElectedCannotRun() {
+        threads.exhausted = true;
+        Candidacy candidacy = elections.join("x", OPTIONS.withPriority(1), events);
+        eventually().until(() -> threads.rejected.get() >= 2); // elected and revoked
+        Candidacy other = otherElections.join("x", OPTIONS, otherEvents);
+        otherEvents.term(1);
         assertThat(candidacy.isLeader()).isFalse();
-        assertThat(told.terms()).isEmpty();
+        assertThat(events.terms()).isEmpty();
         other.close();
     }
 
     @Test
-    void whoCouldNotBeToldOfItsElectionIsElectedWhenThereAreThreadsAgain() {
-        threads.none = true;
-        Candidacy candidacy = elections.join("x", OPTIONS, told);
-        eventually().until(() -> threads.refused.get() >= 2);
-        threads.none = false;
-        assertThat(told.term(1).isValid()).isTrue();
+    void candidateIsElectedOnceThreadsAreAvailable() {
+        threads.exhausted = true;
+        Candidacy candidacy = elections.join("x", OPTIONS, events);
+        eventually().until(() -> threads.rejected.get() >= 2);
+        threads.exhausted = false;
+        assertThat(events.term(1).isValid()).isTrue();
         assertThat(candidacy.isLeader()).isTrue();
-        assertThat(told.reasons()).isEmpty();
+        assertThat(events.reasons()).isEmpty();
     }
 
     @Test
     void revokedThatCannotBeCalledCountsAsReturned() {
-        CandidateOptions patient = OPTIONS.withLease(Duration.ofMinutes(1)); // or the lease would end it
-        Candidacy candidacy = elections.join("x", patient, told);
-        LeaderTerm term = told.term(1);
-        Candidacy other = otherElections.join("x", OPTIONS, otherTold);
-        threads.none = true;
+        CandidateOptions longLease = OPTIONS.withLease(Duration.ofMinutes(1)); // rules out an expiry
+        Candidacy candidacy = elections.join("x", longLease, events);
+        LeaderTerm term = events.term(1);
+        Candidacy other = otherElections.join("x", OPTIONS, otherEvents);
+        threads.exhausted = true;
         candidacy.resign();
-        assertThat(otherTold.term(1).token()).isGreaterThan(term.token());
+        assertThat(otherEvents.term(1).token()).isGreaterThan(term.token());
         assertThat(term.isValid()).isFalse();
-        assertThat(told.reasons()).isEmpty();
+        assertThat(events.reasons()).isEmpty();
         assertThat(other.isLeader()).isTrue();
     }
 
     @Test
-    void whoCannotBeToldOfTheLossOfATermDoesNotKeepItFromEnding() {
-        Candidacy candidacy = elections.join("x", OPTIONS, told);
+    void termEndsEvenIfItsLossCallbackCannotRun() {
+        Candidacy candidacy = elections.join("x", OPTIONS, events);
         List<RevocationReason> lost = new CopyOnWriteArrayList<>();
-        told.term(1).onLost(lost::add);
-        threads.none = true;
+        events.term(1).onLost(lost::add);
+        threads.exhausted = true;
         candidacy.resign();
-        eventually().until(() -> threads.refused.get() >= 2); // who asked, and revoked
-        threads.none = false;
+        eventually().until(() -> threads.rejected.get() >= 2); // onLost and revoked
+        threads.exhausted = false;
         eventually().until(candidacy::isLeader);
         assertThat(lost).isEmpty();
     }
 
     @Test
-    void aCheckThatCannotBeAskedSaysNo() {
+    void healthCheckThatCannotRunCountsAsUnhealthy() {
         Duration often = Duration.ofMillis(100);
-        Candidacy candidacy = elections.join("x", OPTIONS.withHealth(() -> true, often), told);
-        told.term(1);
-        threads.none = true;
+        Candidacy candidacy = elections.join("x", OPTIONS.withHealth(() -> true, often), events);
+        events.term(1);
+        threads.exhausted = true;
         eventually().until(() -> !candidacy.isLeader());
-        threads.none = false;
+        threads.exhausted = false;
         eventually().until(candidacy::isLeader);
     }
 
     @Test
-    void aCandidateThatIsClosedGoesWhenThereAreThreadsAgain() {
-        Candidacy candidacy = elections.join("x", OPTIONS, told);
-        told.term(1);
-        threads.none = true;
+    void closedCandidateIsRemovedOnceThreadsAreAvailable() {
+        Candidacy candidacy = elections.join("x", OPTIONS, events);
+        events.term(1);
+        threads.exhausted = true;
         CompletableFuture<Void> closing = CompletableFuture.runAsync(candidacy::close);
-        eventually().until(() -> threads.refused.get() >= 2); // revoked, and the way out
+        eventually().until(() -> threads.rejected.get() >= 2); // revoked and the cleanup
         assertThat(elections.status()).hasSize(1);
-        threads.none = false;
+        threads.exhausted = false;
         eventually().until(() -> elections.status().isEmpty());
         assertThat(closing).succeedsWithin(RecordingListener.BOUND);
     }
 
-    /** As a pool is whose threads the system refuses to make, now and then. */
+    /** A pool that can fail as if the operating system had no threads left. */
     private static final class Threads extends ThreadPoolExecutor {
 
-        private final AtomicInteger refused = new AtomicInteger();
-        private volatile boolean none;
+        private final AtomicInteger rejected = new AtomicInteger();
+        private volatile boolean exhausted;
 
         Threads() {
             super(0, Integer.MAX_VALUE, 1, TimeUnit.MINUTES, new SynchronousQueue<>(), task -> {
@@ -144,9 +144,9 @@ class ScarceThreadsTest {
 
         @Override
         public void execute(Runnable task) {
-            if (none) {
-                refused.incrementAndGet();
-                throw new OutOfMemoryError("no more threads, for the test");
+            if (exhausted) {
+                rejected.incrementAndGet();
+                throw new OutOfMemoryError("simulated thread limit");
             }
             super.execute(task);
         }
