@@ -12,12 +12,12 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Connects a node to its servers: the port of Redis, and in Kafka mode the bootstrap servers. In Kafka mode the names of keys
- * and topics have a prefix, in Redis mode they have none.
+ * Opens the backend of a node from the Redis port and, in Kafka mode, the bootstrap servers. Keys and topics have a
+ * prefix in Kafka mode and none in Redis mode.
  */
 final class Backends {
 
-    /** A topic that has a Kafka topic of its own. */
+    /** A topic with a dedicated Kafka topic. */
     static final String DECLARED = "declared";
 
     private Backends() {}
@@ -30,7 +30,7 @@ final class Backends {
                         .build();
     }
 
-    /** In Kafka mode, but commits stay in the outbox. */
+    /** Opens a Kafka-mode backend that leaves its commits in the outbox. */
     static SyncBackend openWithoutBroker(List<String> servers) {
         return redis(servers).prefix("shop:").broadcaster(new NoBroker()).build();
     }

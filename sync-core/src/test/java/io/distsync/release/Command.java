@@ -10,14 +10,14 @@ import tools.jackson.databind.DeserializationFeature;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
- * A call of a method of {@link Node} on its way to another process.
+ * A serialized call of a {@link Node} method, sent to another process.
  *
- * @param id of the answer
- * @param arguments each as JSON
+ * @param id correlates the response with the command
+ * @param arguments the arguments, each as JSON
  */
 record Command(long id, String method, List<String> arguments) {
 
-    /** In ASCII, because the standard streams of a process may have any encoding. */
+    /** Writes ASCII, because the standard streams of a process may use any encoding. */
     private static final JsonMapper JSON = JsonMapper.builder()
             .enable(JsonWriteFeature.ESCAPE_NON_ASCII)
             .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
@@ -44,7 +44,7 @@ record Command(long id, String method, List<String> arguments) {
         return JSON.readValue(json, JSON.constructType(type));
     }
 
-    /** Calls the method on the part of a node that has it. */
+    /** Invokes the method on the part of the node that implements it. */
     Object invokeOn(List<Object> parts) throws ReflectiveOperationException {
         Method called = Arrays.stream(Node.class.getMethods())
                 .filter(candidate -> candidate.getName().equals(method))

@@ -10,19 +10,19 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** All that a store keeps of a topic, as one node reads it. */
+/** The stored data of a topic, as one node reads it. */
 record Contents(Version head, List<StoredEntry> entries, List<LoggedChange> log) {
 
     /** Longer texts are compared by their hash, to keep failure messages readable. */
     private static final int MAX_TEXT = 1_000;
 
-    /** The place in the log, near its middle, of the last change of a commit. */
+    /** Returns the index of a change near the middle of the log that ends a commit. */
     int endOfCommitInTheMiddle() {
-        int place = log.size() / 2;
-        while (!log.get(place).endsCommit()) {
-            place++;
+        int index = log.size() / 2;
+        while (!log.get(index).endsCommit()) {
+            index++;
         }
-        return place;
+        return index;
     }
 
     record StoredEntry(

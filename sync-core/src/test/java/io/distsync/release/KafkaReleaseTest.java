@@ -20,14 +20,14 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Releases side by side on Redis and Kafka. */
+/** Runs the release compatibility suite in Kafka mode. */
 class KafkaReleaseTest extends ReleaseConformance {
 
-    /** The Kafka topic of all topics that have none of their own. */
+    /** The Kafka topic that all undeclared topics share. */
     private static final String SHARED = "shop_x3A_stream_shared";
 
-    /** The thread that reads Kafka. */
-    private static final String FEED = "distsync-kafka-feed";
+    /** The name of the thread that reads from Kafka. */
+    private static final String FEED_THREAD = "distsync-kafka-feed";
 
     KafkaReleaseTest() {
         super(Mode.KAFKA);
@@ -40,17 +40,20 @@ class KafkaReleaseTest extends ReleaseConformance {
         awaitRecord(current, published, topic);
     }
 
-    /** A record that a node cannot read does not delay its change for long: the node reads the log of Redis then. */
+    /**
+     * Waits for a delivery on the Kafka feed thread. Delivery alone proves nothing, because a node that cannot read a
+     * record falls back to the Redis log.
+     */
     private static void awaitRecord(Node writer, Node reader, String topic) {
         reader.follow(topic, Version.ABSENT);
         eventually().until(() -> {
             writer.increment(topic, 1);
-            return reader.followedBy(topic).contains(FEED);
+            return reader.deliveryThreads(topic).contains(FEED_THREAD);
         });
     }
 
     @Test
-    void commitThatNodeDidNotSendIsSentByOtherNode() {
+    void unsentCommitIsSentByOtherNode() {
         leaveToOtherNode(published, "unsent:1");
         leaveToOtherNode(current, "unsent:2");
     }
@@ -58,7 +61,7 @@ class KafkaReleaseTest extends ReleaseConformance {
     private void leaveToOtherNode(Node writer, String topic) {
         long pid = writer.pid();
         writer.incrementUnsent(topic);
-        processes.pause(pid); // or it would send the commit itself
+        processes.pause(pid); // otherwise the writer would send the commit itself
         try {
             assertThat(awaitRecords(topic, 1)).hasSize(1);
         } finally {
@@ -89,7 +92,7 @@ class KafkaReleaseTest extends ReleaseConformance {
         }
     }
 
-    /** Reads Kafka from the beginning until there are so many records of a topic. */
+    /** Reads Kafka from the beginning until it has found the given number of records of a topic. */
     private List<SentRecord> awaitRecords(String topic, int count) {
         Map<String, Object> config =
                 Map.of("bootstrap.servers", servers.arguments().get(1));
@@ -101,7 +104,7 @@ class KafkaReleaseTest extends ReleaseConformance {
             consumer.assign(partitions);
             consumer.seekToBeginning(partitions);
             List<SentRecord> found = new ArrayList<>();
-            while (found.size() < count) { // or until the timeout of the test
+            while (found.size() < count) { // bounded by the test timeout
                 for (ConsumerRecord<String, byte[]> record : consumer.poll(Duration.ofSeconds(1))) {
                     if (record.key().equals(topic)) {
                         found.add(SentRecord.of(record));

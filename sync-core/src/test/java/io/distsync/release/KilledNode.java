@@ -17,14 +17,14 @@ import java.util.Map;
 import java.util.stream.Stream;
 
 /**
- * A node that stored everything there is to store, and was killed. The leases of what it {@code held} outlast the tests, those
- * of what it {@code lost} end two seconds later.
+ * A node that stored every kind of data and was then killed. The leases of the resources named {@code held} outlast the
+ * tests. The leases of those named {@code lost} expire after two seconds.
  *
- * @param topics what it read from the topics that it wrote
- * @param idle the last change of the newest of the {@link #idleTopics}, which are dropped after some seconds
- * @param lostLock token of the lock {@code lost}
- * @param lostTerm token of the term in the election {@code lost}
- * @param leader of the election {@code held}, which was this node
+ * @param topics the contents of the written topics, as the node read them back
+ * @param idle the head of the newest of the {@link #idleTopics}, which are dropped after a few seconds
+ * @param lostLock the fencing token of the lock {@code lost}
+ * @param lostTerm the fencing token of the term in the election {@code lost}
+ * @param leader this node as the leader of the election {@code held}
  */
 record KilledNode(
         Release release,
@@ -37,7 +37,7 @@ record KilledNode(
     private static final Duration LONG = Duration.ofMinutes(10);
     private static final Duration SHORT = Duration.ofSeconds(2);
 
-    /** Has a node store everything, which is then to be killed. */
+    /** Stores every kind of data through the node. The caller kills the node afterwards. */
     static KilledNode of(Release release, Node node) {
         Map<Sample, Contents> topics = new EnumMap<>(Sample.class);
         for (Sample sample : Sample.values()) {
@@ -77,7 +77,7 @@ record KilledNode(
                 node.leader(held));
     }
 
-    /** Several, because the node that drops a topic must now and then be of another release than the next writer. */
+    /** Returns several topics, to make it likely that one release drops a topic and the other writes it next. */
     List<String> idleTopics() {
         return idleTopics(release);
     }
@@ -88,25 +88,25 @@ record KilledNode(
                 .toList();
     }
 
-    /** Writes as if the clock of Redis had been a day ahead, so that the time alone does not make later versions larger. */
+    /** Writes as if the Redis clock were a day ahead, so that elapsed time alone cannot make later versions larger. */
     private static Version writeIdle(List<String> topics, Node node) {
         TopicOptions options = TopicOptions.defaults().withIdleMillis(1);
         Version tomorrow = new Version(Instant.now().plus(Duration.ofDays(1)).toEpochMilli(), 1, 0);
         Version last = Version.ABSENT;
         for (String topic : topics) {
-            Version beginning = node.commit(topic, 1, tomorrow, 1, options); // refused, but the history has begun
+            Version beginning = node.commit(topic, 1, tomorrow, 1, options); // rejected, but opens the epoch
             last = node.commit(topic, 2, beginning, 1, options);
         }
         return last;
     }
 
-    /** The name under which only this node has taken something. */
-    String name(String what) {
-        return name(what, release);
+    /** Returns a resource name that is unique to this node. */
+    String name(String resource) {
+        return name(resource, release);
     }
 
-    private static String name(String what, Release release) {
-        return what + ":" + release;
+    private static String name(String resource, Release release) {
+        return resource + ":" + release;
     }
 
     ServiceInstance instance(String id) {

@@ -1,7 +1,7 @@
 package io.distsync.release;
 
 import io.distsync.backend.faults.Processes;
-import io.distsync.backend.faults.Processes.Said;
+import io.distsync.backend.faults.Processes.Report;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 /** Sends the calls of a {@link Node} to the process that runs it. */
 final class NodeProcess implements InvocationHandler {
 
-    private static final Duration BOUND = Duration.ofMinutes(2);
+    private static final Duration TIMEOUT = Duration.ofMinutes(2);
 
     private final Processes processes;
     private final Release release;
@@ -27,7 +27,7 @@ final class NodeProcess implements InvocationHandler {
         this.pid = pid;
     }
 
-    /** Starts a process on a release. The first call waits until it is ready. */
+    /** Starts a process on a release. The first call on the returned node waits until the process is ready. */
     static Node launch(Processes processes, Release release, List<String> servers) {
         List<String> arguments = new ArrayList<>(List.of(release.name()));
         arguments.addAll(servers);
@@ -43,11 +43,11 @@ final class NodeProcess implements InvocationHandler {
         }
         Command command = Command.of(commands.incrementAndGet(), method, arguments);
         processes.write(pid, Command.write(command));
-        Said answer = processes.await(pid, String.valueOf(command.id()), BOUND);
-        if (answer.what().equals(ReleasedNode.FAILURE)) {
+        Report response = processes.await(pid, String.valueOf(command.id()), TIMEOUT);
+        if (response.event().equals(ReleasedNode.FAILURE)) {
             throw new AssertionError(method.getName() + " failed on the node of " + release + ": "
-                    + Command.read(answer.more(), String.class));
+                    + Command.read(response.detail(), String.class));
         }
-        return Command.read(answer.more(), method.getGenericReturnType());
+        return Command.read(response.detail(), method.getGenericReturnType());
     }
 }

@@ -2,15 +2,14 @@ package io.distsync.release;
 
 import java.util.List;
 
-/** Facts that a node reports about its process. */
+/** The commands that inspect the process of a node. */
 interface ProcessCommands {
 
-    /** Its id. */
     long pid();
 
-    /** Every place on the class path that has the library. */
+    /** Returns every class path location that contains the library. */
     List<String> libraries();
 
-    /** What the library has logged about data that it cannot read, since the last call. */
+    /** Returns the warnings about unreadable data that the library has logged since the last call. */
     List<String> unreadable();
 }

@@ -9,34 +9,34 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a node does with locks, semaphores, counters, elections and the registry. It has at most one lock, one set of permits,
- * one candidacy and one registration of each name.
+ * The commands for locks, semaphores, counters, elections and the registry. For each name, a node has at most one lock,
+ * one set of permits, one candidacy and one registration.
  */
 interface RecipeCommands {
 
     // --- locks ------------------------------------------------------------------------------------------------------
 
-    /** Begins to wait for a lock. */
+    /** Requests an exclusive lock and returns without waiting. */
     void lock(String name, Duration lease);
 
-    /** Begins to wait for a lock that is shared. */
+    /** Requests a shared lock and returns without waiting. */
     void lockShared(String name, Duration lease);
 
-    /** The token of the lock if it is held. */
+    /** Returns the fencing token, or null if this node does not hold the lock. */
     @Nullable
     FencingToken lockToken(String name);
 
     void unlock(String name);
 
-    /** Writes to a topic under the fence of a lock; returns whether the token was accepted. */
+    /** Makes a fenced write and returns whether the store accepted the token. */
     boolean writeFenced(String map, String lock, FencingToken token);
 
-    /** Adds one to a state without comparing versions, so many times, each time under the lock and with its fence. */
+    /** Increments a state repeatedly without version checks. Only the lock and its fence protect each increment. */
     void incrementLocked(String map, String lock, int times);
 
     // --- semaphores -------------------------------------------------------------------------------------------------
 
-    /** Begins to wait for permits of a semaphore that has three of them if nobody has resized it. */
+    /** Requests permits and returns without waiting. A semaphore has three permits unless it was resized. */
     void acquire(String semaphore, int permits, Duration lease);
 
     boolean hasPermits(String semaphore);
@@ -55,7 +55,7 @@ interface RecipeCommands {
     /** Adds to the share of this node. */
     void addLeased(String counter, String key, long delta, Duration lease);
 
-    /** The sum of the shares of all nodes. */
+    /** Returns the sum of the shares of all nodes. */
     long leasedTotal(String counter, String key);
 
     // --- elections --------------------------------------------------------------------------------------------------
@@ -63,13 +63,13 @@ interface RecipeCommands {
     /** Joins an election, and takes over from leaders of a lower priority. */
     void join(String election, int priority, Duration lease);
 
-    /** The token of the term if this node leads. */
+    /** Returns the fencing token of the term, or null if this node does not lead. */
     @Nullable
     FencingToken term(String election);
 
     void resign(String election);
 
-    /** The leader as an observer sees it. */
+    /** Returns the leader that an observer on this node sees, or null. */
     @Nullable
     Leader leader(String election);
 

@@ -32,7 +32,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/** Carries out the commands about locks, semaphores, counters, elections and the registry. */
+/** Executes the commands for locks, semaphores, counters, elections and the registry. */
 final class RecipeNode implements RecipeCommands {
 
     private static final Duration WAIT = Duration.ofSeconds(60);
@@ -105,7 +105,7 @@ final class RecipeNode implements RecipeCommands {
                                 commit.fence(lock, grant.token().version()).put("", value + 1))
                         .isCommitted();
                 if (!accepted) {
-                    throw new IllegalStateException("a later holder had a smaller token than " + grant.token());
+                    throw new IllegalStateException("the fence rejected the current holder's token " + grant.token());
                 }
             }
         }

@@ -13,19 +13,22 @@ import java.util.Set;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 
-/** Releases side by side on Redis. */
+/** Runs the release compatibility suite in Redis mode. */
 class RedisReleaseTest extends ReleaseConformance {
 
-    /** Until each node has noticed the new id of the server, and both have agreed on it. */
+    /** The time that both nodes need to detect the server's new replication id and agree on it. */
     private static final Duration AGREEMENT = Duration.ofSeconds(4);
 
     RedisReleaseTest() {
         super(Mode.REDIS);
     }
 
-    /** Release 0.1.0 takes the id that the server gets with its first replica for a restart, and opens an epoch. */
+    /**
+     * Redis changes its replication id when its first replica connects. Release 0.1.0 mistakes that for a restart and
+     * opens an epoch.
+     */
     @Test
-    @Order(Integer.MAX_VALUE - 1) // the other topics are affected, too
+    @Order(Integer.MAX_VALUE - 1) // runs late because it affects all topics
     void firstReplicaOpensOneEpochAtMost() {
         RedisServer redis = servers.redis();
         current.increment("replicated", 1);

@@ -18,7 +18,7 @@ import java.util.stream.Stream;
 /**
  * A release of the library that a process can run.
  *
- * @param library jar or directory with its classes
+ * @param library the jar or directory that contains the classes
  */
 record Release(String name, Path library) {
 
@@ -26,14 +26,14 @@ record Release(String name, Path library) {
     private static final String PREFIX = "sync-core-";
     private static final String SUFFIX = ".jar";
 
-    /** What was compiled together with this test. */
+    /** Returns the build under test. */
     static Release current() {
         return new Release(
                 "current",
                 path(SyncService.class.getProtectionDomain().getCodeSource().getLocation()));
     }
 
-    /** Every release whose jar is among the test resources, oldest name first. */
+    /** Returns every release whose jar is in the test resources, sorted by name. */
     static List<Release> published() {
         URL folder = Objects.requireNonNull(Release.class.getResource(FOLDER), "no folder of released jars");
         try (Stream<Path> files = Files.list(path(folder))) {
@@ -51,7 +51,7 @@ record Release(String name, Path library) {
         return new Release(name.substring(PREFIX.length(), name.length() - SUFFIX.length()), jar);
     }
 
-    /** The class path of this process, with this release in the place of the current one. */
+    /** Returns the class path of this process with the current build replaced by this release. */
     String classPath() {
         Path current = current().library();
         return Arrays.stream(System.getProperty("java.class.path").split(File.pathSeparator, -1))

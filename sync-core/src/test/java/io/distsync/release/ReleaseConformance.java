@@ -34,8 +34,8 @@ import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Each published release and this build read what the other one stored, and their nodes work together. A change that fails
- * here breaks applications during an upgrade, or when they go back to the release before.
+ * Checks that each published release and this build read each other's data, and that their nodes work together. A
+ * change that fails here breaks applications during an upgrade or a rollback.
  */
 @TestMethodOrder(OrderAnnotation.class)
 abstract class ReleaseConformance extends TwoReleases {
@@ -71,7 +71,7 @@ abstract class ReleaseConformance extends TwoReleases {
 
     @ParameterizedTest
     @MethodSource("topicsOfKilledNodes")
-    void topicIsReadWholeAndItsLogIsContinued(KilledNode killed, Node node, Sample sample) {
+    void topicIsReadCompletelyAndItsLogContinues(KilledNode killed, Node node, Sample sample) {
         Contents stored = killed.topics().get(sample);
         String writer = killed.release().name();
         assertThat(stored.entries()).isNotEmpty();
@@ -90,12 +90,13 @@ abstract class ReleaseConformance extends TwoReleases {
         List<LoggedChange> missed =
                 new ArrayList<>(stored.log().subList(position + 1, stored.log().size()));
         missed.add(appended);
-        eventually().untilAsserted(() -> assertThat(node.followed(topic)).isEqualTo(missed));
+        eventually()
+                .untilAsserted(() -> assertThat(node.deliveredChanges(topic)).isEqualTo(missed));
     }
 
     @ParameterizedTest
     @MethodSource("killedNodes")
-    void lockIsGrantedWhenTheLeaseOfItsHolderIsOver(KilledNode killed, Node node) {
+    void lockIsGrantedWhenTheHoldersLeaseExpires(KilledNode killed, Node node) {
         String held = killed.name("held");
         String lost = killed.name("lost");
         node.lock(held, LEASE);
@@ -115,7 +116,7 @@ abstract class ReleaseConformance extends TwoReleases {
 
     @ParameterizedTest
     @MethodSource("killedNodes")
-    void permitsAreFreeWhenTheLeaseOfTheirHolderIsOver(KilledNode killed, Node node) {
+    void permitsAreFreedWhenTheHoldersLeaseExpires(KilledNode killed, Node node) {
         assertThat(node.availablePermits(killed.name("held"))).isEqualTo(1);
         assertThat(node.availablePermits(killed.name("resized"))).isEqualTo(7);
 
@@ -131,14 +132,14 @@ abstract class ReleaseConformance extends TwoReleases {
 
     @ParameterizedTest
     @MethodSource("killedNodes")
-    void shareOfCounterCountsUntilItsLeaseIsOver(KilledNode killed, Node node) {
+    void counterShareCountsUntilItsLeaseExpires(KilledNode killed, Node node) {
         eventually().until(() -> node.leasedTotal("calls", killed.name("held")) == 5);
         eventually().until(() -> node.leasedTotal("calls", killed.name("lost")) == 0);
     }
 
     @ParameterizedTest
     @MethodSource("killedNodes")
-    void leaderIsReplacedWhenItsLeaseIsOver(KilledNode killed, Node node) {
+    void leaderIsReplacedWhenItsLeaseExpires(KilledNode killed, Node node) {
         Leader leader = eventually().until(() -> node.leader(killed.name("held")), Objects::nonNull);
         assertThat(leader).isEqualTo(killed.leader());
 
@@ -149,13 +150,13 @@ abstract class ReleaseConformance extends TwoReleases {
 
     @ParameterizedTest
     @MethodSource("killedNodes")
-    void instanceIsListedUntilItsLeaseIsOver(KilledNode killed, Node node) {
+    void instanceIsListedUntilItsLeaseExpires(KilledNode killed, Node node) {
         eventually().until(() -> node.instances(killed.name("orders")), List.of(killed.instance("held"))::equals);
     }
 
     @ParameterizedTest
     @MethodSource("killedNodes")
-    @Order(Integer.MAX_VALUE) // by then the topics have been idle for long enough
+    @Order(Integer.MAX_VALUE) // runs last, when the topics have been idle for long enough
     void versionsGrowAfterIdleTopicWasDropped(KilledNode killed, Node node) {
         for (String topic : killed.idleTopics()) {
             eventually().until(() -> node.head(topic), Version::isAbsent);
@@ -166,33 +167,36 @@ abstract class ReleaseConformance extends TwoReleases {
 
     // --- nodes side by side -----------------------------------------------------------------------------------------
 
-    /** Has both nodes do something at the same time. */
-    private void together(Consumer<Node> action) {
+    /** Runs an action on both nodes concurrently. */
+    private void onBothNodes(Consumer<Node> action) {
         CompletableFuture<Void> first = CompletableFuture.runAsync(() -> action.accept(published));
         action.accept(current);
         first.join();
     }
 
     @Test
-    void updatesOfBothNodesAddUpAndBothHearEachInOrder() {
+    void concurrentUpdatesReachBothNodesInOrder() {
         int updates = 150;
         published.listen("state");
         current.listen("state");
 
-        together(node -> node.increment("state", updates));
+        onBothNodes(node -> node.increment("state", updates));
 
         List<Long> all = LongStream.rangeClosed(1, 2L * updates).boxed().toList();
-        eventually().untilAsserted(() -> assertThat(published.heard("state")).isEqualTo(all));
-        eventually().untilAsserted(() -> assertThat(current.heard("state")).isEqualTo(all));
+        eventually()
+                .untilAsserted(
+                        () -> assertThat(published.receivedValues("state")).isEqualTo(all));
+        eventually()
+                .untilAsserted(() -> assertThat(current.receivedValues("state")).isEqualTo(all));
     }
 
     @Test
-    void copiesOfMapThatBothNodesWriteAreEqual() {
+    void mapReplicasConvergeWhenBothNodesWrite() {
         int commits = 100;
         assertThat(published.replica("map")).isEmpty();
         assertThat(current.replica("map")).isEmpty();
 
-        together(node -> node.appendEntries("map", commits));
+        onBothNodes(node -> node.appendEntries("map", commits));
 
         eventually()
                 .untilAsserted(() -> assertThat(published.replica("map"))
@@ -202,11 +206,11 @@ abstract class ReleaseConformance extends TwoReleases {
     }
 
     @Test
-    void repeatedCommitIsRecognisedAfterCommitsOfOtherNode() {
+    void retryIsRecognisedAfterCommitsOfOtherNode() {
         TopicOptions options = TopicOptions.defaults().withRetention(Retention.changes(Limits.MAX_MUTATIONS));
         Version first = published.commit("repeated", 1, Version.ABSENT, 1, options);
         Version second = current.commit("repeated", 1, Version.ABSENT, 1, options);
-        for (Node node : List.of(published, current)) { // enough for Redis to begin its next list of requests
+        for (Node node : List.of(published, current)) { // enough changes to rotate the request memory
             node.commit("repeated", 2, second, Limits.MAX_MUTATIONS / 2, options);
             node.commit("repeated", 3, second, 1, options);
         }
@@ -216,12 +220,12 @@ abstract class ReleaseConformance extends TwoReleases {
     }
 
     @Test
-    void tokenOfEarlierHolderIsRefused() {
-        refuseOlderToken("fenced:1", published, current);
-        refuseOlderToken("fenced:2", current, published);
+    void tokenOfEarlierHolderIsRejected() {
+        assertOlderTokenRejected("fenced:1", published, current);
+        assertOlderTokenRejected("fenced:2", current, published);
     }
 
-    private static void refuseOlderToken(String map, Node newer, Node older) {
+    private static void assertOlderTokenRejected(String map, Node newer, Node older) {
         assertThat(newer.writeFenced(map, "lock", new FencingToken(7, 2))).isTrue();
         assertThat(older.writeFenced(map, "lock", new FencingToken(7, 1))).isFalse();
         assertThat(older.writeFenced(map, "lock", new FencingToken(7, 2))).isTrue();
@@ -230,7 +234,7 @@ abstract class ReleaseConformance extends TwoReleases {
     @Test
     void lockExcludesOtherNode() {
         int updates = 40;
-        together(node -> node.incrementLocked("guarded", "guard", updates));
+        onBothNodes(node -> node.incrementLocked("guarded", "guard", updates));
         assertThat(current.stored("guarded")).containsExactly(Map.entry("", String.valueOf(2 * updates)));
     }
 
@@ -251,14 +255,17 @@ abstract class ReleaseConformance extends TwoReleases {
         return eventually().until(() -> waiter.lockToken("passed"), Objects::nonNull);
     }
 
-    /** A lock that a killed node held shows less: other nodes of its release may notice the end of the lease, too. */
+    /**
+     * Pauses the holder, so that only the other release can expire the lease. The lease of a killed node could also be
+     * expired by a live node of the same release.
+     */
     @Test
-    void lockOfSilentNodeIsGrantedByOtherReleaseAlone() {
-        takeFromSilentNode("silent:1", published, current);
-        takeFromSilentNode("silent:2", current, published);
+    void otherReleaseExpiresTheLockOfAPausedNode() {
+        acquireFromPausedNode("silent:1", published, current);
+        acquireFromPausedNode("silent:2", current, published);
     }
 
-    private void takeFromSilentNode(String lock, Node holder, Node waiter) {
+    private void acquireFromPausedNode(String lock, Node holder, Node waiter) {
         holder.lock(lock, Duration.ofSeconds(1));
         eventually().until(() -> holder.lockToken(lock), Objects::nonNull);
         long pid = holder.pid();
@@ -281,7 +288,7 @@ abstract class ReleaseConformance extends TwoReleases {
 
     private static void passPermits(Node holder, Node waiter) {
         waiter.acquire("passed", 2, LEASE);
-        eventually().until(() -> holder.stored("semaphore:passed").size() == 3); // with the number of permits
+        eventually().until(() -> holder.stored("semaphore:passed").size() == 3); // includes the permit count
         assertThat(waiter.hasPermits("passed")).isFalse();
         holder.release("passed");
         eventually().until(() -> waiter.hasPermits("passed"));
@@ -308,12 +315,12 @@ abstract class ReleaseConformance extends TwoReleases {
     }
 
     @Test
-    void leaderGivesWayToCandidateOfHigherPriority() {
-        giveWay("priority:1", published, current);
-        giveWay("priority:2", current, published);
+    void leaderYieldsToHigherPriority() {
+        assertLeaderYields("priority:1", published, current);
+        assertLeaderYields("priority:2", current, published);
     }
 
-    private static void giveWay(String election, Node leader, Node candidate) {
+    private static void assertLeaderYields(String election, Node leader, Node candidate) {
         leader.join(election, 1, LEASE);
         eventually().until(() -> leader.term(election), Objects::nonNull);
         candidate.join(election, 2, LEASE);
@@ -353,7 +360,10 @@ abstract class ReleaseConformance extends TwoReleases {
         return ServiceInstance.of(service, "10.0.0.1", 80).withId(id);
     }
 
-    /** A node takes the default for a field that is missing, so a renamed field does not always show in what it does. */
+    /**
+     * Compares field names directly. A node uses defaults for missing fields, so its behaviour may hide a renamed
+     * field.
+     */
     @Test
     void entriesOfRecipesHaveTheFieldsOfThePublishedRelease() {
         for (Node node : List.of(published, current)) {

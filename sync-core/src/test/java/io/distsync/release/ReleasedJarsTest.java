@@ -10,7 +10,7 @@ import java.security.MessageDigest;
 import java.util.HexFormat;
 import org.junit.jupiter.api.Test;
 
-/** The jars are those of the releases, and not built from something else since. */
+/** Checks that the released jars have not been replaced or rebuilt. */
 class ReleasedJarsTest {
 
     @Test

@@ -1,6 +1,6 @@
 package io.distsync.release;
 
-import static io.distsync.backend.faults.Processes.say;
+import static io.distsync.backend.faults.Processes.report;
 
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
@@ -21,18 +21,18 @@ import java.util.regex.Pattern;
 import org.slf4j.LoggerFactory;
 
 /**
- * A process that runs a node on whatever release of the library is on its class path. It reads {@linkplain Command commands}
- * from its standard input and answers each of them on its standard output.
+ * A process that runs a node on the library release that is on its class path. It reads {@linkplain Command commands}
+ * from standard input and writes a response to each on standard output.
  *
- * <p>This class and those it uses are compiled against the current library and run on older ones, so they use only what the
- * oldest release has.
+ * <p>This class and the classes that it uses are compiled against the current library but run on older releases. They
+ * must use only the API of the oldest release.
  */
 public final class ReleasedNode implements ProcessCommands {
 
-    static final String ANSWER = "ANSWER";
+    static final String RESPONSE = "RESPONSE";
     static final String FAILURE = "FAILURE";
 
-    /** In the names of events about data that is not in the format of the release. */
+    /** Matches the ids of the log events that report unreadable data. */
     private static final Pattern UNREADABLE = Pattern.compile("event.action=.*(foreign|undecodable)");
 
     private final ListAppender<ILoggingEvent> logged = new ListAppender<>();
@@ -43,9 +43,9 @@ public final class ReleasedNode implements ProcessCommands {
     }
 
     /**
-     * Carries out commands until the standard input ends.
+     * Executes commands until standard input ends.
      *
-     * @param arguments the owner of what the node holds, and the {@linkplain Backends#open servers}
+     * @param arguments the owner name for recipes, followed by the {@linkplain Backends#open servers}
      */
     public static void main(String[] arguments) throws IOException {
         String owner = arguments[0];
@@ -57,19 +57,19 @@ public final class ReleasedNode implements ProcessCommands {
         try (BufferedReader commands =
                 new BufferedReader(new InputStreamReader(System.in, StandardCharsets.US_ASCII))) {
             for (String line = commands.readLine(); line != null; line = commands.readLine()) {
-                answer(Command.parse(line), parts);
+                execute(Command.parse(line), parts);
             }
         }
         System.exit(0);
     }
 
-    private static void answer(Command command, List<Object> parts) {
+    private static void execute(Command command, List<Object> parts) {
         try {
-            say(ANSWER, command.id(), Command.write(command.invokeOn(parts)));
+            report(RESPONSE, command.id(), Command.write(command.invokeOn(parts)));
         } catch (ReflectiveOperationException | RuntimeException | LinkageError e) {
             StringWriter trace = new StringWriter();
             (e instanceof InvocationTargetException ? e.getCause() : e).printStackTrace(new PrintWriter(trace));
-            say(FAILURE, command.id(), Command.write(trace.toString()));
+            report(FAILURE, command.id(), Command.write(trace.toString()));
         }
     }
 
@@ -90,7 +90,7 @@ public final class ReleasedNode implements ProcessCommands {
 
     @Override
     public List<String> unreadable() {
-        synchronized (logged) { // as the appender does
+        synchronized (logged) { // the appender uses the same monitor
             List<String> lines = logged.list.stream()
                     .filter(event -> event.getLevel().isGreaterOrEqual(Level.WARN))
                     .map(event -> event.getKeyValuePairs() + " " + event.getFormattedMessage())

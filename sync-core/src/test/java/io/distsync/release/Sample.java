@@ -13,7 +13,7 @@ import java.util.Map;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 
-/** Topics as applications store them, one for each way in which a topic is kept or written. */
+/** Sample topics, one for each way in which applications configure or write a topic. */
 enum Sample {
     STATE(Sample::replace),
     LARGE_STATE(Sample::putLarge),
@@ -27,10 +27,10 @@ enum Sample {
     LAST_MOMENT(topic -> topic.withRetention(Retention.age(Duration.ofMillis(1))), Sample::putMany),
     EVERYTHING(topic -> topic.withRetention(Retention.everything()), Sample::putMany);
 
-    @SuppressWarnings("ImmutableEnumChecker") // a function without state
+    @SuppressWarnings("ImmutableEnumChecker") // the function is stateless
     private final UnaryOperator<Topic<Document>> options;
 
-    @SuppressWarnings("ImmutableEnumChecker") // a function without state
+    @SuppressWarnings("ImmutableEnumChecker") // the function is stateless
     private final Consumer<SyncMap<Document>> writer;
 
     Sample(Consumer<SyncMap<Document>> writer) {
@@ -42,7 +42,7 @@ enum Sample {
         this.writer = writer;
     }
 
-    /** The topic; each release writes one of its own. */
+    /** Returns the topic that the given release writes for this sample. */
     Topic<Document> topic(String release) {
         return options.apply(Topic.of("sample:" + release + ":" + name(), Document.class));
     }
@@ -51,7 +51,7 @@ enum Sample {
         writer.accept(map);
     }
 
-    /** Gives each change headers, or none. */
+    /** Returns a tracing that adds headers to each change of {@link #TRACED}, and no tracing for other samples. */
     SyncTracing tracing() {
         return this == TRACED ? new Tracing() : SyncTracing.NONE;
     }
@@ -108,7 +108,7 @@ enum Sample {
         putAll(map, 2, 4);
     }
 
-    /** Writes enough for every retention to cut the log, in commits of several sizes. */
+    /** Writes commits of several sizes, enough for every limited retention to trim the log. */
     private static void putMany(SyncMap<Document> map) {
         for (int size : new int[] {200, 1, 200, 30, 200, Limits.MAX_MUTATIONS, 1, 1}) {
             putAll(map, 0, size);

@@ -7,10 +7,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/** What a node does with topics. */
+/** The commands for topics. */
 interface TopicCommands {
 
-    /** Writes the sample of this release and returns what the node reads afterwards. */
+    /** Writes the sample topic of a release and returns the contents that the node reads back. */
     Contents write(String release, Sample sample);
 
     /** Reads the sample that a release has written. */
@@ -19,47 +19,46 @@ interface TopicCommands {
     /** Adds an entry to the sample that a release has written. */
     void append(String release, Sample sample, String key);
 
-    /** Follows the log of a topic after a version. */
+    /** Subscribes to the log of a topic, starting after the given version. */
     void follow(String topic, Version after);
 
-    /** The changes that {@link #follow} has brought; fails after a reset. */
-    List<LoggedChange> followed(String topic);
+    /** Returns the changes delivered since {@link #follow}. Fails if the subscription was reset. */
+    List<LoggedChange> deliveredChanges(String topic);
 
-    /** The threads that brought them. */
-    Set<String> followedBy(String topic);
+    /** Returns the names of the threads that delivered changes since {@link #follow}. */
+    Set<String> deliveryThreads(String topic);
 
     // --- a state and a map that many nodes write --------------------------------------------------------------------
 
-    /** Adds one to a state, so many times. */
+    /** Increments a state the given number of times. */
     void increment(String state, int times);
 
-    /** Adds one to a state in Kafka mode, and sends nothing to Kafka. */
+    /** Increments a state in Kafka mode without sending the record. */
     void incrementUnsent(String state);
 
-    /** Calls a listener with each value of a state from now on. */
+    /** Registers a listener that records the values of a state. */
     void listen(String state);
 
-    /** The values that the listener was called with. */
-    List<Long> heard(String state);
+    /** Returns the values recorded since {@link #listen}. */
+    List<Long> receivedValues(String state);
 
-    /** Commits an entry under a sequential key together with an addition to the entry {@code total}, so many times. */
+    /** Makes the given number of commits. Each adds an entry with a sequential key and increments {@code total}. */
     void appendEntries(String map, int times);
 
-    /** The entries of a map as the local copy has them. */
+    /** Returns the entries in the node's replica of a map. */
     Map<String, Long> replica(String map);
 
     /**
-     * Makes a commit that adds one to the entry {@code total}, so many times, or repeats it.
+     * Sends or retries one commit that increments the entry {@code total} the given number of times.
      *
-     * @param request tells the commits of this node apart
+     * @param request identifies the commit on this node; a repeated number makes the commit a retry
      * @param known the newest version that the node knows
-     * @return the last change of the commit, or of the topic if the commit was refused
+     * @return the last version of the commit, or the head of the topic if the commit was rejected
      */
     Version commit(String map, long request, Version known, int additions, TopicOptions options);
 
-    /** The last change of a topic. */
     Version head(String topic);
 
-    /** The entries of any topic, as the JSON that is stored. */
+    /** Returns the stored JSON of every entry of a topic. */
     Map<String, String> stored(String topic);
 }

@@ -37,14 +37,14 @@ import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.jspecify.annotations.Nullable;
 
-/** Carries out the commands about topics. */
+/** Executes the commands for topics. */
 final class TopicNode implements TopicCommands {
 
     private final List<String> servers;
     private final SyncBackend backend;
     private final SyncService service;
-    private final Map<String, Follower> followers = new HashMap<>();
-    private final Map<String, List<Long>> heard = new HashMap<>();
+    private final Map<String, RecordingListener> listeners = new HashMap<>();
+    private final Map<String, List<Long>> receivedValues = new HashMap<>();
     private final Map<String, MapReplica<Long>> replicas = new HashMap<>();
 
     TopicNode(List<String> servers, SyncBackend backend, SyncService service) {
@@ -102,22 +102,22 @@ final class TopicNode implements TopicCommands {
 
     @Override
     public void follow(String topic, Version after) {
-        Follower follower = new Follower();
-        followers.put(topic, follower);
-        backend.follow(topic, after, Scope.log(), follower);
+        RecordingListener listener = new RecordingListener();
+        listeners.put(topic, listener);
+        backend.follow(topic, after, Scope.log(), listener);
     }
 
     @Override
-    public List<LoggedChange> followed(String topic) {
-        return followers.get(topic).changes();
+    public List<LoggedChange> deliveredChanges(String topic) {
+        return listeners.get(topic).changes();
     }
 
     @Override
-    public Set<String> followedBy(String topic) {
-        return followers.get(topic).threads;
+    public Set<String> deliveryThreads(String topic) {
+        return listeners.get(topic).threads;
     }
 
-    private static final class Follower implements ChangeListener {
+    private static final class RecordingListener implements ChangeListener {
 
         private final List<LoggedChange> changes = new CopyOnWriteArrayList<>();
         private final Set<String> threads = new ConcurrentSkipListSet<>();
@@ -172,14 +172,14 @@ final class TopicNode implements TopicCommands {
     @Override
     public void listen(String state) {
         List<Long> values = new CopyOnWriteArrayList<>();
-        heard.put(state, values);
+        receivedValues.put(state, values);
         DistributedSync<Long> handle = service.syncAsync(numbers(state)).join();
         handle.onChange(changed -> values.add(changed.value()));
     }
 
     @Override
-    public List<Long> heard(String state) {
-        return heard.get(state);
+    public List<Long> receivedValues(String state) {
+        return receivedValues.get(state);
     }
 
     @Override

@@ -23,7 +23,7 @@ import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Nodes of a published release and of this build, side by side on the same servers. */
+/** A test base that runs nodes of a published release and of this build on the same servers. */
 @ServerTest
 @ParameterizedClass(name = "release {0}")
 @MethodSource("releases")
@@ -31,7 +31,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 @Timeout(60)
 abstract class TwoReleases {
 
-    private static final Duration BOUND = Duration.ofSeconds(30);
+    private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
     private final Mode mode;
 
@@ -90,10 +90,10 @@ abstract class TwoReleases {
     }
 
     static ConditionFactory eventually() {
-        return await().atMost(BOUND).pollInterval(Duration.ofMillis(20));
+        return await().atMost(TIMEOUT).pollInterval(Duration.ofMillis(20));
     }
 
-    /** Each killed node, with a living one of the other release. */
+    /** Pairs each killed node with a live node of the other release. */
     Stream<Arguments> killedNodes() {
         return Stream.of(Arguments.of(killedPublished, current), Arguments.of(killedCurrent, published));
     }

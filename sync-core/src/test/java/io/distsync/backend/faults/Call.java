@@ -7,40 +7,40 @@ import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A call of a worker and what it was told.
+ * One call of a worker and its result.
  *
- * @param operation for the checker, without an answer unless there was one
- * @param version what the call wrote, if it is known to have written
- * @param took from the call to the answer
- * @param failure what the caller was told instead of an answer
+ * @param operation the call as the linearizability checker reads it; has no output if the call failed
+ * @param version the written version, or null if no write was acknowledged
+ * @param elapsed the duration of the call
+ * @param failure the exception that the call threw, or null
  */
 record Call(
         String topic,
         String worker,
         Operation<LedgerModel.Input, LedgerModel.Output> operation,
         @Nullable Version version,
-        Duration took,
+        Duration elapsed,
         @Nullable Throwable failure) {
 
-    /** What an {@link OutcomeUnknownException} stands on. */
-    enum Doubt {
+    /** The reason for an {@link OutcomeUnknownException}, recognised by a fragment of its message. */
+    enum UnknownReason {
         /** The deadline passed. */
         DEADLINE("no outcome within"),
-        /** The store forgot too much to tell whether it knows the request. */
+        /** The store's request memory no longer reaches back to the request. */
         FORGOTTEN("the store no longer knows whether"),
-        /** An earlier attempt could still find the entry absent. */
+        /** The commit expects an absent entry, so a delayed attempt could still be applied after a delete. */
         ABSENCE("where what it expects may come true again");
 
-        private final String sentence;
+        private final String messageFragment;
 
-        Doubt(String sentence) {
-            this.sentence = sentence;
+        UnknownReason(String messageFragment) {
+            this.messageFragment = messageFragment;
         }
 
-        static @Nullable Doubt of(OutcomeUnknownException unknown) {
-            for (Doubt doubt : values()) {
-                if (String.valueOf(unknown.getMessage()).contains(doubt.sentence)) {
-                    return doubt;
+        static @Nullable UnknownReason of(OutcomeUnknownException unknown) {
+            for (UnknownReason reason : values()) {
+                if (String.valueOf(unknown.getMessage()).contains(reason.messageFragment)) {
+                    return reason;
                 }
             }
             return null;
@@ -48,7 +48,7 @@ record Call(
     }
 
     String id() {
-        return operation.input().writes();
+        return operation.input().writeId();
     }
 
     boolean isAcknowledged() {

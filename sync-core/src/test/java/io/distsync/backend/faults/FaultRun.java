@@ -50,73 +50,73 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Nodes that work on a few topics of one server, each behind a proxy of its own, while somebody plays a fault. Everything
- * their workers and listeners are told is kept for the {@link Judgement}.
+ * A workload that runs while a test injects faults. Several nodes use a few topics on one server, each node through its
+ * own proxy. The run records all call results and listener events for the {@link GuaranteeChecker}.
  */
 final class FaultRun implements AutoCloseable {
 
     /*
-     * Threads. Each worker is a thread; callers of the other methods are one thread, the test's. A permit for each call
-     * bounds the load, so that a history stays small however fast the machine is.
+     * Threads. Each worker has its own thread. Only the test thread controls the run. Every call takes a permit, which
+     * limits the load and keeps the history small on fast machines.
      */
 
-    /** Nothing depends on it; machines that build may be slow. */
-    static final Duration PATIENCE = Duration.ofSeconds(60);
+    /** The limit for every wait. It is generous because build machines may be slow. */
+    static final Duration TIMEOUT = Duration.ofSeconds(60);
 
     static final String LEDGER = "ledger";
     static final String SUMS = "sums";
     static final List<String> MIXED = List.of("mixed:0", "mixed:1");
 
-    private static final int CALLS_A_SECOND = 1_000;
-    private static final long SLOWNESS_NANOS = Duration.ofMillis(1).toNanos();
+    private static final int CALLS_PER_SECOND = 1_000;
+    private static final long SLOW_LISTENER_DELAY_NANOS = Duration.ofMillis(1).toNanos();
 
     /**
-     * How the nodes are set up.
+     * The configuration of the nodes.
      *
-     * @param timeout of the services
-     * @param replicas how many have to confirm a commit
+     * @param workers the number of workers on each node
+     * @param timeout the call timeout of the services
+     * @param replicas the number of Redis replicas that must confirm a commit
      */
-    record Setting(int nodes, int workers, Duration timeout, Retention retention, int listenerBuffer, int replicas) {
+    record Settings(int nodes, int workers, Duration timeout, Retention retention, int listenerBuffer, int replicas) {
 
-        static final Setting PATIENT = new Setting(3, 2, Duration.ofSeconds(30), Retention.everything(), 1 << 16, 0);
+        static final Settings DEFAULT = new Settings(3, 2, Duration.ofSeconds(30), Retention.everything(), 1 << 16, 0);
 
-        Setting timeout(Duration value) {
-            return new Setting(nodes, workers, value, retention, listenerBuffer, replicas);
+        Settings timeout(Duration value) {
+            return new Settings(nodes, workers, value, retention, listenerBuffer, replicas);
         }
 
-        Setting trimming(Retention value, int buffer) {
-            return new Setting(nodes, workers, timeout, value, buffer, replicas);
+        Settings trimming(Retention value, int buffer) {
+            return new Settings(nodes, workers, timeout, value, buffer, replicas);
         }
 
-        Setting replicas(int value) {
-            return new Setting(nodes, workers, timeout, retention, listenerBuffer, value);
+        Settings replicas(int value) {
+            return new Settings(nodes, workers, timeout, retention, listenerBuffer, value);
         }
     }
 
     /**
-     * An addition to a worker's own sum.
+     * One increment of a worker's own sum.
      *
-     * @param sum what it was told, if it was acknowledged
+     * @param sum the new sum, or null if the increment was not acknowledged
      */
     record Addition(
             String worker,
             @Nullable Long sum,
             @Nullable Version version,
-            Duration took,
+            Duration elapsed,
             @Nullable Throwable failure) {}
 
-    /** How a node finds the server. */
-    interface Way {
+    /** Supplies the URI that a node connects to. */
+    interface Route {
         RedisURI through(FaultProxy proxy);
     }
 
-    /** By the address of its proxy. */
-    static final Way BY_ADDRESS = proxy -> RedisURI.create("127.0.0.1", proxy.port());
+    static final Route THROUGH_PROXY = proxy -> RedisURI.create("127.0.0.1", proxy.port());
 
     private final RedisClient driver;
-    private final Way way;
-    private final Function<RedisSyncBackend.Builder, SyncBackend> making;
-    private final Setting setting;
+    private final Route route;
+    private final Function<RedisSyncBackend.Builder, SyncBackend> backendFactory;
+    private final Settings settings;
     private final NothingLeftBehind nothingLeftBehind;
     private final long seed;
     private final List<Node> nodes = new ArrayList<>();
@@ -126,7 +126,7 @@ final class FaultRun implements AutoCloseable {
     private final Semaphore permits = new Semaphore(0);
     private final ScheduledExecutorService pacer = Executors.newSingleThreadScheduledExecutor();
     private final ExecutorService workers = Executors.newCachedThreadPool();
-    private final List<Future<?>> working = new ArrayList<>();
+    private final List<Future<?>> workerTasks = new ArrayList<>();
     private RedisServer server;
     private volatile boolean stopping;
     private boolean closed;
@@ -134,26 +134,26 @@ final class FaultRun implements AutoCloseable {
     FaultRun(
             RedisServer server,
             RedisClient driver,
-            Way way,
-            Function<RedisSyncBackend.Builder, SyncBackend> making,
-            Setting setting,
+            Route route,
+            Function<RedisSyncBackend.Builder, SyncBackend> backendFactory,
+            Settings settings,
             NothingLeftBehind nothingLeftBehind,
             long seed) {
         this.server = server;
-        this.way = way;
-        this.making = making;
+        this.route = route;
+        this.backendFactory = backendFactory;
         this.driver = driver;
-        this.setting = setting;
+        this.settings = settings;
         this.nothingLeftBehind = nothingLeftBehind;
         this.seed = seed;
-        for (int i = 0; i < setting.nodes(); i++) {
+        for (int i = 0; i < settings.nodes(); i++) {
             nodes.add(new Node("node" + i));
         }
-        nodes.forEach(Node::follow);
+        nodes.forEach(Node::registerListeners);
     }
 
-    Setting setting() {
-        return setting;
+    Settings settings() {
+        return settings;
     }
 
     List<Node> nodes() {
@@ -164,7 +164,7 @@ final class FaultRun implements AutoCloseable {
         return server;
     }
 
-    /** From now on this is the server; its clients are told by the proxies. */
+    /** Makes another server the current one and points all proxies at it. */
     void moveTo(RedisServer other) {
         server = other;
         nodes.forEach(node -> node.proxy.retarget(other.port()));
@@ -184,41 +184,41 @@ final class FaultRun implements AutoCloseable {
 
     // --- load -------------------------------------------------------------------------------------------------------
 
-    /** Lets the workers begin, and waits until each node has written something. */
+    /** Starts the workers and waits until every node has written. */
     void start() {
         var unused = pacer.scheduleAtFixedRate(
                 () -> permits.release(
-                        CALLS_A_SECOND / 100 - Math.min(CALLS_A_SECOND / 100, permits.availablePermits())),
+                        CALLS_PER_SECOND / 100 - Math.min(CALLS_PER_SECOND / 100, permits.availablePermits())),
                 0,
                 10,
                 TimeUnit.MILLISECONDS);
         int number = 0;
         for (Node node : nodes) {
-            for (int i = 0; i < setting.workers(); i++) {
+            for (int i = 0; i < settings.workers(); i++) {
                 Worker worker = new Worker(node, number, new Random(seed + number));
-                working.add(workers.submit(worker));
+                workerTasks.add(workers.submit(worker));
                 number++;
             }
         }
         awaitEachNode(20);
     }
 
-    /** Waits until so many more writes are acknowledged. */
+    /** Waits for the given number of further acknowledged writes. */
     void awaitAcknowledged(int more) {
-        long wanted = acknowledged() + more;
-        await().atMost(PATIENCE).pollInterval(Duration.ofMillis(2)).until(() -> {
+        long target = acknowledged() + more;
+        await().atMost(TIMEOUT).pollInterval(Duration.ofMillis(2)).until(() -> {
             checkWorkers();
-            return acknowledged() >= wanted;
+            return acknowledged() >= target;
         });
     }
 
-    /** Waits until so many more writes are acknowledged to each node. */
+    /** Waits for the given number of further acknowledged writes on every node. */
     void awaitEachNode(int more) {
-        Map<Node, Long> wanted = new LinkedHashMap<>();
-        nodes.forEach(node -> wanted.put(node, node.acknowledged.get() + more));
-        await().atMost(PATIENCE).pollInterval(Duration.ofMillis(2)).until(() -> {
+        Map<Node, Long> target = new LinkedHashMap<>();
+        nodes.forEach(node -> target.put(node, node.acknowledged.get() + more));
+        await().atMost(TIMEOUT).pollInterval(Duration.ofMillis(2)).until(() -> {
             checkWorkers();
-            return wanted.entrySet().stream()
+            return target.entrySet().stream()
                     .allMatch(each -> each.getKey().acknowledged.get() >= each.getValue());
         });
     }
@@ -228,24 +228,24 @@ final class FaultRun implements AutoCloseable {
     }
 
     private void checkWorkers() throws InterruptedException, ExecutionException {
-        for (Future<?> each : working) {
+        for (Future<?> each : workerTasks) {
             if (each.isDone()) {
-                each.get(); // throws what ended it
+                each.get(); // rethrows the worker's failure
             }
         }
     }
 
-    boolean isWorking() {
+    boolean isRunning() {
         return !stopping;
     }
 
-    /** Lets the calls under way end. */
+    /** Stops the workers and waits for their calls in flight. */
     void stop() {
         stopping = true;
-        permits.release(working.size());
-        for (Future<?> each : working) {
+        permits.release(workerTasks.size());
+        for (Future<?> each : workerTasks) {
             try {
-                each.get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
+                each.get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
             } catch (ExecutionException | TimeoutException e) {
                 throw new AssertionError("a worker failed or is stuck", e);
             } catch (InterruptedException e) {
@@ -253,11 +253,11 @@ final class FaultRun implements AutoCloseable {
                 throw new AssertionError(e);
             }
         }
-        working.clear();
+        workerTasks.clear();
     }
 
-    /** A backend of nobody's, which goes to the server directly. */
-    SyncBackend observer() {
+    /** Opens a backend that bypasses the proxies. The caller closes it. */
+    SyncBackend openDirectBackend() {
         return RedisSyncBackend.builder(driver, RedisURI.create("127.0.0.1", server.port()))
                 .build();
     }
@@ -279,7 +279,7 @@ final class FaultRun implements AutoCloseable {
         nodes.forEach(node -> node.service.close());
         nodes.forEach(node -> node.backend.close());
         try {
-            await().atMost(PATIENCE)
+            await().atMost(TIMEOUT)
                     .pollInterval(Duration.ofMillis(5))
                     .untilAsserted(() -> assertThat(nodes)
                             .allSatisfy(node -> assertThat(node.proxy.connections())
@@ -290,7 +290,7 @@ final class FaultRun implements AutoCloseable {
         }
     }
 
-    /** Who is connected to the server besides those who ask, sentinels and replicas. */
+    /** Returns the clients of the server, except this query's connection, sentinels and Redis replicas. */
     List<String> clients() {
         return String.valueOf(server.call("CLIENT", "LIST"))
                 .lines()
@@ -301,7 +301,7 @@ final class FaultRun implements AutoCloseable {
 
     // --- nodes ------------------------------------------------------------------------------------------------------
 
-    /** A service, its way to the server, and what its listeners are told. */
+    /** One node of a {@link FaultRun}: a service with its proxy and its recording listeners. */
     final class Node {
 
         private final String name;
@@ -311,23 +311,23 @@ final class FaultRun implements AutoCloseable {
         private final AtomicLong acknowledged = new AtomicLong();
         private final Map<String, Topic<Ledger>> topics = new LinkedHashMap<>();
         private final Map<String, DistributedSync<Ledger>> handles = new LinkedHashMap<>();
-        private final Map<String, List<Witness>> witnesses = new LinkedHashMap<>();
+        private final Map<String, List<StateRecorder>> recorders = new LinkedHashMap<>();
         private final SyncMap<Long> sums;
         private final MapReplica<Long> sumsReplica;
-        private final SumsWitness sumsWitness;
+        private final SumsRecorder sumsRecorder;
 
         private Node(String name) {
             this.name = name;
             proxy = FaultProxy.to(server.port());
-            backend = making.apply(RedisSyncBackend.builder(driver, way.through(proxy))
+            backend = backendFactory.apply(RedisSyncBackend.builder(driver, route.through(proxy))
                     .heartbeat(Duration.ofMillis(250))
                     .connectTimeout(Duration.ofSeconds(1))
-                    .waitForReplicas(setting.replicas(), Duration.ofMillis(200)));
+                    .waitForReplicas(settings.replicas(), Duration.ofMillis(200)));
             service = SyncService.builder(nothingLeftBehind.watch(backend))
                     .name(name)
-                    .timeout(setting.timeout())
-                    .defaultRetention(setting.retention())
-                    .listenerBuffer(setting.listenerBuffer())
+                    .timeout(settings.timeout())
+                    .defaultRetention(settings.retention())
+                    .listenerBuffer(settings.listenerBuffer())
                     .build();
             topics.put(LEDGER, Topic.of(LEDGER, Ledger.class).withInitial(() -> Ledger.EMPTY));
             MIXED.forEach(
@@ -335,30 +335,33 @@ final class FaultRun implements AutoCloseable {
             topics.forEach((topic, type) -> handles.put(topic, service.sync(type)));
             sums = service.map(Topic.of(SUMS, Long.class));
             sumsReplica = sums.replica();
-            sumsWitness = new SumsWitness(name + ", " + SUMS);
+            sumsRecorder = new SumsRecorder(name + ", " + SUMS);
         }
 
-        /** Begins to listen when all is quiet: the first thing to be told is the first change. */
-        private void follow() {
-            await().atMost(PATIENCE).until(this::isCurrent);
+        /** Registers the listeners. Must run before the first write, so that the listeners receive every change. */
+        private void registerListeners() {
+            await().atMost(TIMEOUT).until(this::isCurrent);
             handles.forEach((topic, handle) -> {
-                List<Witness> listening = List.of(
-                        new Witness(name + ", " + topic, true, () -> {}),
-                        new Witness(name + ", " + topic + ", slow", true, () -> LockSupport.parkNanos(SLOWNESS_NANOS)));
-                listening.forEach(witness -> handle.onChange(Delivery.EVERY, witness));
-                witnesses.put(topic, listening);
+                List<StateRecorder> listening = List.of(
+                        new StateRecorder(name + ", " + topic, true, () -> {}),
+                        new StateRecorder(
+                                name + ", " + topic + ", slow",
+                                true,
+                                () -> LockSupport.parkNanos(SLOW_LISTENER_DELAY_NANOS)));
+                listening.forEach(recorder -> handle.onChange(Delivery.EVERY, recorder));
+                recorders.put(topic, listening);
             });
-            sumsReplica.onChange(sumsWitness);
+            sumsReplica.onChange(sumsRecorder);
         }
 
-        /** Adds a listener to a topic. */
-        Witness listen(String topic, String kind, Runnable pace) {
-            Witness witness = new Witness(name + ", " + topic + ", " + kind, false, pace);
-            handle(topic).onChange(Delivery.EVERY, witness);
-            List<Witness> more = new ArrayList<>(witnesses(topic));
-            more.add(witness);
-            witnesses.put(topic, more);
-            return witness;
+        /** Adds a listener that starts at the current state of the topic. */
+        StateRecorder listen(String topic, String kind, Runnable delay) {
+            StateRecorder recorder = new StateRecorder(name + ", " + topic + ", " + kind, false, delay);
+            handle(topic).onChange(Delivery.EVERY, recorder);
+            List<StateRecorder> more = new ArrayList<>(recorders(topic));
+            more.add(recorder);
+            recorders.put(topic, more);
+            return recorder;
         }
 
         FaultProxy proxy() {
@@ -373,12 +376,12 @@ final class FaultRun implements AutoCloseable {
             return Objects.requireNonNull(handles.get(topic));
         }
 
-        List<Witness> witnesses(String topic) {
-            return Objects.requireNonNull(witnesses.get(topic));
+        List<StateRecorder> recorders(String topic) {
+            return Objects.requireNonNull(recorders.get(topic));
         }
 
-        SumsWitness sumsWitness() {
-            return sumsWitness;
+        SumsRecorder sumsRecorder() {
+            return sumsRecorder;
         }
 
         Map<String, Long> sums() {
@@ -392,13 +395,13 @@ final class FaultRun implements AutoCloseable {
                     && sumsReplica.status().isCurrent();
         }
 
-        /** Resets the listeners were told, overflows included. */
+        /** Returns the number of resets that the listeners received, including those caused by overflow. */
         int resets() {
-            return witnesses.values().stream()
+            return recorders.values().stream()
                             .flatMap(List::stream)
-                            .mapToInt(Witness::resets)
+                            .mapToInt(StateRecorder::resets)
                             .sum()
-                    + sumsWitness.resets();
+                    + sumsRecorder.resets();
         }
 
         @Override
@@ -409,7 +412,7 @@ final class FaultRun implements AutoCloseable {
 
     // --- workers ----------------------------------------------------------------------------------------------------
 
-    /** Makes calls, one after another, until it is told to stop. */
+    /** Makes random calls, one at a time, until the run stops. */
     private final class Worker implements Runnable {
 
         private final Node node;
@@ -430,10 +433,10 @@ final class FaultRun implements AutoCloseable {
         public void run() {
             while (!stopping) {
                 permits.acquireUninterruptibly();
-                int dice = random.nextInt(10);
-                if (dice < 3) {
+                int roll = random.nextInt(10);
+                if (roll < 3) {
                     call(LEDGER, new Input.Update(name, nextId()));
-                } else if (dice < 5) {
+                } else if (roll < 5) {
                     add();
                 } else {
                     String topic = MIXED.get(random.nextInt(MIXED.size()));
@@ -448,17 +451,17 @@ final class FaultRun implements AutoCloseable {
         }
 
         private Input choose(String topic) {
-            int dice = random.nextInt(20);
-            if (dice < 7) {
+            int roll = random.nextInt(20);
+            if (roll < 7) {
                 return new Input.Update(name, nextId());
             }
-            if (dice < 11) {
+            if (roll < 11) {
                 return new Input.Read();
             }
-            if (dice < 15) {
+            if (roll < 15) {
                 return new Input.CompareAndSet(seen(topic).revision(), nextId());
             }
-            return dice < 18 ? new Input.Send(nextId()) : new Input.Delete();
+            return roll < 18 ? new Input.Send(nextId()) : new Input.Delete();
         }
 
         private Version seen(String topic) {
@@ -487,7 +490,7 @@ final class FaultRun implements AutoCloseable {
                             node.service.compareAndSet(type, seen(topic), new Ledger(compare.id(), Map.of()));
                     version = result.isCommitted() ? result.current().version() : null;
                     Stored current = stored(topic, result.current());
-                    output = result.isCommitted() ? current : new LedgerModel.Refused(current);
+                    output = result.isCommitted() ? current : new LedgerModel.Rejected(current);
                 } else if (input instanceof Input.Delete) {
                     output = new LedgerModel.Deleted(node.service.delete(type));
                     seen.put(topic, Version.ABSENT);
@@ -497,12 +500,12 @@ final class FaultRun implements AutoCloseable {
             } catch (SyncException e) {
                 failure = e;
             }
-            Duration took = Duration.ofNanos(System.nanoTime() - start);
+            Duration elapsed = Duration.ofNanos(System.nanoTime() - start);
             long returned = clock.incrementAndGet();
             Operation<Input, Output> operation = output == null
                     ? Operation.unanswered(number, input, called)
                     : Operation.answered(number, input, output, called, returned);
-            calls.add(new Call(topic, name, operation, version, took, failure));
+            calls.add(new Call(topic, name, operation, version, elapsed, failure));
             if (version != null) {
                 node.acknowledged.incrementAndGet();
             }

@@ -35,12 +35,12 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** A process is killed (a real one, with SIGKILL) when Redis has its commit and Kafka has nothing of it. */
+/** Kills a real process with SIGKILL after Redis has applied its commit and before any record reaches Kafka. */
 @ServerTest
 @FullBuildTest
 class KafkaCrashTest {
 
-    private static final Duration BOUND = Duration.ofSeconds(60);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
     @RegisterExtension
     final NothingLeftBehind nothingLeftBehind = new NothingLeftBehind();
@@ -61,37 +61,39 @@ class KafkaCrashTest {
     }
 
     @Test
-    @DisplayName("who follows is told, though no record ever came, and somebody sends the records")
-    void followers() throws Exception {
-        Told told = new Told();
+    @DisplayName("a surviving node receives the changes without their records, and then sends the records")
+    void survivorReceivesChangesAndSendsRecords() throws Exception {
+        RecordingListener received = new RecordingListener();
         try (SyncBackend survivor = backend()) {
-            Subscription following = survivor.follow(Victim.TOPIC, Version.ABSENT, Scope.entries(), told);
-            killAtThePoint();
+            Subscription subscription =
+                    survivor.follow(StalledCommitProcess.TOPIC, Version.ABSENT, Scope.entries(), received);
+            killBetweenCommitAndSend();
 
-            eventually().untilAsserted(() -> assertThat(told.changes).hasSize(2));
-            eventually().untilAsserted(() -> assertThat(inKafka(told.changes)).containsExactly(true, true));
-            assertThat(told.resets).isEmpty();
-            following.close();
+            eventually().untilAsserted(() -> assertThat(received.changes).hasSize(2));
+            eventually()
+                    .untilAsserted(() -> assertThat(inKafka(received.changes)).containsExactly(true, true));
+            assertThat(received.resets).isEmpty();
+            subscription.close();
         }
     }
 
     @Test
-    @DisplayName("records are sent by a node that is started later, and nobody follows")
-    void startedLater() throws Exception {
-        killAtThePoint();
+    @DisplayName("a node that starts later sends the records, even without subscribers")
+    void nodeStartedLaterSendsRecords() throws Exception {
+        killBetweenCommitAndSend();
         List<Change> committed;
         try (SyncBackend store = store().build()) {
-            committed = Judgement.changes(store, Victim.TOPIC);
+            committed = GuaranteeChecker.changes(store, StalledCommitProcess.TOPIC);
         }
         assertThat(committed).hasSize(2);
-        assertThat(inKafka(committed)).as("the process was killed before").containsExactly(false, false);
+        assertThat(inKafka(committed)).as("records sent before the kill").containsExactly(false, false);
 
         try (SyncBackend later = backend()) {
             eventually().untilAsserted(() -> assertThat(inKafka(committed)).containsExactly(true, true));
             eventually()
                     .untilAsserted(
                             () -> assertThat(redis.call("ZCARD", "outbox")).isEqualTo(0L));
-            assertThat(Judgement.get(later.read(Victim.TOPIC, Selection.first("", 10)))
+            assertThat(GuaranteeChecker.get(later.read(StalledCommitProcess.TOPIC, Selection.first("", 10)))
                             .entries())
                     .hasSize(2);
         }
@@ -107,36 +109,36 @@ class KafkaCrashTest {
     }
 
     private List<Boolean> inKafka(List<Change> changes) {
-        OutsideReader.Found found = OutsideReader.readAll(kafka.bootstrapServers(), List.of("stream_shared"));
+        ExternalConsumer.Records found = ExternalConsumer.readAll(kafka.bootstrapServers(), List.of("stream_shared"));
         return changes.stream()
-                .map(change -> found.of(Victim.TOPIC, change).equals(OutsideReader.content(change)))
+                .map(change -> found.of(StalledCommitProcess.TOPIC, change).equals(ExternalConsumer.content(change)))
                 .toList();
     }
 
-    private void killAtThePoint() throws IOException, InterruptedException {
-        Process victim = new ProcessBuilder(
+    private void killBetweenCommitAndSend() throws IOException, InterruptedException {
+        Process process = new ProcessBuilder(
                         Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                         "-cp",
                         System.getProperty("java.class.path"),
-                        Victim.class.getName(),
+                        StalledCommitProcess.class.getName(),
                         String.valueOf(redis.port()),
                         kafka.bootstrapServers())
                 .redirectErrorStream(true)
                 .start();
-        try (BufferedReader said = victim.inputReader()) {
-            assertThat(said.lines().anyMatch(Victim.AT_THE_POINT::equals)).isTrue();
+        try (BufferedReader output = process.inputReader()) {
+            assertThat(output.lines().anyMatch(StalledCommitProcess.READY_TO_BE_KILLED::equals))
+                    .isTrue();
         } finally {
-            victim.destroyForcibly().waitFor();
+            process.destroyForcibly().waitFor();
         }
-        assertThat(victim.exitValue()).isEqualTo(128 + 9);
+        assertThat(process.exitValue()).isEqualTo(128 + 9);
     }
 
     private static ConditionFactory eventually() {
-        return await().atMost(BOUND).pollInterval(Duration.ofMillis(50));
+        return await().atMost(TIMEOUT).pollInterval(Duration.ofMillis(50));
     }
 
-    /** What a follower is told. */
-    private static final class Told implements ChangeListener {
+    private static final class RecordingListener implements ChangeListener {
 
         private final List<Change> changes = new CopyOnWriteArrayList<>();
         private final List<Version> resets = new CopyOnWriteArrayList<>();
@@ -145,8 +147,8 @@ class KafkaCrashTest {
         public void onSnapshot(Page page) {}
 
         @Override
-        public void onChanges(List<Change> told) {
-            changes.addAll(told);
+        public void onChanges(List<Change> received) {
+            changes.addAll(received);
         }
 
         @Override

@@ -6,8 +6,8 @@ import io.distsync.backend.BackendInfo.Broadcast;
 import io.distsync.backend.Change;
 import io.distsync.backend.SyncBackend;
 import io.distsync.backend.faults.FaultRun.Node;
-import io.distsync.backend.faults.FaultRun.Setting;
-import io.distsync.backend.faults.Judgement.Kept;
+import io.distsync.backend.faults.FaultRun.Settings;
+import io.distsync.backend.faults.GuaranteeChecker.FaultImpact;
 import io.distsync.backend.kafka.KafkaSyncBackend;
 import io.distsync.backend.redis.RedisSyncBackend;
 import io.distsync.testsupport.kafka.EmbeddedKafka;
@@ -29,138 +29,141 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The faults on Redis with Kafka beside it, and those of Kafka. Besides what every backend promises: whatever happens, all
- * that is committed is in Kafka in the end.
+ * Runs the Redis fault scenarios in Kafka mode and adds Kafka faults. Besides the common guarantees, the scenarios
+ * check that every committed change eventually reaches Kafka.
  */
 @ServerTest
 @FullBuildTest
-class KafkaFaultsTest extends StoreFaults {
+class KafkaFaultsTest extends StoreFaultScenarios {
 
     private static final Logger log = LoggerFactory.getLogger(KafkaFaultsTest.class);
 
     private static final List<String> KAFKA_TOPICS = List.of("stream_" + FaultRun.LEDGER, "stream_shared");
-    private static final Duration DELIVERY = Duration.ofSeconds(2);
+    private static final Duration DELIVERY_TIMEOUT = Duration.ofSeconds(2);
 
-    private static KafkaBroker steady;
+    private static KafkaBroker sharedBroker;
 
-    private KafkaBroker kafka = steady;
+    private KafkaBroker kafka = sharedBroker;
     private Map<String, Object> producer = Map.of();
     private Map<String, Object> consumer = Map.of();
 
     @BeforeAll
     static void startKafka() {
-        steady = EmbeddedKafka.launch();
+        sharedBroker = EmbeddedKafka.launch();
     }
 
     @AfterAll
     static void stopKafka() {
-        steady.close();
+        sharedBroker.close();
     }
 
     @Override
     SyncBackend backend(RedisSyncBackend.Builder store) {
-        return KafkaSyncBackend.builder(store, with(Map.of()))
-                .producer(with(producer))
-                .consumer(with(consumer))
+        return KafkaSyncBackend.builder(store, clientConfig(Map.of()))
+                .producer(clientConfig(producer))
+                .consumer(clientConfig(consumer))
                 .topics(Set.of(FaultRun.LEDGER))
                 .partitions(3)
                 .heartbeat(Duration.ofMillis(250))
                 .build();
     }
 
-    private Map<String, Object> with(Map<String, Object> more) {
+    private Map<String, Object> clientConfig(Map<String, Object> more) {
         Map<String, Object> all = new HashMap<>(more);
         all.put("bootstrap.servers", kafka.bootstrapServers());
         return all;
     }
 
     @Override
-    boolean isSilentWithoutStore() {
+    boolean isRedisTheOnlyFeed() {
         return false;
     }
 
     @Override
-    void judge(FaultRun run, Kept kept) {
+    void checkBackendGuarantees(FaultRun run, FaultImpact impact) {
         eventually()
                 .untilAsserted(() -> assertThat(run.server().call("ZRANGE", "outbox", "0", "5"))
-                        .as("commits that wait for their broadcast")
+                        .as("commits in the outbox")
                         .isEqualTo(List.of()));
-        if (!kept.state() || !kept.log()) {
+        if (!impact.stateKept() || !impact.logKept()) {
             return;
         }
-        OutsideReader.Found found = OutsideReader.readAll(kafka.bootstrapServers(), KAFKA_TOPICS);
+        ExternalConsumer.Records found = ExternalConsumer.readAll(kafka.bootstrapServers(), KAFKA_TOPICS);
         assertThat(found.contradictions())
-                .as("records that came again with other contents")
+                .as("duplicate records with different contents")
                 .isZero();
-        try (SyncBackend store = run.observer()) {
+        try (SyncBackend store = run.openDirectBackend()) {
             int changes = 0;
             for (String topic : List.of(FaultRun.LEDGER, FaultRun.SUMS, FaultRun.MIXED.get(0), FaultRun.MIXED.get(1))) {
-                for (Change change : Judgement.changes(store, topic)) {
+                for (Change change : GuaranteeChecker.changes(store, topic)) {
                     changes++;
                     assertThat(found.of(topic, change))
-                            .as("what is in Kafka of topic '%s' at %s", topic, change.version())
-                            .isEqualTo(OutsideReader.content(change));
+                            .as("Kafka record of topic '%s' at %s", topic, change.version())
+                            .isEqualTo(ExternalConsumer.content(change));
                 }
             }
-            log.info("all {} changes are in Kafka, {} records came again", changes, found.repeated());
+            log.info("All {} changes are in Kafka, with {} duplicate records", changes, found.duplicates());
         }
     }
 
     @Test
-    @DisplayName("the broker is stopped for three seconds")
-    void stoppedBroker() throws Exception {
-        onProcess(broker -> play(Setting.PATIENT, Kept.ALL, (run, random) -> {
+    @DisplayName("the broker is paused for three seconds")
+    void pausedBroker() throws Exception {
+        withBrokerProcess(broker -> runScenario(Settings.DEFAULT, FaultImpact.NO_LOSS, (run, random) -> {
             broker.pause();
             after(OUTAGE).join();
             assertUnreachable(run);
             broker.resume();
-            assertCarriedOn(run);
+            assertRecovered(run);
         }));
     }
 
     @Test
-    @DisplayName("the broker is killed and started again")
+    @DisplayName("the broker is killed and restarted")
     void killedBroker() throws Exception {
-        onProcess(broker -> play(Setting.PATIENT, Kept.ALL, (run, random) -> {
+        withBrokerProcess(broker -> runScenario(Settings.DEFAULT, FaultImpact.NO_LOSS, (run, random) -> {
             for (int i = 0; i < 2; i++) {
                 broker.kill();
-                run.awaitEachNode(100); // without it
+                run.awaitEachNode(100); // writes succeed without the broker
                 broker.start();
-                assertCarriedOn(run);
+                assertRecovered(run);
             }
         }));
     }
 
     @Test
-    @DisplayName("the broker is away for longer than the producer waits")
-    void brokerAwayForLong() throws Exception {
+    @DisplayName("the broker is down for longer than the producer's delivery timeout")
+    void longBrokerOutage() throws Exception {
         producer = Map.of(
-                "delivery.timeout.ms", (int) DELIVERY.toMillis(), "request.timeout.ms", (int) DELIVERY.toMillis() / 2);
-        onProcess(broker -> play(Setting.PATIENT, Kept.ALL, (run, random) -> {
+                "delivery.timeout.ms",
+                (int) DELIVERY_TIMEOUT.toMillis(),
+                "request.timeout.ms",
+                (int) DELIVERY_TIMEOUT.toMillis() / 2);
+        withBrokerProcess(broker -> runScenario(Settings.DEFAULT, FaultImpact.NO_LOSS, (run, random) -> {
             broker.kill();
-            after(DELIVERY.multipliedBy(2)).join();
+            after(DELIVERY_TIMEOUT.multipliedBy(2)).join();
             assertUnreachable(run);
             broker.start();
-            assertCarriedOn(run);
+            assertRecovered(run);
         }));
     }
 
     @Test
-    @DisplayName("records come in any order, twice, late, or not at all")
-    void disorder() throws Exception {
-        consumer = Map.of("interceptor.classes", Disorder.class.getName());
-        play(Setting.PATIENT, Kept.ALL, (run, random) -> run.awaitAcknowledged(1_500));
+    @DisplayName("records are reordered, duplicated, delayed and dropped")
+    void unreliableDelivery() throws Exception {
+        consumer = Map.of("interceptor.classes", UnreliableDelivery.class.getName());
+        runScenario(Settings.DEFAULT, FaultImpact.NO_LOSS, (run, random) -> run.awaitAcknowledged(1_500));
     }
 
-    /** What is played on a broker that can be killed. */
-    private interface OnProcess {
-        void play(KafkaProcess broker) throws Exception;
+    /** A scenario that needs the broker in a separate process, to pause or kill it. */
+    private interface BrokerScenario {
+        void run(KafkaProcess broker) throws Exception;
     }
 
-    private void onProcess(OnProcess what) throws Exception {
+    private void withBrokerProcess(BrokerScenario scenario) throws Exception {
         try (KafkaProcess broker = KafkaProcess.launch()) {
             kafka = broker;
-            what.play(broker);
+            scenario.run(broker);
         }
     }
 
@@ -174,11 +177,11 @@ class KafkaFaultsTest extends StoreFaults {
         run.awaitEachNode(50);
         eventually()
                 .untilAsserted(() -> assertThat(run.nodes())
-                        .as("views go on with Redis")
+                        .as("views keep advancing through Redis")
                         .allMatch(node -> revision(node) > Objects.requireNonNull(seen.get(node)) + 50));
     }
 
-    private static void assertCarriedOn(FaultRun run) {
+    private static void assertRecovered(FaultRun run) {
         eventually()
                 .untilAsserted(() -> assertThat(run.nodes())
                         .allSatisfy(node -> assertThat(broadcast(node).isWell()).isTrue()));

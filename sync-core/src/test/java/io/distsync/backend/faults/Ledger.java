@@ -4,13 +4,13 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * The state of the runs: who wrote it, and how often each worker has added to it, so that every update that was applied
- * can be counted in the log and in the state.
+ * The state that fault runs write. It names its write and counts each worker's updates, so every applied update is
+ * visible in both the log and the state.
  *
- * @param by the id of the write that made it, of which there is only one
- * @param counts updates by worker; an overwrite begins anew
+ * @param writeId the unique id of the write that produced this state
+ * @param counts the number of updates by worker; an overwrite clears the counts
  */
-record Ledger(String by, Map<String, Long> counts) {
+record Ledger(String writeId, Map<String, Long> counts) {
 
     static final Ledger EMPTY = new Ledger("", Map.of());
 
@@ -18,7 +18,7 @@ record Ledger(String by, Map<String, Long> counts) {
         counts = Map.copyOf(counts);
     }
 
-    /** What an update of this worker makes of it. */
+    /** Returns the state after one update by the given worker. */
     Ledger plus(String worker, String id) {
         Map<String, Long> more = new TreeMap<>(counts);
         more.merge(worker, 1L, Long::sum);

@@ -3,10 +3,10 @@ package io.distsync.backend.faults;
 import io.distsync.testsupport.history.SequentialModel;
 import java.util.Optional;
 
-/** What a topic of one {@link Ledger} does when calls come one after another; it knows every revision. */
+/** The sequential specification of a topic that holds one {@link Ledger}, including its exact revisions. */
 final class LedgerModel implements SequentialModel<LedgerModel.State, LedgerModel.Input, LedgerModel.Output> {
 
-    /** The topic. */
+    /** The state of the topic. */
     record State(long revision, Stored stored) {
 
         State write(Ledger ledger) {
@@ -14,7 +14,7 @@ final class LedgerModel implements SequentialModel<LedgerModel.State, LedgerMode
         }
     }
 
-    /** A call; what it writes is told by the id. */
+    /** A call. Each write carries a unique id. */
     sealed interface Input {
 
         /** A counted update. */
@@ -23,17 +23,16 @@ final class LedgerModel implements SequentialModel<LedgerModel.State, LedgerMode
         /** An overwrite. */
         record Send(String id) implements Input {}
 
-        /** A compare-and-set; 0 expects an absent state. */
+        /** A compare-and-set. Revision 0 expects an absent state. */
         record CompareAndSet(long expectedRevision, String id) implements Input {}
 
-        /** A delete. */
         record Delete() implements Input {}
 
         /** A read: a fetch, or an update that changes nothing. */
         record Read() implements Input {}
 
-        /** The id of what it writes, or an empty one. */
-        default String writes() {
+        /** Returns the id of the write, or an empty string for reads and deletes. */
+        default String writeId() {
             return this instanceof Update update
                     ? update.id()
                     : this instanceof Send send
@@ -42,7 +41,7 @@ final class LedgerModel implements SequentialModel<LedgerModel.State, LedgerMode
         }
     }
 
-    /** An answer. */
+    /** The result of a call. */
     sealed interface Output {}
 
     /** The state after the call. */
@@ -50,11 +49,11 @@ final class LedgerModel implements SequentialModel<LedgerModel.State, LedgerMode
         static final Stored ABSENT = new Stored(false, 0, Ledger.EMPTY);
     }
 
-    /** The compare-and-set met this. */
-    record Refused(Stored met) implements Output {}
+    /** A failed compare-and-set, with the state that it found. */
+    record Rejected(Stored current) implements Output {}
 
-    /** Whether there was something to delete. */
-    record Deleted(boolean something) implements Output {}
+    /** The result of a delete. */
+    record Deleted(boolean existed) implements Output {}
 
     @Override
     public State initial() {
@@ -68,7 +67,7 @@ final class LedgerModel implements SequentialModel<LedgerModel.State, LedgerMode
         if (input instanceof Input.Delete) {
             expected = new Deleted(state.stored().present());
         } else if (input instanceof Input.CompareAndSet && after.equals(state)) {
-            expected = new Refused(state.stored());
+            expected = new Rejected(state.stored());
         } else {
             expected = after.stored();
         }

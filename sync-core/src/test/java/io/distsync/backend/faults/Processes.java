@@ -16,47 +16,50 @@ import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Processes of a test, each a JVM that says what it does, to be stopped, killed and ended; what is left ends with the test. */
+/**
+ * The child JVMs of a test. The test reads their reports and can pause, kill or terminate them. Closing kills all
+ * remaining processes.
+ */
 public final class Processes implements AutoCloseable {
 
     /*
-     * Threads. One for each process listens to it and ends with it. Calls must come one at a time, but several threads may
-     * write to processes, wait for what they say and read it.
+     * Threads. One thread for each process reads its output and ends with it. Several threads may write to processes,
+     * wait for reports and read them. All other calls must not overlap.
      */
 
     private static final Logger log = LoggerFactory.getLogger(Processes.class);
 
-    /** Tells what a process says to the test from all else it writes. */
-    private static final String PROMPT = "> ";
+    /** Distinguishes reports from the other output of a process. */
+    private static final String REPORT_PREFIX = "> ";
 
-    private final List<Said> said = new CopyOnWriteArrayList<>();
+    private final List<Report> reports = new CopyOnWriteArrayList<>();
     private final List<Process> started = new ArrayList<>();
-    private final List<Thread> listening = new ArrayList<>();
-    private final Thread atExit = new Thread(this::kill, "processes-at-exit");
+    private final List<Thread> outputReaders = new ArrayList<>();
+    private final Thread shutdownHook = new Thread(this::kill, "processes-at-exit");
 
     public Processes() {
-        Runtime.getRuntime().addShutdownHook(atExit);
+        Runtime.getRuntime().addShutdownHook(shutdownHook);
     }
 
-    /** A line some process said: what happened, to what, and what else is to be known of it. */
-    public record Said(long pid, String what, String about, String more) {
+    /** One line that a process reported: an event, its subject and further detail. */
+    public record Report(long pid, String event, String subject, String detail) {
 
-        boolean is(String kind, String to) {
-            return what.equals(kind) && about.equals(to);
+        boolean is(String expectedEvent, String expectedSubject) {
+            return event.equals(expectedEvent) && subject.equals(expectedSubject);
         }
     }
 
-    /** Says a line; for the processes. What it is about must have no space. */
-    public static void say(String what, Object about, Object more) {
-        System.out.println(PROMPT + what + " " + about + " " + more);
+    /** Sends a report from a child process to the test. The subject must not contain a space. */
+    public static void report(String event, Object subject, Object detail) {
+        System.out.println(REPORT_PREFIX + event + " " + subject + " " + detail);
     }
 
-    /** Starts another one; its id. */
+    /** Starts a process on the class path of the test and returns its pid. */
     long launch(Class<?> main, List<String> arguments) {
         return launch(main, System.getProperty("java.class.path"), arguments);
     }
 
-    /** Starts another one with a class path of its own; its id. */
+    /** Starts a process on the given class path and returns its pid. */
     public long launch(Class<?> main, String classPath, List<String> arguments) {
         List<String> command = new ArrayList<>(List.of(
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
@@ -71,55 +74,55 @@ public final class Processes implements AutoCloseable {
             Process process =
                     new ProcessBuilder(command).redirectErrorStream(true).start();
             started.add(process);
-            Thread listener = new Thread(() -> listen(process), "listening-to-" + process.pid());
-            listening.add(listener);
-            listener.start();
+            Thread reader = new Thread(() -> readOutput(process), "listening-to-" + process.pid());
+            outputReaders.add(reader);
+            reader.start();
             return process.pid();
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
     }
 
-    private void listen(Process process) {
+    private void readOutput(Process process) {
         try (BufferedReader lines = process.inputReader()) {
             lines.lines().forEach(line -> {
-                if (line.startsWith(PROMPT)) {
-                    String[] words = line.substring(PROMPT.length()).split(" ", 3);
-                    add(new Said(process.pid(), words[0], words[1], words[2]));
+                if (line.startsWith(REPORT_PREFIX)) {
+                    String[] words = line.substring(REPORT_PREFIX.length()).split(" ", 3);
+                    add(new Report(process.pid(), words[0], words[1], words[2]));
                 } else {
-                    log.debug("process {}: {}", process.pid(), line);
+                    log.debug("Process {}: {}", process.pid(), line);
                 }
             });
         } catch (IOException | UncheckedIOException e) {
-            log.debug("process {} was ended", process.pid(), e);
+            log.debug("Output of process {} was closed", process.pid(), e);
         }
     }
 
-    private synchronized void add(Said line) {
-        said.add(line);
+    private synchronized void add(Report line) {
+        reports.add(line);
         notifyAll();
     }
 
-    // --- what they said ---------------------------------------------------------------------------------------------
+    // --- reports -----------------------------------------------------------------------------------------------------
 
-    /** Everything, in the order it was heard: that of each process, but not of one and another. */
-    List<Said> said() {
-        return said;
+    /** Returns a live list of all reports. It preserves the order within a process, but not across processes. */
+    List<Report> reports() {
+        return reports;
     }
 
-    /** Waits until a process has said something about this, and returns the last of these lines. */
-    public synchronized Said await(long pid, String about, Duration bound) {
-        long end = System.nanoTime() + bound.toNanos();
+    /** Waits for a report of the process about the subject, and returns the newest one. */
+    public synchronized Report await(long pid, String subject, Duration timeout) {
+        long end = System.nanoTime() + timeout.toNanos();
         while (true) {
-            for (int i = said.size() - 1; i >= 0; i--) {
-                Said line = said.get(i);
-                if (line.pid() == pid && line.about().equals(about)) {
+            for (int i = reports.size() - 1; i >= 0; i--) {
+                Report line = reports.get(i);
+                if (line.pid() == pid && line.subject().equals(subject)) {
                     return line;
                 }
             }
             long left = TimeUnit.NANOSECONDS.toMillis(end - System.nanoTime());
             assertThat(left)
-                    .as("process %s says something about %s", pid, about)
+                    .as("time left for process %s to report on %s", pid, subject)
                     .isPositive();
             try {
                 wait(left);
@@ -129,40 +132,39 @@ public final class Processes implements AutoCloseable {
         }
     }
 
-    Stream<Said> said(String what) {
-        return said.stream().filter(line -> line.what().equals(what));
+    Stream<Report> reports(String event) {
+        return reports.stream().filter(line -> line.event().equals(event));
     }
 
-    /** Everything each of them said. */
-    List<List<Said>> saidByEach() {
+    List<List<Report>> reportsByProcess() {
         return started.stream()
-                .map(process -> said.stream()
+                .map(process -> reports.stream()
                         .filter(line -> line.pid() == process.pid())
                         .toList())
                 .toList();
     }
 
-    long count(String what) {
-        return said(what).count();
+    long count(String event) {
+        return reports(event).count();
     }
 
-    long count(String what, String about) {
-        return said.stream().filter(line -> line.is(what, about)).count();
+    long count(String event, String subject) {
+        return reports.stream().filter(line -> line.is(event, subject)).count();
     }
 
-    // --- what is done to them ---------------------------------------------------------------------------------------
+    // --- process control ---------------------------------------------------------------------------------------------
 
-    /** Stops it where it is: connections stay, nothing answers. */
+    /** Suspends a process. Its connections stay open, but it does not respond. */
     public void pause(long pid) {
         signal(pid, "STOP");
     }
 
-    /** Lets it go on after {@link #pause}. */
+    /** Resumes a process after {@link #pause}. */
     public void resume(long pid) {
         signal(pid, "CONT");
     }
 
-    /** Writes a line to its standard input. */
+    /** Writes a line to the standard input of a process. */
     public void write(long pid, String line) {
         Process process = started.stream()
                 .filter(each -> each.pid() == pid)
@@ -177,13 +179,13 @@ public final class Processes implements AutoCloseable {
         }
     }
 
-    /** Ends it at once. */
+    /** Kills a process without running its shutdown hooks. */
     public void kill(long pid) {
         signal(pid, "KILL");
     }
 
-    /** Asks it to end: its shutdown hooks run. */
-    void end(long pid) {
+    /** Shuts a process down gracefully, so that its shutdown hooks run. */
+    void terminate(long pid) {
         signal(pid, "TERM");
     }
 
@@ -193,13 +195,13 @@ public final class Processes implements AutoCloseable {
 
     private void signal(long pid, String name) {
         assertThat(isAlive(pid))
-                .as("process %s, to be sent %s, lives", pid, name)
+                .as("process %s is alive before signal %s", pid, name)
                 .isTrue();
         try {
             int exit = new ProcessBuilder("kill", "-" + name, String.valueOf(pid))
                     .start()
                     .waitFor();
-            assertThat(exit).as("exit of kill -%s", name).isZero();
+            assertThat(exit).as("exit code of kill -%s", name).isZero();
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         } catch (InterruptedException e) {
@@ -207,14 +209,14 @@ public final class Processes implements AutoCloseable {
         }
     }
 
-    /** Kills all that are left, and hears out what they have said. */
+    /** Kills all remaining processes and reads their output to the end. */
     void killAll() {
         kill();
         try {
             for (Process process : started) {
                 process.waitFor();
             }
-            for (Thread thread : listening) {
+            for (Thread thread : outputReaders) {
                 thread.join();
             }
         } catch (InterruptedException e) {
@@ -222,7 +224,7 @@ public final class Processes implements AutoCloseable {
         }
     }
 
-    /** By their handles: a process that is destroyed itself is not heard any more. */
+    /** Uses the process handles, because {@link Process#destroyForcibly} also closes the unread output. */
     private void kill() {
         started.forEach(process -> process.toHandle().destroyForcibly());
     }
@@ -235,6 +237,6 @@ public final class Processes implements AutoCloseable {
     @Override
     public void close() {
         killAll();
-        Runtime.getRuntime().removeShutdownHook(atExit);
+        Runtime.getRuntime().removeShutdownHook(shutdownHook);
     }
 }

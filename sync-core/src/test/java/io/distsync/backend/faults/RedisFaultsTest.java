@@ -2,6 +2,6 @@ package io.distsync.backend.faults;
 
 import io.distsync.testsupport.tier.ServerTest;
 
-/** The faults on Redis alone. */
+/** Runs the fault scenarios in Redis mode. */
 @ServerTest
-class RedisFaultsTest extends StoreFaults {}
+class RedisFaultsTest extends StoreFaultScenarios {}

@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** What a service believes of a state that the store has lost meanwhile, while its feed is behind or cut off. */
+/** Checks the views of a service when the store loses data while the feed lags or is disconnected. */
 @Timeout(120)
 @ServerTest
 class RedisReplicaTest {
@@ -54,7 +54,7 @@ class RedisReplicaTest {
                 .until(() -> String.valueOf(replica.call("INFO", "replication")).contains("master_link_status:up"));
         proxy = FaultProxy.to(master.port());
         backend = RedisSyncBackend.builder(RedisURI.create("127.0.0.1", proxy.port()))
-                .heartbeat(Duration.ofSeconds(30)) // the only requests are those of the test
+                .heartbeat(Duration.ofSeconds(30)) // keeps heartbeats out of the test's traffic
                 .build();
         service = SyncService.builder(nothingLeftBehind.watch(backend)).build();
     }
@@ -70,12 +70,12 @@ class RedisReplicaTest {
     }
 
     @Test
-    @DisplayName("a write the feed never told and a fail-over lost is not shown for ever")
+    @DisplayName("a view drops its own write if a failover loses the write before the feed delivers it")
     void state() {
         try (DistributedSync<Ledger> handle = service.sync(TOPIC)) {
             service.send(TOPIC, KEPT);
             eventually().until(() -> handle.status().isCurrent() && handle.get().equals(KEPT));
-            awaitInStep();
+            awaitReplication();
             replication.hold();
             holdMessages();
 
@@ -92,62 +92,62 @@ class RedisReplicaTest {
     }
 
     @Test
-    @DisplayName("entries the feed never told and a fail-over lost are not shown for ever")
+    @DisplayName("a map replica drops its own entries if a failover loses them before the feed delivers them")
     void entries() {
         try (SyncMap<Ledger> map = service.map(TOPIC)) {
-            var held = map.replica();
+            var view = map.replica();
             map.put("a", KEPT);
-            eventually().until(() -> held.status().isCurrent() && held.entries().size() == 1);
-            awaitInStep();
+            eventually().until(() -> view.status().isCurrent() && view.entries().size() == 1);
+            awaitReplication();
             replication.hold();
             holdMessages();
 
             map.commit(commit -> commit.put("a", LOST).put("b", LOST));
-            assertThat(held.entries()).hasSize(2);
+            assertThat(view.entries()).hasSize(2);
             failOver();
-            eventually().until(() -> !held.status().isCurrent());
+            eventually().until(() -> !view.status().isCurrent());
             connect();
 
-            eventually().until(() -> held.status().isCurrent());
-            assertThat(held.entries()).hasSize(1);
-            assertThat(held.get("a").orElseThrow().value()).isEqualTo(KEPT);
+            eventually().until(() -> view.status().isCurrent());
+            assertThat(view.entries()).hasSize(1);
+            assertThat(view.get("a").orElseThrow().value()).isEqualTo(KEPT);
         }
     }
 
     @Test
-    @DisplayName("nor are they when another node has gone on behind the fail-over")
-    void entriesBehindTheWriteOfAnother() {
+    @DisplayName("a map replica drops lost entries even if another node has written since the failover")
+    void lostEntriesAfterWriteOfOtherNode() {
         try (SyncMap<Ledger> map = service.map(TOPIC)) {
-            var held = map.replica();
+            var view = map.replica();
             map.put("a", KEPT);
-            eventually().until(() -> held.status().isCurrent() && held.entries().size() == 1);
-            awaitInStep();
+            eventually().until(() -> view.status().isCurrent() && view.entries().size() == 1);
+            awaitReplication();
             replication.hold();
             holdMessages();
 
             map.put("a", LOST);
             failOver();
-            eventually().until(() -> !held.status().isCurrent());
-            putThroughAnother("c");
+            eventually().until(() -> !view.status().isCurrent());
+            putOnOtherNode("c");
             connect();
 
-            eventually().until(() -> held.status().isCurrent());
-            assertThat(held.entries()).containsOnlyKeys("a", "c");
-            assertThat(held.get("a").orElseThrow().value()).isEqualTo(KEPT);
+            eventually().until(() -> view.status().isCurrent());
+            assertThat(view.entries()).containsOnlyKeys("a", "c");
+            assertThat(view.get("a").orElseThrow().value()).isEqualTo(KEPT);
         }
     }
 
-    private void putThroughAnother(String key) {
-        try (SyncBackend there = RedisSyncBackend.builder(RedisURI.create("127.0.0.1", replica.port()))
+    private void putOnOtherNode(String key) {
+        try (SyncBackend otherBackend = RedisSyncBackend.builder(RedisURI.create("127.0.0.1", replica.port()))
                         .build();
-                SyncService other = SyncService.builder(there).build();
+                SyncService other = SyncService.builder(otherBackend).build();
                 SyncMap<Ledger> map = other.map(TOPIC)) {
             map.put(key, KEPT);
         }
     }
 
     @Test
-    @DisplayName("an update of a state that was lost does not wait until the feed has noticed")
+    @DisplayName("an update of a lost state does not wait for the feed to detect the loss")
     void lostState() {
         try (DistributedSync<Ledger> handle = service.sync(TOPIC)) {
             service.send(TOPIC, KEPT);
@@ -161,19 +161,19 @@ class RedisReplicaTest {
         }
     }
 
-    /** Until the replica has what the master has. */
-    private void awaitInStep() {
+    /** Waits until the Redis replica has caught up with the master. */
+    private void awaitReplication() {
         assertThat(master.call("WAIT", "1", "20000")).isEqualTo(1L);
         eventually().until(() -> replica.call("DBSIZE").equals(master.call("DBSIZE")));
     }
 
-    /** What commits tell the channel does not arrive; their replies do. */
+    /** Holds back pub/sub messages. Commit replies still arrive. */
     private void holdMessages() {
         String subscriber = String.valueOf(master.call("CLIENT", "LIST", "TYPE", "PUBSUB"));
         proxy.holdRepliesTo(subscriber.contains("cmd=ping") ? "PING" : "SUBSCRIBE");
     }
 
-    /** The replica takes over; whoever was connected to the master is not. */
+    /** Disconnects all clients, kills the master and promotes the Redis replica. */
     private void failOver() {
         proxy.refuse(true);
         proxy.cut();

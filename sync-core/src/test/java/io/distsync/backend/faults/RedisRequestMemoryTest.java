@@ -26,7 +26,9 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What a topic remembers of requests is a key like others: it can be evicted, or deleted by hand. */
+/**
+ * Checks retries after the request memory of a topic is lost. Its Redis keys can be evicted or deleted like any others.
+ */
 @Timeout(60)
 @ServerTest
 class RedisRequestMemoryTest {
@@ -53,27 +55,27 @@ class RedisRequestMemoryTest {
     }
 
     @Test
-    @DisplayName("a repeat is not applied again when the younger memory is gone")
-    void younger() {
+    @DisplayName("a retry is not applied twice when the current generation of the request memory is lost")
+    void currentGenerationLost() {
         Commit commit = addition();
         assertThat(send(commit)).isInstanceOf(CommitResult.Committed.class);
-        forget("req");
+        deleteRequestMemory("req");
 
         assertThat(send(commit)).isInstanceOf(CommitResult.TooOld.class);
         assertThat(sum()).isEqualTo(1);
     }
 
     @Test
-    @DisplayName("a repeat is not applied again when the older memory is gone")
-    void older() {
+    @DisplayName("a retry is not applied twice when the previous generation of the request memory is lost")
+    void previousGenerationLost() {
         Commit commit = addition();
         assertThat(send(commit)).isInstanceOf(CommitResult.Committed.class);
         int additions = 1;
         while (server.call("EXISTS", "old:{" + TOPIC + "}").equals(0L)) {
-            learn(send(addition()));
+            updateHead(send(addition()));
             additions++;
         }
-        forget("old");
+        deleteRequestMemory("old");
 
         assertThat(send(commit)).isInstanceOf(CommitResult.TooOld.class);
         assertThat(sum()).isEqualTo(additions);
@@ -81,13 +83,13 @@ class RedisRequestMemoryTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"req", "old"})
-    @DisplayName("requests are remembered again afterwards, for as long as before")
+    @DisplayName("after a loss, new requests are remembered for as long as before")
     void remembersAgain(String memory) {
         while (server.call("EXISTS", "old:{" + TOPIC + "}").equals(0L)) {
-            learn(send(addition()));
+            updateHead(send(addition()));
         }
-        forget(memory);
-        learn(send(addition()));
+        deleteRequestMemory(memory);
+        updateHead(send(addition()));
 
         for (int i = 0; i < 1_000; i++) {
             Commit commit = addition();
@@ -95,12 +97,12 @@ class RedisRequestMemoryTest {
             assertThat(first).isInstanceOf(CommitResult.Committed.class);
             CommitResult other = send(addition());
             assertThat(other).isInstanceOf(CommitResult.Committed.class);
-            learn(other);
+            updateHead(other);
             assertThat(send(commit)).as("repeat %s", i).isEqualTo(first);
         }
     }
 
-    private void forget(String memory) {
+    private void deleteRequestMemory(String memory) {
         assertThat(server.call("DEL", memory + ":{" + TOPIC + "}")).isEqualTo(1L);
     }
 
@@ -117,15 +119,15 @@ class RedisRequestMemoryTest {
     }
 
     private CommitResult send(Commit commit) {
-        return Judgement.get(backend.commit(commit));
+        return GuaranteeChecker.get(backend.commit(commit));
     }
 
-    private void learn(CommitResult result) {
+    private void updateHead(CommitResult result) {
         head = result.head();
     }
 
     private long sum() {
-        return Judgement.get(backend.read(TOPIC, Selection.keys("sum")))
+        return GuaranteeChecker.get(backend.read(TOPIC, Selection.keys("sum")))
                 .entries()
                 .get(0)
                 .payload()

@@ -17,10 +17,10 @@ import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** The servers that {@link Processes} meet at: Redis, with Kafka beside it or without. */
+/** The servers that the {@link Processes} of a test share: Redis and, in Kafka mode, a broker. */
 public final class Servers implements AutoCloseable {
 
-    /** How often a node looks for leases that are over. */
+    /** The interval at which a node sweeps expired leases. */
     static final Duration SWEEP = Duration.ofMillis(100);
 
     /** The servers that a node is connected to. */
@@ -45,7 +45,7 @@ public final class Servers implements AutoCloseable {
         return redis;
     }
 
-    /** What a process has to be told, at the end of its arguments, to {@link #open(List) open} them. */
+    /** Returns the given arguments followed by those that a process passes to {@link #open(List)}. */
     public List<String> arguments(String... before) {
         List<String> all = new ArrayList<>(List.of(before));
         all.add(String.valueOf(redis.port()));
@@ -55,20 +55,20 @@ public final class Servers implements AutoCloseable {
         return all;
     }
 
-    /** A node of its own in this process. */
+    /** Opens a new backend in this process. */
     SyncBackend open() {
         return open(arguments());
     }
 
-    /** The state and the logs as Redis has them. */
+    /** Opens a backend that uses only Redis, to inspect the stored entries and logs. */
     SyncBackend openRedis() {
         return open(arguments().subList(0, 1));
     }
 
-    /** The texts that were written to a topic, in the order of its log. */
+    /** Returns the values written to a topic, in log order. */
     List<String> written(Topic<String> topic) {
         try (SyncBackend store = openRedis()) {
-            return Judgement.changes(store, topic.name()).stream()
+            return GuaranteeChecker.changes(store, topic.name()).stream()
                     .<String>map(change -> Objects.requireNonNull(change.payload())
                             .value(Codec.json().format(String.class)))
                     .toList();
@@ -76,9 +76,9 @@ public final class Servers implements AutoCloseable {
     }
 
     /**
-     * A node.
+     * Opens a backend.
      *
-     * @param arguments port of Redis; bootstrap servers of Kafka, if in Kafka mode
+     * @param arguments the Redis port and, in Kafka mode, the bootstrap servers
      */
     static SyncBackend open(List<String> arguments) {
         RedisSyncBackend.Builder redis = RedisSyncBackend.builder(

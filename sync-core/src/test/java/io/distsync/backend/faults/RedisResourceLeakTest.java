@@ -32,10 +32,10 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What is closed while the server is away, or on its way to it, leaves no thread and no connection. */
+/** Checks that a backend leaks no thread and no connection when it is closed while connecting or during an outage. */
 @Timeout(120)
 @ServerTest
-class RedisLeftoversTest {
+class RedisResourceLeakTest {
 
     private static RedisServer server;
     private static RedisClient driver;
@@ -66,7 +66,7 @@ class RedisLeftoversTest {
             eventually().until(() -> proxy.connections() == 2 + replicas);
             backend.close();
             proxy.release();
-            assertNothingLeft(proxy);
+            assertNoConnections(proxy);
         }
     }
 
@@ -80,16 +80,16 @@ class RedisLeftoversTest {
                 int accepted = proxy.accepted();
                 SyncBackend backend = backend(proxy, replicas);
                 eventually().until(() -> proxy.accepted() > accepted);
-                LockSupport.parkNanos(random.nextInt(10_000_000)); // any moment will do
+                LockSupport.parkNanos(random.nextInt(10_000_000)); // varies the moment of the close; any delay is valid
                 backend.close();
             }
-            assertNothingLeft(proxy);
+            assertNoConnections(proxy);
         }
     }
 
     @Test
-    @DisplayName("a service closed while the server is stopped leaves nothing")
-    void closedWhileAway() {
+    @DisplayName("a service closed while the server is paused leaks nothing")
+    void closedDuringOutage() {
         Topic<Ledger> topic = Topic.of("ledger", Ledger.class).withInitial(() -> Ledger.EMPTY);
         try (FaultProxy proxy = FaultProxy.to(server.port())) {
             SyncBackend backend = backend(proxy, 0);
@@ -107,12 +107,12 @@ class RedisLeftoversTest {
             } finally {
                 server.resume();
             }
-            assertNothingLeft(proxy);
+            assertNoConnections(proxy);
         }
     }
 
     @Test
-    @DisplayName("a backend with a driver of its own leaves no thread of it")
+    @DisplayName("a backend that created its own driver stops the driver's threads")
     void ownDriver() {
         Set<Thread> before = driverThreads();
         SyncBackend backend = RedisSyncBackend.builder(RedisURI.create("127.0.0.1", server.port()))
@@ -131,7 +131,7 @@ class RedisLeftoversTest {
                 .collect(Collectors.toSet());
     }
 
-    /** @param replicas how many commits wait for; with any, there is a connection for that */
+    /** Builds a backend. If {@code replicas} is positive, the backend opens an extra connection to wait for them. */
     private static SyncBackend backend(FaultProxy proxy, int replicas) {
         return RedisSyncBackend.builder(driver, RedisURI.create("127.0.0.1", proxy.port()))
                 .heartbeat(Duration.ofMillis(250))
@@ -140,7 +140,7 @@ class RedisLeftoversTest {
                 .build();
     }
 
-    private static void assertNothingLeft(FaultProxy proxy) {
+    private static void assertNoConnections(FaultProxy proxy) {
         eventually().untilAsserted(() -> {
             assertThat(proxy.connections()).as("connections").isZero();
             assertThat(clients()).as("clients of the server").isEmpty();

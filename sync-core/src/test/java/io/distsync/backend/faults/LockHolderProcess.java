@@ -1,6 +1,6 @@
 package io.distsync.backend.faults;
 
-import static io.distsync.backend.faults.Processes.say;
+import static io.distsync.backend.faults.Processes.report;
 
 import io.distsync.CommitOutcome;
 import io.distsync.SyncMap;
@@ -19,10 +19,10 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A process that takes a lock again and again, writes under it, and says what it does, until somebody ends it. Beside that it
- * takes permits of a semaphore.
+ * A process that repeatedly acquires a lock, writes under it and reports each step until the test ends it. A second
+ * thread acquires and releases semaphore permits.
  */
-public final class LockHolder {
+public final class LockHolderProcess {
 
     static final String LOCK = "resource";
     static final String SEMAPHORE = "permits";
@@ -35,22 +35,22 @@ public final class LockHolder {
     private static final int WRITES = 20;
     private static final String NO_TOKEN = "-";
 
-    private LockHolder() {}
+    private LockHolderProcess() {}
 
     /**
-     * Takes turns.
+     * Competes for the lock and the permits.
      *
-     * @param arguments those of {@link Servers#open(List)}
+     * @param arguments the arguments of {@link Servers#open(List)}
      */
     public static void main(String[] arguments) {
         SyncService service = SyncService.using(Servers.open(List.of(arguments)));
-        Thread permits = new Thread(() -> takePermits(service), "permits");
+        Thread permits = new Thread(() -> acquirePermits(service), "permits");
         permits.setDaemon(true);
         permits.start();
-        takeLocks(service);
+        acquireLocks(service);
     }
 
-    private static void takeLocks(SyncService service) {
+    private static void acquireLocks(SyncService service) {
         SyncLocks locks = SyncLocks.using(service);
         SyncMap<String> guarded = service.map(GUARDED);
         LockOptions options = LockOptions.defaults().withLease(LEASE);
@@ -58,33 +58,33 @@ public final class LockHolder {
             long begin = System.nanoTime();
             try {
                 Optional<LockGrant> grant = locks.tryLock(LOCK, WAIT, options);
-                long waited = (System.nanoTime() - begin) / 1_000_000;
-                grant.ifPresent(held -> use(held, guarded, waited));
+                long waitedMillis = (System.nanoTime() - begin) / 1_000_000;
+                grant.ifPresent(held -> writeAndRelease(held, guarded, waitedMillis));
             } catch (SyncException e) {
-                say("FAILED", NO_TOKEN, e.getClass().getSimpleName());
+                report("FAILED", NO_TOKEN, e.getClass().getSimpleName());
             }
         }
     }
 
-    /** Writes for certain times, unless it notices that it must not. */
-    private static void use(LockGrant grant, SyncMap<String> guarded, long waited) {
-        say("HELD", grant.token(), waited);
-        grant.onLost(reason -> say("LOST", grant.token(), reason));
+    /** Makes a fixed number of fenced writes, and stops early if the grant becomes invalid. */
+    private static void writeAndRelease(LockGrant grant, SyncMap<String> guarded, long waitedMillis) {
+        report("HELD", grant.token(), waitedMillis);
+        grant.onLost(reason -> report("LOST", grant.token(), reason));
         try {
             for (int i = 0; i < WRITES && grant.isValid(); i++) {
                 CommitOutcome<String> written = guarded.commit(
                         commit -> commit.fence(LOCK, grant.token().version())
                                 .put("", grant.token().toString()));
                 if (!written.isCommitted()) {
-                    say("REFUSED", grant.token(), "");
+                    report("REJECTED", grant.token(), "");
                 }
             }
         } finally {
-            say("RELEASED", grant.token(), grant.release());
+            report("RELEASED", grant.token(), grant.release());
         }
     }
 
-    private static void takePermits(SyncService service) {
+    private static void acquirePermits(SyncService service) {
         SyncSemaphore semaphore =
                 SyncSemaphores.builder(service).lease(LEASE).build().semaphore(SEMAPHORE, PERMITS);
         SyncMap<String> unguarded = service.map(Topic.of("unguarded", String.class));
@@ -93,10 +93,10 @@ public final class LockHolder {
                 Optional<Permit> permit = semaphore.tryAcquire(WAIT);
                 permit.ifPresent(held -> {
                     var unused = unguarded.put("", "written");
-                    say("PERMIT", NO_TOKEN, held.release());
+                    report("PERMIT", NO_TOKEN, held.release());
                 });
             } catch (SyncException e) {
-                say("FAILED", NO_TOKEN, e.getClass().getSimpleName());
+                report("FAILED", NO_TOKEN, e.getClass().getSimpleName());
             }
         }
     }

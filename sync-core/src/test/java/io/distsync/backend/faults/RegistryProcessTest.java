@@ -8,7 +8,7 @@ import io.distsync.NothingLeftBehind;
 import io.distsync.SyncService;
 import io.distsync.backend.Change.Cause;
 import io.distsync.backend.SyncBackend;
-import io.distsync.backend.faults.Processes.Said;
+import io.distsync.backend.faults.Processes.Report;
 import io.distsync.backend.faults.Servers.Mode;
 import io.distsync.counter.SyncCounters;
 import io.distsync.error.SyncException;
@@ -41,21 +41,26 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Real processes are registered as instances of a service, with jobs at each other, and are seen by the process of the test; they are
- * stopped, killed, ended and replaced, and Redis is killed and started again, with its data and without. How many faults {@link
- * #manyFaults} plays is set by {@code -Dsync.test.registry.faults}; on Kafka it is half as many.
+ * Real processes register as instances of a service and run jobs on each other, while the test process watches the
+ * registry. The scenarios pause, kill, terminate and replace processes, and restart Redis with and without its data.
+ *
+ * <p>{@code -Dsync.test.registry.faults} sets the number of faults in {@link #manyFaults}. Kafka mode uses half as
+ * many, but at least two.
+ *
+ * <p>The class exceeds 400 lines because every scenario, fault and assertion updates or reads one model of the expected
+ * instances and jobs.
  */
 @ServerTest
 @FullBuildTest
-class RegisteringTest {
+class RegistryProcessTest {
 
-    private static final Logger log = LoggerFactory.getLogger(RegisteringTest.class);
+    private static final Logger log = LoggerFactory.getLogger(RegistryProcessTest.class);
 
-    private static final Duration BOUND = Duration.ofSeconds(30);
-    private static final Duration LEASE = Registering.LEASE;
+    private static final Duration TIMEOUT = Duration.ofSeconds(30);
+    private static final Duration LEASE = InstanceProcess.LEASE;
 
-    /** What a machine that does much else at the same time may add to what is promised. */
-    private static final Duration BUSY = Duration.ofSeconds(3);
+    /** The delay that a busy machine may add to a guaranteed time limit. */
+    private static final Duration TOLERANCE = Duration.ofSeconds(3);
 
     private static final int FAULTS = Integer.getInteger("sync.test.registry.faults", 2);
 
@@ -64,27 +69,27 @@ class RegisteringTest {
         RESTART,
         PAUSE,
         REPLACE,
-        LOSE,
-        END
+        DATA_LOSS,
+        TERMINATE
     }
 
-    /** How many lines were heard, and how many lists seen. */
-    private record Known(int said, int seen) {}
+    /** The number of reports and snapshots received up to some moment. */
+    private record Checkpoint(int reports, int snapshots) {}
 
     @RegisterExtension
     final NothingLeftBehind nothingLeftBehind = new NothingLeftBehind();
 
     private final Processes processes = new Processes();
 
-    /** The processes that are to be listed, and the jobs a process begins with, by the ids of their instances. */
+    /** The pids of the processes that the registry should list, by instance id. */
     private final Map<String, Long> alive = new TreeMap<>();
 
     private final Map<String, String> jobs = new TreeMap<>();
 
-    /** Which instance each process that is at work was started as, listed or replaced. */
-    private final Map<Long, String> working = new TreeMap<>();
+    /** The instance id of every running process, by pid. Includes replaced processes, whose jobs still count. */
+    private final Map<Long, String> running = new TreeMap<>();
 
-    private final List<ServiceSnapshot> seen = new CopyOnWriteArrayList<>();
+    private final List<ServiceSnapshot> snapshots = new CopyOnWriteArrayList<>();
     private Servers servers;
     private SyncBackend backend;
     private SyncService service;
@@ -98,11 +103,11 @@ class RegisteringTest {
         backend = nothingLeftBehind.watch(servers.open());
         service = SyncService.using(backend);
         registry = SyncRegistry.using(service);
-        counters = Registering.counters(service);
-        counts = JobCounts.shared(counters.leased(Registering.SERVICE));
-        view = registry.instances(Registering.SERVICE);
-        assertThat(view.whenCurrent()).succeedsWithin(BOUND);
-        view.onChange((before, now) -> seen.add(now));
+        counters = InstanceProcess.counters(service);
+        counts = JobCounts.shared(counters.leased(InstanceProcess.SERVICE));
+        view = registry.instances(InstanceProcess.SERVICE);
+        assertThat(view.whenCurrent()).succeedsWithin(TIMEOUT);
+        view.onChange((before, now) -> snapshots.add(now));
     }
 
     @AfterEach
@@ -115,44 +120,48 @@ class RegisteringTest {
         servers.close();
     }
 
-    // --- cases ------------------------------------------------------------------------------------------------------
+    // --- scenarios ---------------------------------------------------------------------------------------------------
 
     @ParameterizedTest
     @EnumSource
-    @DisplayName("R1: a process that is killed goes when its lease is over, and no other one does")
+    @DisplayName("R1: a killed process is removed when its lease expires, and the others stay listed")
     void killed(Mode mode) {
         start(mode, Durability.ALWAYS);
         register("a", "b");
         long begin = System.nanoTime();
         kill("a");
-        Duration gone = Duration.ofNanos(System.nanoTime() - begin);
-        log.info("gone {} ms after it was killed, with a lease of {} ms", gone.toMillis(), LEASE.toMillis());
-        assertThat(gone).isLessThan(LEASE.plus(Servers.SWEEP.multipliedBy(2)).plus(BUSY));
+        Duration removalTime = Duration.ofNanos(System.nanoTime() - begin);
+        log.info(
+                "Instance removed {} ms after the kill, with a lease of {} ms",
+                removalTime.toMillis(),
+                LEASE.toMillis());
+        assertThat(removalTime)
+                .isLessThan(LEASE.plus(Servers.SWEEP.multipliedBy(2)).plus(TOLERANCE));
         assertThat(changes("a")).containsExactly(Cause.WRITE, Cause.EXPIRED);
         assertThat(changes("b")).containsExactly(Cause.WRITE);
-        awaitEverybodySeesAll();
+        awaitAllViewsComplete();
     }
 
     @ParameterizedTest
     @EnumSource
-    @DisplayName("R1: a process that ends in order goes at once")
-    void ended(Mode mode) {
+    @DisplayName("R1: a process that shuts down gracefully is removed immediately")
+    void terminated(Mode mode) {
         start(mode, Durability.ALWAYS);
         register("a", "b");
-        end("a");
-        assertThat(changes("a")).as("its lease did not matter").containsExactly(Cause.WRITE, Cause.DELETE);
+        terminate("a");
+        assertThat(changes("a")).as("deleted before the lease expired").containsExactly(Cause.WRITE, Cause.DELETE);
         assertThat(changes("b")).containsExactly(Cause.WRITE);
-        awaitEverybodySeesAll();
+        awaitAllViewsComplete();
     }
 
     @ParameterizedTest
     @EnumSource
-    @DisplayName("R2: a process whose id another one registered stays away, also if it was stopped meanwhile")
+    @DisplayName("R2: a replaced process does not register again, even if it was paused during the replacement")
     void replaced(Mode mode) {
         start(mode, Durability.ALWAYS);
         register("one");
         long first = replace("one");
-        processes.end(first);
+        processes.terminate(first);
         eventually().until(() -> !processes.isAlive(first));
         assertThat(changes("one")).containsExactly(Cause.WRITE, Cause.WRITE);
 
@@ -160,53 +169,50 @@ class RegisteringTest {
         register("one");
         processes.resume(second);
         awaitStatus(second, "REPLACED");
-        awaitHeartbeats();
+        awaitRenewals();
         assertThat(changes("one")).containsExactly(Cause.WRITE, Cause.WRITE, Cause.EXPIRED, Cause.WRITE);
         awaitListed();
     }
 
     @ParameterizedTest
     @EnumSource
-    @DisplayName(
-            "R3: a process that is stopped for longer than its lease is gone, and registers once more when it goes on")
-    void stopped(Mode mode) {
+    @DisplayName("R3: a process that is paused beyond its lease is removed, and registers again when it resumes")
+    void pausedBeyondLease(Mode mode) {
         start(mode, Durability.ALWAYS);
         register("a", "b");
         resume("a", pause("a"));
-        awaitHeartbeats();
+        awaitRenewals();
         assertThat(changes("a")).containsExactly(Cause.WRITE, Cause.EXPIRED, Cause.WRITE);
         assertThat(changes("b")).containsExactly(Cause.WRITE);
-        awaitEverybodySeesAll();
+        awaitAllViewsComplete();
     }
 
     @ParameterizedTest
     @EnumSource
-    @DisplayName(
-            "R5: when Redis was restarted empty, all processes register again, and nobody misses one of them meanwhile")
+    @DisplayName("R5: after Redis restarts empty, all processes register again and no view drops them meanwhile")
     void restartedEmpty(Mode mode) {
         start(mode, Durability.NONE);
         register("a", "b", "c", "dead");
-        awaitEverybodySeesAll();
+        awaitAllViewsComplete();
         processes.kill(forget("dead"));
-        Known known = known();
+        Checkpoint checkpoint = checkpoint();
         servers.redis().kill();
         servers.redis().start();
         awaitListed();
-        awaitEverybodySeesAll();
-        assertNobodyMissed(known);
-        assertThat(changes("dead")).as("what Redis has kept").isEmpty();
+        awaitAllViewsComplete();
+        assertNoInstanceDropped(checkpoint);
+        assertThat(changes("dead")).as("changes that survived the restart").isEmpty();
         alive.values().forEach(pid -> awaitStatus(pid, "REGISTERED"));
     }
 
     @ParameterizedTest
     @EnumSource
-    @DisplayName(
-            "R9: while Redis is away for longer than the lease the list of processes stays, and says that it is stale")
-    void away(Mode mode) {
+    @DisplayName("R9: during a Redis outage longer than the lease, a view keeps its instances and reports stale")
+    void longOutage(Mode mode) {
         start(mode, Durability.ALWAYS);
         register("a", "b");
-        awaitEverybodySeesAll();
-        Known known = known();
+        awaitAllViewsComplete();
+        Checkpoint checkpoint = checkpoint();
         ServiceSnapshot list = view.snapshot();
         long begin = System.nanoTime();
         servers.redis().kill();
@@ -216,14 +222,13 @@ class RegisteringTest {
         assertThat(view.snapshot()).isSameAs(list);
         servers.redis().start();
         awaitListed();
-        assertNobodyMissed(known);
+        assertNoInstanceDropped(checkpoint);
     }
 
     @ParameterizedTest
     @EnumSource
-    @DisplayName(
-            "R35: jobs of a process that is killed or stopped in the middle of them count no more, those of others do")
-    void jobsOfOthers(Mode mode) {
+    @DisplayName("R35: the jobs of a killed or paused process stop counting, and other jobs still count")
+    void jobsOfFailedProcesses(Mode mode) {
         start(mode, Durability.ALWAYS);
         jobs.put("caller", "busy,busy,busy");
         jobs.put("other", "idle");
@@ -232,8 +237,8 @@ class RegisteringTest {
                 () -> view.matching(each -> !jobs.containsKey(each.id())), LoadBalancer.leastConnections(counts));
         assertThat(Objects.requireNonNull(balancer.choose()).id()).isEqualTo("idle");
         kill("caller");
-        assertThat(counts.of(Registering.instance("busy")).getAsInt()).isZero();
-        assertThat(counts.of(Registering.instance("idle")).getAsInt()).isEqualTo(1);
+        assertThat(counts.of(InstanceProcess.instance("busy")).getAsInt()).isZero();
+        assertThat(counts.of(InstanceProcess.instance("idle")).getAsInt()).isEqualTo(1);
         assertThat(Objects.requireNonNull(balancer.choose()).id()).isEqualTo("busy");
         long paused = pause("other");
         assertThat(counts.total()).isZero();
@@ -243,75 +248,76 @@ class RegisteringTest {
 
     @ParameterizedTest
     @EnumSource
-    @DisplayName(
-            "R5: whatever happens to processes and to the store, all that live are listed again, and their jobs are right")
+    @DisplayName("R5: after process and store faults, all live processes are listed with correct job counts")
     void manyFaults(Mode mode) {
         start(mode, Durability.ALWAYS);
         jobs.putAll(Map.of("a", "b,c", "b", "c,c,c", "c", "a"));
         register("a", "b", "c");
-        Map<Fault, Integer> played = new EnumMap<>(Fault.class);
+        Map<Fault, Integer> injected = new EnumMap<>(Fault.class);
         Fault[] kinds = Fault.values();
         int faults = mode == Mode.REDIS ? FAULTS : Math.max(2, FAULTS / 2);
         for (int i = 0; i < faults; i++) {
-            play(kinds[i % kinds.length], List.of("a", "b", "c").get(i / kinds.length % 3));
-            played.merge(kinds[i % kinds.length], 1, Integer::sum);
+            inject(kinds[i % kinds.length], List.of("a", "b", "c").get(i / kinds.length % 3));
+            injected.merge(kinds[i % kinds.length], 1, Integer::sum);
         }
-        awaitEverybodySeesAll();
+        awaitAllViewsComplete();
         log.info(
-                "{}, {} lists seen, {} lines heard",
-                played,
-                seen.size(),
-                processes.said().size());
+                "Injected {}; received {} snapshots and {} reports",
+                injected,
+                snapshots.size(),
+                processes.reports().size());
     }
 
-    private void play(Fault fault, String id) {
-        awaitEverybodySeesAll(); // one that has just started may be about to say whom it saw before
-        Known known = known();
+    private void inject(Fault fault, String id) {
+        awaitAllViewsComplete(); // a new process may still be about to report an outdated view
+        Checkpoint checkpoint = checkpoint();
         switch (fault) {
             case CRASH -> {
                 kill(id);
                 register(id);
             }
             case PAUSE -> resume(id, pause(id));
-            case END -> {
-                end(id);
+            case TERMINATE -> {
+                terminate(id);
                 register(id);
             }
             case REPLACE -> {
                 long before = replace(id);
                 processes.kill(before);
-                working.remove(before);
+                running.remove(before);
                 awaitListed();
             }
             case RESTART -> {
                 servers.redis().kill();
                 servers.redis().start();
                 awaitListed();
-                assertNobodyMissed(known);
+                assertNoInstanceDropped(checkpoint);
             }
-            case LOSE -> {
+            case DATA_LOSS -> {
                 var unused = servers.redis().call("FLUSHALL");
                 servers.redis().kill();
                 servers.redis().start();
                 awaitListed();
-                assertNobodyMissed(known);
+                assertNoInstanceDropped(checkpoint);
             }
         }
     }
 
-    // --- what is done to processes ----------------------------------------------------------------------------------
+    // --- process control ---------------------------------------------------------------------------------------------
 
     /** Starts processes with these ids, and waits until they are listed. */
     private void register(String... ids) {
         for (String id : ids) {
-            long pid = processes.launch(Registering.class, servers.arguments(id, jobs.getOrDefault(id, "")));
+            long pid = processes.launch(InstanceProcess.class, servers.arguments(id, jobs.getOrDefault(id, "")));
             alive.put(id, pid);
-            working.put(pid, id);
+            running.put(pid, id);
         }
         awaitListed();
     }
 
-    /** Starts a process with an id that another one has, and waits until that one knows. */
+    /**
+     * Starts a second process with the id, waits until the first reports its replacement, and returns the first pid.
+     */
     private long replace(String id) {
         long before = Objects.requireNonNull(alive.get(id));
         register(id);
@@ -324,12 +330,12 @@ class RegisteringTest {
         awaitListed();
     }
 
-    private void end(String id) {
-        processes.end(forget(id));
+    private void terminate(String id) {
+        processes.terminate(forget(id));
         awaitListed();
     }
 
-    /** Stops it until it is gone. */
+    /** Pauses a process, waits until it is no longer listed, and returns its pid. */
     private long pause(String id) {
         long pid = forget(id);
         processes.pause(pid);
@@ -340,105 +346,107 @@ class RegisteringTest {
     private void resume(String id, long pid) {
         processes.resume(pid);
         alive.put(id, pid);
-        working.put(pid, id);
+        running.put(pid, id);
         awaitListed();
         awaitStatus(pid, "REGISTERED");
     }
 
     private long forget(String id) {
         long pid = Objects.requireNonNull(alive.remove(id));
-        working.remove(pid);
+        running.remove(pid);
         return pid;
     }
 
-    // --- what is seen -----------------------------------------------------------------------------------------------
+    // --- observations ------------------------------------------------------------------------------------------------
 
     private static ConditionFactory eventually() {
-        return await().atMost(BOUND).pollInterval(Duration.ofMillis(10));
+        return await().atMost(TIMEOUT).pollInterval(Duration.ofMillis(10));
     }
 
     private static void awaitSince(long begin, Duration time) {
         eventually().until(() -> System.nanoTime() - begin > time.toNanos());
     }
 
-    /** For a time in which all of them have to be renewed. */
-    private static void awaitHeartbeats() {
+    /** Waits for one lease period, during which every registration must be renewed. */
+    private static void awaitRenewals() {
         awaitSince(System.nanoTime(), LEASE);
     }
 
-    /** Those that live are listed, here and in the store, as those processes, and no others; jobs are those of all at work. */
+    /**
+     * Waits until the view and the store list exactly the live processes, and the job counts match the running ones.
+     */
     private void awaitListed() {
         eventually().ignoreExceptionsInstanceOf(SyncException.class).untilAsserted(() -> {
             assertThat(view.all().stream()
                             .collect(Collectors.toMap(
                                     ServiceInstance::id,
                                     each -> Long.valueOf(Objects.requireNonNull(
-                                            each.metadata().get(Registering.PID))))))
+                                            each.metadata().get(InstanceProcess.PID))))))
                     .isEqualTo(alive);
             assertThat(view.status().isCurrent()).isTrue();
-            assertThat(jobsSeen()).isEqualTo(jobsOfThoseAtWork());
-            assertThat(registry.fetch(Registering.SERVICE).all()).isEqualTo(view.all());
+            assertThat(observedJobs()).isEqualTo(expectedJobs());
+            assertThat(registry.fetch(InstanceProcess.SERVICE).all()).isEqualTo(view.all());
         });
     }
 
-    private Map<String, Integer> jobsSeen() {
+    private Map<String, Integer> observedJobs() {
         return targets()
                 .distinct()
                 .collect(Collectors.toMap(
-                        id -> id, id -> counts.of(Registering.instance(id)).getAsInt()));
+                        id -> id, id -> counts.of(InstanceProcess.instance(id)).getAsInt()));
     }
 
-    private Map<String, Integer> jobsOfThoseAtWork() {
+    private Map<String, Integer> expectedJobs() {
         Map<String, Integer> all = targets().distinct().collect(Collectors.toMap(id -> id, id -> 0));
-        working.values().stream()
-                .flatMap(id -> Registering.jobs(jobs.getOrDefault(id, "")).stream())
+        running.values().stream()
+                .flatMap(id -> InstanceProcess.jobs(jobs.getOrDefault(id, "")).stream())
                 .forEach(id -> all.merge(id, 1, Integer::sum));
         return all;
     }
 
     private Stream<String> targets() {
-        return jobs.values().stream().flatMap(each -> Registering.jobs(each).stream());
+        return jobs.values().stream().flatMap(each -> InstanceProcess.jobs(each).stream());
     }
 
-    private void awaitEverybodySeesAll() {
+    private void awaitAllViewsComplete() {
         String all = String.join(",", alive.keySet());
         eventually()
                 .untilAsserted(() -> assertThat(alive.values())
-                        .allSatisfy(pid -> assertThat(last(pid, "SEES")).isEqualTo(all)));
+                        .allSatisfy(pid -> assertThat(lastDetail(pid, "SEES")).isEqualTo(all)));
     }
 
     private void awaitStatus(long pid, String status) {
-        eventually().untilAsserted(() -> assertThat(last(pid, "STATUS")).isEqualTo(status));
+        eventually().untilAsserted(() -> assertThat(lastDetail(pid, "STATUS")).isEqualTo(status));
     }
 
-    /** The last word of a process on something. */
-    private String last(long pid, String what) {
+    /** Returns the detail of a process's latest report of the event. */
+    private String lastDetail(long pid, String event) {
         return processes
-                .said(what)
+                .reports(event)
                 .filter(line -> line.pid() == pid)
-                .map(Said::more)
+                .map(Report::detail)
                 .reduce("nothing yet", (first, second) -> second);
     }
 
-    private Known known() {
-        return new Known(processes.said().size(), seen.size());
+    private Checkpoint checkpoint() {
+        return new Checkpoint(processes.reports().size(), snapshots.size());
     }
 
-    /** Neither here nor by one of the processes, since that was all that was known. */
-    private void assertNobodyMissed(Known before) {
-        assertThat(processes.said().stream()
-                        .skip(before.said())
-                        .filter(line -> line.what().equals("SEES")))
-                .allSatisfy(line -> assertThat(line.more().split(",")).containsAll(alive.keySet()));
-        assertThat(seen.stream().skip(before.seen()))
+    /** Asserts that no view, in this or any child process, has dropped a live instance since the checkpoint. */
+    private void assertNoInstanceDropped(Checkpoint before) {
+        assertThat(processes.reports().stream()
+                        .skip(before.reports())
+                        .filter(line -> line.event().equals("SEES")))
+                .allSatisfy(line -> assertThat(line.detail().split(",")).containsAll(alive.keySet()));
+        assertThat(snapshots.stream().skip(before.snapshots()))
                 .allSatisfy(list ->
                         assertThat(list.all()).extracting(ServiceInstance::id).containsAll(alive.keySet()));
     }
 
-    /** What has become of an entry in the store. */
+    /** Returns the causes of the logged changes of an instance's entry. */
     private List<Cause> changes(String id) {
         try (SyncBackend store = servers.openRedis()) {
-            return Judgement.changes(store, "registry:" + Registering.SERVICE).stream()
+            return GuaranteeChecker.changes(store, "registry:" + InstanceProcess.SERVICE).stream()
                     .filter(change -> change.key().equals(id))
                     .map(change -> change.cause())
                     .toList();

@@ -1,6 +1,6 @@
 package io.distsync.backend.faults;
 
-import static io.distsync.backend.faults.Processes.say;
+import static io.distsync.backend.faults.Processes.report;
 
 import io.distsync.SyncService;
 import io.distsync.counter.SyncCounters;
@@ -17,23 +17,23 @@ import java.util.concurrent.CountDownLatch;
 import java.util.stream.Collectors;
 
 /**
- * A process that is registered as an instance of a service and is in the middle of jobs at others, until somebody ends it. It says
- * where its registration stands, and whom it sees.
+ * A process that registers a service instance and keeps jobs open on other instances until the test ends it. It reports
+ * its registration status and the instances in its view.
  */
-public final class Registering {
+public final class InstanceProcess {
 
     static final String SERVICE = "orders";
     static final Duration LEASE = Duration.ofSeconds(3);
 
-    /** What a process says of its id in the metadata of its instance. */
+    /** The metadata key under which a process publishes its pid. */
     static final String PID = "pid";
 
-    private Registering() {}
+    private InstanceProcess() {}
 
     /**
-     * Registers.
+     * Registers the instance.
      *
-     * @param arguments the id of the instance; the {@link #jobs} it has; then those of {@link
+     * @param arguments the instance id, the {@linkplain #jobs job targets}, and the arguments of {@link
      *     Servers#open(List)}
      */
     public static void main(String[] arguments) throws InterruptedException {
@@ -50,7 +50,7 @@ public final class Registering {
                             service.close();
                         },
                         "end"));
-        registry.instances(SERVICE).onChange((before, now) -> say("SEES", id, ids(now)));
+        registry.instances(SERVICE).onChange((before, now) -> report("SEES", id, ids(now)));
         JobCounts counts = JobCounts.shared(counters.leased(SERVICE));
         jobs(all.get(1)).forEach(target -> {
             JobCounts.Job unused = counts.begin(instance(target));
@@ -60,7 +60,7 @@ public final class Registering {
                         .withMetadata(Map.of(
                                 PID, String.valueOf(ProcessHandle.current().pid()))),
                 RegistrationOptions.defaults().withLease(LEASE));
-        registration.onStatus(status -> say("STATUS", id, status));
+        registration.onStatus(status -> report("STATUS", id, status));
         new CountDownLatch(1).await();
     }
 
@@ -68,7 +68,7 @@ public final class Registering {
         return ServiceInstance.of(SERVICE, "127.0.0.1", 0).withId(id);
     }
 
-    /** The ids of those that somebody has jobs at, one for each job; with commas, may be empty. */
+    /** Parses a comma-separated, possibly empty list with one target instance id for each job. */
     static List<String> jobs(String targets) {
         return targets.isEmpty() ? List.of() : List.of(targets.split(",", -1));
     }

@@ -6,10 +6,10 @@ import static org.awaitility.Awaitility.await;
 import io.distsync.NothingLeftBehind;
 import io.distsync.backend.SyncBackend;
 import io.distsync.backend.TopicOptions.Retention;
-import io.distsync.backend.faults.Call.Doubt;
+import io.distsync.backend.faults.Call.UnknownReason;
 import io.distsync.backend.faults.FaultRun.Node;
-import io.distsync.backend.faults.FaultRun.Setting;
-import io.distsync.backend.faults.Judgement.Kept;
+import io.distsync.backend.faults.FaultRun.Settings;
+import io.distsync.backend.faults.GuaranteeChecker.FaultImpact;
 import io.distsync.backend.redis.RedisSyncBackend;
 import io.distsync.testsupport.net.FaultProxy;
 import io.distsync.testsupport.redis.RedisSentinels;
@@ -39,24 +39,30 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Three nodes work on one Redis server while its connections, its data or the server itself break. Whatever happens: no update
- * is applied twice, none that was reported as not applied is applied, none that was acknowledged is lost while the server
- * keeps its data, and every listener either sees each change in order or is told that it did not.
+ * Fault scenarios in which three nodes use one Redis server while its connections, its data or the server itself fail.
+ * Every scenario checks these guarantees:
  *
- * <p>Each fault is played once, with a seed that is told if it fails. {@code -Dsync.test.faults.rounds=<n>} plays each n times,
- * every time with a new server and another seed; {@code -Dsync.test.faults.seed=<seed>} begins with that seed. A seed
- * fixes what workers ask for, and which connections break; it does not fix how threads and processes meet.
+ * <ul>
+ *   <li>No update is applied twice.
+ *   <li>No update that was reported as not applied is applied.
+ *   <li>No acknowledged update is lost while the server keeps its data.
+ *   <li>Every listener receives each change in order, or a reset.
+ * </ul>
+ *
+ * <p>Each scenario runs once, and a failure reports its seed. {@code -Dsync.test.faults.rounds=<n>} runs each scenario
+ * n times, each time with a new server and seed. {@code -Dsync.test.faults.seed=<seed>} sets the first seed. A seed
+ * determines the calls of the workers and the connections that fail, but not the interleaving of threads and processes.
  */
-abstract class StoreFaults {
+abstract class StoreFaultScenarios {
 
-    private static final Logger log = LoggerFactory.getLogger(StoreFaults.class);
+    private static final Logger log = LoggerFactory.getLogger(StoreFaultScenarios.class);
 
     private static final int ROUNDS = Integer.getInteger("sync.test.faults.rounds", 1);
     static final Duration OUTAGE = Duration.ofSeconds(3);
     private static final Duration SHORTER_THAN_THE_OUTAGE = Duration.ofSeconds(2);
 
-    /** Deletes the memory of requests of all topics. */
-    private static final String FORGET =
+    /** A Lua script that deletes the request memory of all topics. */
+    private static final String DELETE_REQUEST_MEMORY =
             "for _, key in ipairs(redis.call('KEYS', 'req:*')) do redis.call('DEL', key) end "
                     + "for _, key in ipairs(redis.call('KEYS', 'old:*')) do redis.call('DEL', key) end";
 
@@ -76,9 +82,9 @@ abstract class StoreFaults {
         driver.shutdown();
     }
 
-    /** What is played while the workers work. */
+    /** Injects faults while the workers run. */
     interface Fault {
-        void play(FaultRun run, Random random) throws Exception;
+        void inject(FaultRun run, Random random) throws Exception;
     }
 
     // --- connections ------------------------------------------------------------------------------------------------
@@ -87,9 +93,9 @@ abstract class StoreFaults {
     @Test
     @DisplayName("connections are reset")
     void resets() throws Exception {
-        play(Setting.PATIENT, Kept.ALL.doubts(Doubt.ABSENCE), (run, random) -> {
+        runScenario(Settings.DEFAULT, FaultImpact.NO_LOSS.allowing(UnknownReason.ABSENCE), (run, random) -> {
             for (int i = 0; i < 15; i++) {
-                any(run, random).proxy().cut();
+                randomNode(run, random).proxy().cut();
                 run.awaitAcknowledged(25);
             }
             assertThat(faults(run)).isGreaterThanOrEqualTo(15);
@@ -100,9 +106,9 @@ abstract class StoreFaults {
     @Test
     @DisplayName("requests are lost")
     void lostRequests() throws Exception {
-        play(Setting.PATIENT, Kept.ALL.doubts(Doubt.ABSENCE), (run, random) -> {
+        runScenario(Settings.DEFAULT, FaultImpact.NO_LOSS.allowing(UnknownReason.ABSENCE), (run, random) -> {
             for (int i = 1; i <= 15; i++) {
-                any(run, random).proxy().loseRequests(1);
+                randomNode(run, random).proxy().loseRequests(1);
                 run.awaitAcknowledged(25);
                 awaitFaults(run, i);
             }
@@ -110,11 +116,11 @@ abstract class StoreFaults {
     }
 
     @Test
-    @DisplayName("replies are lost after the server did what it was asked")
+    @DisplayName("replies are lost after the server has executed the request")
     void lostReplies() throws Exception {
-        play(Setting.PATIENT, Kept.ALL.doubts(Doubt.ABSENCE), (run, random) -> {
+        runScenario(Settings.DEFAULT, FaultImpact.NO_LOSS.allowing(UnknownReason.ABSENCE), (run, random) -> {
             for (int i = 1; i <= 15; i++) {
-                any(run, random).proxy().loseRepliesTo("EVALSHA", 1);
+                randomNode(run, random).proxy().loseRepliesTo("EVALSHA", 1);
                 run.awaitAcknowledged(25);
                 awaitFaults(run, i);
             }
@@ -123,17 +129,17 @@ abstract class StoreFaults {
 
     @FullBuildTest
     @Test
-    @DisplayName("connections of two nodes are half-open for three seconds, then everything arrives late")
+    @DisplayName("the connections of two nodes are half-open for three seconds, then deliver their data late")
     void halfOpen() throws Exception {
-        Kept kept = Kept.ALL.awayForLong().doubts(Doubt.ABSENCE);
-        play(Setting.PATIENT.timeout(SHORTER_THAN_THE_OUTAGE), kept, (run, random) -> {
-            List<Node> silent = run.nodes().subList(0, 2);
-            silent.forEach(node -> node.proxy().hold());
-            CompletableFuture<Void> over = after(OUTAGE);
-            eventually().until(() -> silent.stream().noneMatch(Node::isCurrent));
-            run.awaitAcknowledged(100); // of the third node
-            over.join();
-            silent.forEach(node -> node.proxy().release());
+        FaultImpact impact = FaultImpact.NO_LOSS.withLongOutage().allowing(UnknownReason.ABSENCE);
+        runScenario(Settings.DEFAULT.timeout(SHORTER_THAN_THE_OUTAGE), impact, (run, random) -> {
+            List<Node> disconnected = run.nodes().subList(0, 2);
+            disconnected.forEach(node -> node.proxy().hold());
+            CompletableFuture<Void> outageEnd = after(OUTAGE);
+            eventually().until(() -> disconnected.stream().noneMatch(Node::isCurrent));
+            run.awaitAcknowledged(100); // only the third node can write
+            outageEnd.join();
+            disconnected.forEach(node -> node.proxy().release());
         });
     }
 
@@ -141,22 +147,22 @@ abstract class StoreFaults {
 
     @FullBuildTest
     @Test
-    @DisplayName("the server is stopped for three seconds")
-    void stopped() throws Exception {
-        Kept kept = Kept.ALL.awayForLong().doubts(Doubt.ABSENCE);
-        play(Setting.PATIENT.timeout(SHORTER_THAN_THE_OUTAGE), kept, (run, random) -> {
+    @DisplayName("the server is paused for three seconds")
+    void pausedServer() throws Exception {
+        FaultImpact impact = FaultImpact.NO_LOSS.withLongOutage().allowing(UnknownReason.ABSENCE);
+        runScenario(Settings.DEFAULT.timeout(SHORTER_THAN_THE_OUTAGE), impact, (run, random) -> {
             run.server().pause();
-            CompletableFuture<Void> over = after(OUTAGE);
+            CompletableFuture<Void> outageEnd = after(OUTAGE);
             eventually().until(() -> run.nodes().stream().noneMatch(Node::isCurrent));
-            over.join();
+            outageEnd.join();
             run.server().resume();
         });
     }
 
     @Test
-    @DisplayName("the server is killed and keeps what it acknowledged")
+    @DisplayName("the server is killed and keeps all acknowledged writes")
     void killed() throws Exception {
-        play(Setting.PATIENT, Kept.ALL.doubts(Doubt.ABSENCE), (run, random) -> {
+        runScenario(Settings.DEFAULT, FaultImpact.NO_LOSS.allowing(UnknownReason.ABSENCE), (run, random) -> {
             for (int i = 0; i < 3; i++) {
                 run.server().kill();
                 run.server().start();
@@ -167,10 +173,11 @@ abstract class StoreFaults {
 
     @FullBuildTest
     @Test
-    @DisplayName("the server is killed and loses everything")
-    void killedWithoutPersistence() throws Exception {
-        Kept kept = Kept.ALL.withoutState().doubts(Doubt.ABSENCE, Doubt.FORGOTTEN);
-        play(Durability.NONE, Setting.PATIENT, kept, (run, random) -> {
+    @DisplayName("the server is killed and loses all data")
+    void killedServerWithoutPersistence() throws Exception {
+        FaultImpact impact =
+                FaultImpact.NO_LOSS.withStateLoss().allowing(UnknownReason.ABSENCE, UnknownReason.FORGOTTEN);
+        runScenario(Durability.NONE, Settings.DEFAULT, impact, (run, random) -> {
             for (int i = 0; i < 3; i++) {
                 run.server().kill();
                 run.server().start();
@@ -182,10 +189,10 @@ abstract class StoreFaults {
 
     @FullBuildTest
     @Test
-    @DisplayName("a replica that is behind takes over")
+    @DisplayName("a lagging Redis replica is promoted")
     void failOver() throws Exception {
-        Kept kept = Kept.ALL.withoutState().doubts(Doubt.ABSENCE);
-        play(Setting.PATIENT, kept, (run, random) -> {
+        FaultImpact impact = FaultImpact.NO_LOSS.withStateLoss().allowing(UnknownReason.ABSENCE);
+        runScenario(Settings.DEFAULT, impact, (run, random) -> {
             RedisServer master = run.server();
             try (FaultProxy replication = FaultProxy.to(master.port());
                     RedisServer replica = replicaOf(replication.port())) {
@@ -196,64 +203,64 @@ abstract class StoreFaults {
                 run.moveTo(replica);
                 run.awaitEachNode(30);
                 awaitResets(run);
-                finish(run, kept);
+                finish(run, impact);
             }
         });
     }
 
     @FullBuildTest
     @Test
-    @DisplayName("a replica that is behind takes over, and the master becomes its replica")
+    @DisplayName("a lagging Redis replica is promoted, and the old master becomes its replica")
     void switchedOver() throws Exception {
-        Kept kept = Kept.ALL.withoutState().doubts(Doubt.ABSENCE);
-        play(Setting.PATIENT, kept, (run, random) -> {
+        FaultImpact impact = FaultImpact.NO_LOSS.withStateLoss().allowing(UnknownReason.ABSENCE);
+        runScenario(Settings.DEFAULT, impact, (run, random) -> {
             RedisServer master = run.server();
             try (FaultProxy replication = FaultProxy.to(master.port());
                     RedisServer replica = replicaOf(replication.port())) {
                 replication.hold();
                 run.awaitAcknowledged(300);
-                run.moveTo(replica); // whoever connects from now on
+                run.moveTo(replica); // affects only new connections
                 assertThat(replica.call("REPLICAOF", "NO", "ONE")).isEqualTo("OK");
                 assertThat(master.call("REPLICAOF", "127.0.0.1", String.valueOf(replica.port())))
                         .isEqualTo("OK");
                 run.awaitEachNode(30);
                 awaitResets(run);
-                assertThat(said(master, "INFO", "replication")).contains("role:slave");
+                assertThat(reply(master, "INFO", "replication")).contains("role:slave");
                 master.kill();
-                finish(run, kept);
+                finish(run, impact);
             }
         });
     }
 
     @FullBuildTest
     @Test
-    @DisplayName("a replica that is behind takes over, but had to confirm what was acknowledged")
+    @DisplayName("a lagging Redis replica is promoted while commits wait for its confirmation")
     void confirmedFailOver() throws Exception {
-        Kept kept = Kept.ALL.acknowledgedOnly().doubts(Doubt.ABSENCE);
+        FaultImpact impact = FaultImpact.NO_LOSS.withUnacknowledgedLoss().allowing(UnknownReason.ABSENCE);
         for (long seed : seeds()) {
             try (RedisServer master = RedisServer.start(Durability.ALWAYS, "repl-diskless-sync-delay 0");
                     FaultProxy replication = FaultProxy.to(master.port());
                     RedisServer replica = replicaOf(replication.port())) {
-                play(
+                runScenario(
                         master,
-                        FaultRun.BY_ADDRESS,
-                        Setting.PATIENT.replicas(1),
-                        kept,
+                        FaultRun.THROUGH_PROXY,
+                        Settings.DEFAULT.replicas(1),
+                        impact,
                         (run, random) -> {
                             replication.hold();
-                            eventually().until(() -> offset(master) > offset(replica));
+                            eventually().until(() -> replicationOffset(master) > replicationOffset(replica));
                             run.nodes().forEach(node -> node.proxy().cut());
                             eventually().until(() -> run.nodes().stream().allMatch(Node::isCurrent));
-                            long waited = calls(master, "wait");
+                            long waited = commandCount(master, "wait");
                             eventually()
                                     .until(() ->
-                                            calls(master, "wait") >= waited + 36); // a dozen for each node: the repeats
+                                            commandCount(master, "wait") >= waited + 36); // a dozen retries per node
                             master.kill();
                             assertThat(replica.call("REPLICAOF", "NO", "ONE")).isEqualTo("OK");
                             try (RedisServer next = replicaOf(replica.port())) {
                                 run.moveTo(replica);
                                 run.awaitEachNode(30);
-                                finish(run, kept);
+                                finish(run, impact);
                                 next.kill();
                             }
                         },
@@ -264,19 +271,19 @@ abstract class StoreFaults {
 
     @FullBuildTest
     @Test
-    @DisplayName("sentinels make a replica the master")
+    @DisplayName("sentinels promote a Redis replica")
     void sentinels() throws Exception {
-        Kept kept = Kept.ALL.withoutState().doubts(Doubt.ABSENCE);
+        FaultImpact impact = FaultImpact.NO_LOSS.withStateLoss().allowing(UnknownReason.ABSENCE);
         for (long seed : seeds()) {
             try (RedisSentinels sentinels = RedisSentinels.start(Durability.ALWAYS)) {
                 RedisURI.Builder uri = RedisURI.builder().withSentinelMasterId(RedisSentinels.MASTER);
                 sentinels.sentinels().forEach(sentinel -> uri.withSentinel("127.0.0.1", sentinel.port()));
                 RedisURI found = uri.build();
-                play(
+                runScenario(
                         sentinels.first(),
                         proxy -> found,
-                        Setting.PATIENT,
-                        kept,
+                        Settings.DEFAULT,
+                        impact,
                         (run, random) -> {
                             sentinels.first().kill();
                             sentinels.awaitMaster(sentinels.second());
@@ -289,9 +296,9 @@ abstract class StoreFaults {
 
     @FullBuildTest
     @Test
-    @DisplayName("the server kills connections of one kind or the other")
+    @DisplayName("the server kills command and pub/sub connections")
     void killedConnections() throws Exception {
-        play(Setting.PATIENT, Kept.ALL.doubts(Doubt.ABSENCE), (run, random) -> {
+        runScenario(Settings.DEFAULT, FaultImpact.NO_LOSS.allowing(UnknownReason.ABSENCE), (run, random) -> {
             long killed = 0;
             for (int i = 0; i < 15; i++) {
                 String type = random.nextBoolean() ? "PUBSUB" : "NORMAL";
@@ -304,14 +311,15 @@ abstract class StoreFaults {
 
     @FullBuildTest
     @Test
-    @DisplayName("the server is out of memory for a while")
+    @DisplayName("the server is temporarily out of memory")
     void outOfMemory() throws Exception {
-        play(Setting.PATIENT, Kept.ALL, (run, random) -> {
+        runScenario(Settings.DEFAULT, FaultImpact.NO_LOSS, (run, random) -> {
             for (int i = 0; i < 5; i++) {
-                // Up to 6.2 an error that ends a script is counted as ERR, whatever it was.
-                long before = refusals(run.server(), "OOM") + refusals(run.server(), "ERR");
+                // Redis 6.2 and older count every error that aborts a script as ERR.
+                long before = errorCount(run.server(), "OOM") + errorCount(run.server(), "ERR");
                 run.server().call("CONFIG", "SET", "maxmemory", "1");
-                eventually().until(() -> refusals(run.server(), "OOM") + refusals(run.server(), "ERR") >= before + 10);
+                eventually()
+                        .until(() -> errorCount(run.server(), "OOM") + errorCount(run.server(), "ERR") >= before + 10);
                 run.server().call("CONFIG", "SET", "maxmemory", "0");
                 run.awaitEachNode(20);
             }
@@ -320,23 +328,23 @@ abstract class StoreFaults {
 
     @FullBuildTest
     @Test
-    @DisplayName("the scripts of the server are flushed again and again")
+    @DisplayName("the script cache is flushed repeatedly")
     void flushedScripts() throws Exception {
-        play(Setting.PATIENT, Kept.ALL, (run, random) -> {
+        runScenario(Settings.DEFAULT, FaultImpact.NO_LOSS, (run, random) -> {
             for (int i = 0; i < 60; i++) {
                 run.server().call("SCRIPT", "FLUSH");
                 run.awaitAcknowledged(5);
             }
-            assertThat(refusals(run.server(), "NOSCRIPT")).isGreaterThanOrEqualTo(60);
+            assertThat(errorCount(run.server(), "NOSCRIPT")).isGreaterThanOrEqualTo(60);
         });
     }
 
     @Test
-    @DisplayName("whatever leaves the data as it is happens at once")
-    void everything() throws Exception {
-        play(Setting.PATIENT, Kept.ALL.doubts(Doubt.ABSENCE), (run, random) -> {
+    @DisplayName("faults that lose no data occur in random combination")
+    void combinedFaults() throws Exception {
+        runScenario(Settings.DEFAULT, FaultImpact.NO_LOSS.allowing(UnknownReason.ABSENCE), (run, random) -> {
             for (int i = 0; i < 30; i++) {
-                FaultProxy proxy = any(run, random).proxy();
+                FaultProxy proxy = randomNode(run, random).proxy();
                 switch (random.nextInt(7)) {
                     case 0 -> proxy.cut();
                     case 1 -> proxy.loseRequests(1 + random.nextInt(3));
@@ -362,31 +370,43 @@ abstract class StoreFaults {
 
     @FullBuildTest
     @Test
-    @DisplayName("the log is trimmed past slow listeners and past a node that hears nothing")
+    @DisplayName("the log is trimmed past a blocked listener and a disconnected node")
     void trimmed() throws Exception {
-        Setting setting = Setting.PATIENT.trimming(Retention.changes(256), 256);
-        play(setting, Kept.ALL.withoutLog().doubts(Doubt.ABSENCE, Doubt.FORGOTTEN), (run, random) -> {
-            CountDownLatch gate = new CountDownLatch(1);
-            Witness blocked = run.nodes().get(0).listen(FaultRun.LEDGER, "blocked", () -> awaitOpen(gate));
-            Node silent = run.nodes().get(1);
-            silent.proxy().hold();
-            long heard = silent.handle(FaultRun.LEDGER).versioned().version().revision();
-            eventually().until(() -> oldest(run.server(), FaultRun.LEDGER) > heard + 1);
-            silent.proxy().release();
-            gate.countDown();
-            run.awaitEachNode(30);
-            eventually().until(() -> blocked.resets() > 0);
-            if (isSilentWithoutStore()) {
-                eventually()
-                        .until(() -> silent.witnesses(FaultRun.LEDGER).get(0).resets() > 0);
-            }
-        });
+        Settings settings = Settings.DEFAULT.trimming(Retention.changes(256), 256);
+        runScenario(
+                settings,
+                FaultImpact.NO_LOSS.withLogLoss().allowing(UnknownReason.ABSENCE, UnknownReason.FORGOTTEN),
+                (run, random) -> {
+                    CountDownLatch gate = new CountDownLatch(1);
+                    StateRecorder blocked =
+                            run.nodes().get(0).listen(FaultRun.LEDGER, "blocked", () -> awaitOpen(gate));
+                    Node disconnected = run.nodes().get(1);
+                    disconnected.proxy().hold();
+                    long lastReceived = disconnected
+                            .handle(FaultRun.LEDGER)
+                            .versioned()
+                            .version()
+                            .revision();
+                    eventually().until(() -> oldestRevision(run.server(), FaultRun.LEDGER) > lastReceived + 1);
+                    disconnected.proxy().release();
+                    gate.countDown();
+                    run.awaitEachNode(30);
+                    eventually().until(() -> blocked.resets() > 0);
+                    if (isRedisTheOnlyFeed()) {
+                        eventually()
+                                .until(() -> disconnected
+                                                .recorders(FaultRun.LEDGER)
+                                                .get(0)
+                                                .resets()
+                                        > 0);
+                    }
+                });
     }
 
     @Test
-    @DisplayName("everything is flushed")
+    @DisplayName("all data is flushed")
     void flushed() throws Exception {
-        play(Setting.PATIENT, Kept.ALL.withoutState(), (run, random) -> {
+        runScenario(Settings.DEFAULT, FaultImpact.NO_LOSS.withStateLoss(), (run, random) -> {
             for (int i = 0; i < 5; i++) {
                 run.server().call("FLUSHALL");
                 run.awaitEachNode(20);
@@ -397,9 +417,9 @@ abstract class StoreFaults {
 
     @FullBuildTest
     @Test
-    @DisplayName("everything is flushed, and nobody writes any more")
-    void flushedInSilence() throws Exception {
-        play(Setting.PATIENT, Kept.ALL.withoutState(), (run, random) -> {
+    @DisplayName("all data is flushed after the last write")
+    void flushedWhileIdle() throws Exception {
+        runScenario(Settings.DEFAULT, FaultImpact.NO_LOSS.withStateLoss(), (run, random) -> {
             run.stop();
             run.server().call("FLUSHALL");
             awaitResets(run);
@@ -410,9 +430,9 @@ abstract class StoreFaults {
     @Test
     @DisplayName("states are deleted and their logs kept")
     void lostStates() throws Exception {
-        play(Setting.PATIENT, Kept.ALL.withoutState(), (run, random) -> {
+        runScenario(Settings.DEFAULT, FaultImpact.NO_LOSS.withStateLoss(), (run, random) -> {
             for (int i = 0; i < 5; i++) {
-                for (String topic : Judgement.topics()) {
+                for (String topic : GuaranteeChecker.topics()) {
                     assertThat(run.server().call("DEL", "kv:{" + topic + "}")).isEqualTo(1L);
                     run.awaitAcknowledged(10);
                 }
@@ -426,29 +446,32 @@ abstract class StoreFaults {
 
     @FullBuildTest
     @Test
-    @DisplayName("what the store remembers of requests is deleted while replies are lost")
-    void lostMemory() throws Exception {
-        play(Setting.PATIENT, Kept.ALL.doubts(Doubt.ABSENCE, Doubt.FORGOTTEN), (run, random) -> {
-            for (int i = 1; i <= 40; i++) {
-                FaultProxy proxy = any(run, random).proxy();
-                int faults = faults(run);
-                proxy.loseRepliesTo("EVALSHA", 1);
-                await().atMost(FaultRun.PATIENCE)
-                        .pollInterval(Duration.ofMillis(1))
-                        .until(() -> faults(run) > faults);
-                run.server().call("EVAL", FORGET, "0");
-                run.awaitAcknowledged(10);
-            }
-        });
+    @DisplayName("the request memory is deleted while replies are lost")
+    void lostRequestMemory() throws Exception {
+        runScenario(
+                Settings.DEFAULT,
+                FaultImpact.NO_LOSS.allowing(UnknownReason.ABSENCE, UnknownReason.FORGOTTEN),
+                (run, random) -> {
+                    for (int i = 1; i <= 40; i++) {
+                        FaultProxy proxy = randomNode(run, random).proxy();
+                        int faults = faults(run);
+                        proxy.loseRepliesTo("EVALSHA", 1);
+                        await().atMost(FaultRun.TIMEOUT)
+                                .pollInterval(Duration.ofMillis(1))
+                                .until(() -> faults(run) > faults);
+                        run.server().call("EVAL", DELETE_REQUEST_MEMORY, "0");
+                        run.awaitAcknowledged(10);
+                    }
+                });
     }
 
     @FullBuildTest
     @Test
     @DisplayName("logs are deleted and their states kept")
     void lostLogs() throws Exception {
-        play(Setting.PATIENT, Kept.ALL.withoutLog(), (run, random) -> {
+        runScenario(Settings.DEFAULT, FaultImpact.NO_LOSS.withLogLoss(), (run, random) -> {
             for (int i = 0; i < 10; i++) {
-                for (String topic : Judgement.topics()) {
+                for (String topic : GuaranteeChecker.topics()) {
                     assertThat(run.server().call("DEL", "stream:{" + topic + "}"))
                             .isEqualTo(1L);
                     run.awaitAcknowledged(10);
@@ -462,41 +485,42 @@ abstract class StoreFaults {
 
     // --- playing ----------------------------------------------------------------------------------------------------
 
-    final void play(Setting setting, Kept kept, Fault fault) throws Exception {
-        play(Durability.ALWAYS, setting, kept, fault);
+    final void runScenario(Settings settings, FaultImpact impact, Fault fault) throws Exception {
+        runScenario(Durability.ALWAYS, settings, impact, fault);
     }
 
-    final void play(Durability durability, Setting setting, Kept kept, Fault fault) throws Exception {
+    final void runScenario(Durability durability, Settings settings, FaultImpact impact, Fault fault) throws Exception {
         for (long seed : seeds()) {
             try (RedisServer server = RedisServer.start(durability, "repl-diskless-sync-delay 0")) {
-                play(server, FaultRun.BY_ADDRESS, setting, kept, fault, seed);
+                runScenario(server, FaultRun.THROUGH_PROXY, settings, impact, fault, seed);
             }
         }
     }
 
-    final void play(RedisServer server, FaultRun.Way way, Setting setting, Kept kept, Fault fault, long seed)
+    final void runScenario(
+            RedisServer server, FaultRun.Route route, Settings settings, FaultImpact impact, Fault fault, long seed)
             throws Exception {
-        try (FaultRun run = new FaultRun(server, driver, way, this::backend, setting, nothingLeftBehind, seed)) {
+        try (FaultRun run = new FaultRun(server, driver, route, this::backend, settings, nothingLeftBehind, seed)) {
             run.start();
-            fault.play(run, new Random(seed));
-            finish(run, kept);
+            fault.inject(run, new Random(seed));
+            finish(run, impact);
         } catch (AssertionError | RuntimeException e) {
             throw new AssertionError("seed " + seed + ": " + e.getMessage(), e);
         }
     }
 
-    /** What a node stands on. */
+    /** Builds the backend of a node. */
     SyncBackend backend(RedisSyncBackend.Builder store) {
         return store.build();
     }
 
-    /** Whether a node that hears nothing of the store hears nothing at all. */
-    boolean isSilentWithoutStore() {
+    /** Returns whether a node that is cut off from Redis receives no changes at all. */
+    boolean isRedisTheOnlyFeed() {
         return true;
     }
 
-    /** What is to be judged besides what every backend promises; nobody works any more. */
-    void judge(FaultRun run, Kept kept) {}
+    /** Checks backend-specific guarantees after the workers have stopped. */
+    void checkBackendGuarantees(FaultRun run, FaultImpact impact) {}
 
     static List<Long> seeds() {
         long first = Long.getLong("sync.test.faults.seed", new Random().nextLong());
@@ -506,33 +530,33 @@ abstract class StoreFaults {
     private static RedisServer replicaOf(int port) {
         RedisServer replica =
                 RedisServer.start(Durability.ALWAYS, "repl-diskless-sync-delay 0", "replicaof 127.0.0.1 " + port);
-        eventually().until(() -> said(replica, "INFO", "replication").contains("master_link_status:up"));
+        eventually().until(() -> reply(replica, "INFO", "replication").contains("master_link_status:up"));
         return replica;
     }
 
     /**
-     * How far the server has come, marks of confirmations included. Nothing but these may be missing on a replica: if all
-     * that the workers wait for has reached it and only its confirmations are held, nobody writes anything else.
+     * Returns the replication offset, which also counts confirmation markers. A Redis replica may lag by markers alone:
+     * if it has every pending commit and only its confirmations are held back, all workers wait and write nothing else.
      */
-    private static long offset(RedisServer server) {
-        return number("master_repl_offset:(\\d+)", said(server, "INFO", "replication"));
+    private static long replicationOffset(RedisServer server) {
+        return number("master_repl_offset:(\\d+)", reply(server, "INFO", "replication"));
     }
 
-    /** Lets the nodes work on what the fault has left, judges, and closes everything; once. */
-    private void finish(FaultRun run, Kept kept) {
+    /** Runs more writes after the fault, checks the guarantees and closes the run. Ignores a closed run. */
+    private void finish(FaultRun run, FaultImpact impact) {
         if (run.isClosed()) {
             return;
         }
-        if (run.isWorking()) {
+        if (run.isRunning()) {
             run.awaitEachNode(30);
         }
-        log.info("{}", Judgement.of(run, kept));
-        judge(run, kept);
+        log.info("{}", GuaranteeChecker.check(run, impact));
+        checkBackendGuarantees(run, impact);
         run.close();
         eventually().untilAsserted(() -> assertThat(run.clients()).isEmpty());
     }
 
-    private static Node any(FaultRun run, Random random) {
+    private static Node randomNode(FaultRun run, Random random) {
         return run.nodes().get(random.nextInt(run.nodes().size()));
     }
 
@@ -544,13 +568,13 @@ abstract class StoreFaults {
         eventually().until(() -> faults(run) >= wanted);
     }
 
-    /** Until listeners of every node were told that something is gone. */
+    /** Waits until a listener on every node has been reset. */
     private static void awaitResets(FaultRun run) {
         eventually().until(() -> run.nodes().stream().allMatch(node -> node.resets() > 0));
     }
 
     static ConditionFactory eventually() {
-        return await().atMost(FaultRun.PATIENCE).pollInterval(Duration.ofMillis(5));
+        return await().atMost(FaultRun.TIMEOUT).pollInterval(Duration.ofMillis(5));
     }
 
     static CompletableFuture<Void> after(Duration delay) {
@@ -560,24 +584,24 @@ abstract class StoreFaults {
 
     private static void awaitOpen(CountDownLatch gate) {
         try {
-            assertThat(gate.await(FaultRun.PATIENCE.toSeconds(), TimeUnit.SECONDS))
+            assertThat(gate.await(FaultRun.TIMEOUT.toSeconds(), TimeUnit.SECONDS))
                     .isTrue();
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
     }
 
-    private static String said(RedisServer server, String... command) {
+    private static String reply(RedisServer server, String... command) {
         return String.valueOf(server.call(command));
     }
 
-    /** How often the server has refused something for this reason. */
-    private static long refusals(RedisServer server, String reason) {
-        return number("errorstat_" + reason + ":count=(\\d+)", said(server, "INFO", "errorstats"));
+    /** Returns the number of error replies with the given prefix. */
+    private static long errorCount(RedisServer server, String reason) {
+        return number("errorstat_" + reason + ":count=(\\d+)", reply(server, "INFO", "errorstats"));
     }
 
-    private static long calls(RedisServer server, String command) {
-        return number("cmdstat_" + command + ":calls=(\\d+)", said(server, "INFO", "commandstats"));
+    private static long commandCount(RedisServer server, String command) {
+        return number("cmdstat_" + command + ":calls=(\\d+)", reply(server, "INFO", "commandstats"));
     }
 
     private static long number(String pattern, String text) {
@@ -585,8 +609,8 @@ abstract class StoreFaults {
         return found.find() ? Long.parseLong(found.group(1)) : 0;
     }
 
-    /** The revision of the first change in a log. */
-    private static long oldest(RedisServer server, String topic) {
+    /** Returns the revision of the oldest change in the log of a topic. */
+    private static long oldestRevision(RedisServer server, String topic) {
         List<?> first = (List<?>)
                 Objects.requireNonNull(server.call("XRANGE", "stream:{" + topic + "}", "-", "+", "COUNT", "1"));
         String id = String.valueOf(((List<?>) first.get(0)).get(0));

@@ -1,6 +1,6 @@
 package io.distsync.backend.faults;
 
-import static io.distsync.backend.faults.Processes.say;
+import static io.distsync.backend.faults.Processes.report;
 
 import io.distsync.CommitOutcome;
 import io.distsync.SyncMap;
@@ -18,28 +18,28 @@ import java.util.List;
 import java.util.concurrent.CountDownLatch;
 
 /**
- * A process that stands for election, writes while it leads, and says what it is told, until somebody ends it. When a term is
- * over it writes once more, as somebody would who does not ask whether it is valid.
+ * A process that joins an election, writes while it leads and reports its callbacks until the test ends it. After each
+ * term it writes once more, like an application that does not check whether its term is valid.
  */
-public final class Leading implements LeadershipListener {
+public final class CandidateProcess implements LeadershipListener {
 
     static final String ELECTION = "resource";
     static final Topic<String> GUARDED =
             Topic.of("guarded", String.class).withRetention(TopicOptions.Retention.everything());
 
-    /** So that a process that is stopped is about to ask, half of the time, and not about to write. */
+    /** Spaces the writes, so that about half of the pauses hit the validity check instead of a write. */
     private static final Duration BETWEEN_WRITES = Duration.ofMillis(1);
 
     private final SyncMap<String> guarded;
 
-    private Leading(SyncMap<String> guarded) {
+    private CandidateProcess(SyncMap<String> guarded) {
         this.guarded = guarded;
     }
 
     /**
-     * Stands for election.
+     * Joins the election.
      *
-     * @param arguments the lease; then those of {@link Servers#open(List)}
+     * @param arguments the lease duration, followed by the arguments of {@link Servers#open(List)}
      */
     public static void main(String[] arguments) throws InterruptedException {
         List<String> all = List.of(arguments);
@@ -55,35 +55,37 @@ public final class Leading implements LeadershipListener {
         var unused = elections.join(
                 ELECTION,
                 CandidateOptions.defaults().withLease(Duration.parse(all.get(0))),
-                new Leading(service.map(GUARDED)));
+                new CandidateProcess(service.map(GUARDED)));
         new CountDownLatch(1).await();
     }
 
-    /** Says when it was elected, and when it was about to ask the last time the answer was that it leads. */
+    /**
+     * Reports the time of the election and, when the term ends, the start time of the last successful validity check.
+     */
     @Override
     public void elected(LeaderTerm term) {
-        say("ELECTED", term.token(), System.nanoTime());
-        term.onLost(reason -> say("LOST", term.token(), reason));
-        long asked = System.nanoTime();
-        long led = Long.MIN_VALUE;
-        long writing = asked;
+        report("ELECTED", term.token(), System.nanoTime());
+        term.onLost(reason -> report("LOST", term.token(), reason));
+        long checkedAt = System.nanoTime();
+        long lastValidAt = Long.MIN_VALUE;
+        long nextWriteAt = checkedAt;
         boolean wrote = false;
         while (term.isValid()) {
-            led = asked;
-            if (asked - writing >= 0) {
+            lastValidAt = checkedAt;
+            if (checkedAt - nextWriteAt >= 0) {
                 String outcome = write(term);
-                if (outcome.equals("REFUSED")) {
-                    say("REFUSED", term.token(), term.isValid());
+                if (outcome.equals("REJECTED")) {
+                    report("REJECTED", term.token(), term.isValid());
                 } else if (outcome.equals("WRITTEN") && !wrote) {
-                    say("WROTE", term.token(), "");
+                    report("WROTE", term.token(), "");
                     wrote = true;
                 }
-                writing = System.nanoTime() + BETWEEN_WRITES.toNanos();
+                nextWriteAt = System.nanoTime() + BETWEEN_WRITES.toNanos();
             }
-            asked = System.nanoTime();
+            checkedAt = System.nanoTime();
         }
-        say("OVER", term.token(), led);
-        say("LATE", term.token(), write(term));
+        report("OVER", term.token(), lastValidAt);
+        report("LATE", term.token(), write(term));
     }
 
     private String write(LeaderTerm term) {
@@ -91,7 +93,7 @@ public final class Leading implements LeadershipListener {
             CommitOutcome<String> written =
                     guarded.commit(commit -> commit.fence(ELECTION, term.token().version())
                             .put("", term.token().toString()));
-            return written.isCommitted() ? "WRITTEN" : "REFUSED";
+            return written.isCommitted() ? "WRITTEN" : "REJECTED";
         } catch (SyncException e) {
             return e.getClass().getSimpleName();
         }
@@ -99,6 +101,6 @@ public final class Leading implements LeadershipListener {
 
     @Override
     public void revoked(LeaderTerm term, RevocationReason reason) {
-        say("REVOKED", term.token(), reason);
+        report("REVOKED", term.token(), reason);
     }
 }

@@ -16,25 +16,31 @@ import org.apache.kafka.common.header.Header;
 import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 
 /**
- * Somebody who reads the Kafka topics from their beginning and knows of them what the documentation says: a record is told
- * from another by topic and version, and both are text.
+ * An external consumer that reads Kafka topics from the beginning. It relies only on the documented format: topic and
+ * version identify a record, and both are text.
  */
-final class OutsideReader {
+final class ExternalConsumer {
 
     private static final Duration POLL = Duration.ofSeconds(1);
 
-    /** What is in Kafka, by topic and version; of a record that came several times, how often it came with other contents. */
-    record Found(Map<String, Map<String, String>> records, int repeated, int contradictions) {
+    /**
+     * The records in Kafka.
+     *
+     * @param records the contents by topic and version
+     * @param duplicates the number of records that repeat a topic and version
+     * @param contradictions the number of duplicates with different contents
+     */
+    record Records(Map<String, Map<String, String>> records, int duplicates, int contradictions) {
 
         String of(String topic, Change change) {
             return records.getOrDefault(topic, Map.of()).getOrDefault(version(change.version()), "missing");
         }
     }
 
-    private OutsideReader() {}
+    private ExternalConsumer() {}
 
-    /** Reads everything there is now. */
-    static Found readAll(String bootstrapServers, List<String> kafkaTopics) {
+    /** Reads up to the current end offsets. */
+    static Records readAll(String bootstrapServers, List<String> kafkaTopics) {
         Map<String, Object> config = Map.of("bootstrap.servers", bootstrapServers);
         try (Consumer<byte[], byte[]> consumer =
                 new KafkaConsumer<>(config, new ByteArrayDeserializer(), new ByteArrayDeserializer())) {
@@ -46,22 +52,22 @@ final class OutsideReader {
             consumer.seekToBeginning(partitions);
             Map<TopicPartition, Long> ends = consumer.endOffsets(partitions);
             Map<String, Map<String, String>> records = new HashMap<>();
-            int repeated = 0;
+            int duplicates = 0;
             int contradictions = 0;
             while (ends.entrySet().stream().anyMatch(end -> consumer.position(end.getKey()) < end.getValue())) {
                 for (ConsumerRecord<byte[], byte[]> record : consumer.poll(POLL)) {
                     String topic = new String(record.key(), StandardCharsets.UTF_8);
                     String before = records.computeIfAbsent(topic, absent -> new HashMap<>())
                             .put(header(record, "sync-version"), content(record));
-                    repeated += before == null ? 0 : 1;
+                    duplicates += before == null ? 0 : 1;
                     contradictions += before == null || before.equals(content(record)) ? 0 : 1;
                 }
             }
-            return new Found(records, repeated, contradictions);
+            return new Records(records, duplicates, contradictions);
         }
     }
 
-    /** What a change looks like to a reader. */
+    /** Returns the content that the record of a change must have. */
     static String content(Change change) {
         Payload payload = change.payload();
         return String.join(

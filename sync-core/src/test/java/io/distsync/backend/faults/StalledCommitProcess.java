@@ -18,37 +18,40 @@ import org.apache.kafka.clients.producer.ProducerInterceptor;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.clients.producer.RecordMetadata;
 
-/** A process that commits, and stands still between the answer of Redis and its first record, until somebody kills it. */
-public final class Victim {
+/**
+ * A process that commits and then blocks between the Redis reply and its first Kafka record, until the test kills it.
+ */
+public final class StalledCommitProcess {
 
     static final String TOPIC = "victim";
 
-    /** Kafka makes the interceptor by its name, so they have to meet here. */
+    /** Static because Kafka instantiates the interceptor by class name. */
     private static final CountDownLatch SENDING = new CountDownLatch(1);
 
-    /** What it says when it stands there. */
-    static final String AT_THE_POINT = "committed, and nothing sent";
+    /** The line that the process prints when it blocks. */
+    static final String READY_TO_BE_KILLED = "committed, and nothing sent";
 
-    private Victim() {}
+    private StalledCommitProcess() {}
 
     /**
-     * Commits two changes at once.
+     * Commits two changes atomically.
      *
-     * @param arguments port of Redis, bootstrap servers of Kafka
+     * @param arguments the Redis port and the Kafka bootstrap servers
      */
     public static void main(String[] arguments) throws Exception {
         RedisSyncBackend.Builder redis =
                 RedisSyncBackend.builder(RedisURI.create("127.0.0.1", Integer.parseInt(arguments[0])));
         KafkaSyncBackend backend = KafkaSyncBackend.builder(redis, Map.of("bootstrap.servers", arguments[1]))
-                .producer(Map.of("bootstrap.servers", arguments[1], "interceptor.classes", StandStill.class.getName()))
+                .producer(Map.of(
+                        "bootstrap.servers", arguments[1], "interceptor.classes", BlockingInterceptor.class.getName()))
                 .build();
         int number = 0;
-        do { // until something is sent: before, the producer may not know the topic yet
+        do { // the producer sends nothing until it has the topic's metadata
             number++;
             commit(backend, "warm-up", number);
         } while (!SENDING.await(50, TimeUnit.MILLISECONDS));
         commit(backend, TOPIC, 0);
-        new CountDownLatch(1).await(60, TimeUnit.SECONDS); // somebody has to kill it before
+        new CountDownLatch(1).await(60, TimeUnit.SECONDS); // the test kills the process during this wait
     }
 
     private static void commit(SyncBackend backend, String topic, int number) throws Exception {
@@ -63,8 +66,8 @@ public final class Victim {
         backend.commit(commit).toCompletableFuture().get();
     }
 
-    /** Says that a record of the topic is about to be sent, and goes no further. */
-    public static final class StandStill implements ProducerInterceptor<byte[], byte[]> {
+    /** Prints {@link #READY_TO_BE_KILLED} and blocks forever before the first record of the test topic is sent. */
+    public static final class BlockingInterceptor implements ProducerInterceptor<byte[], byte[]> {
 
         @Override
         public ProducerRecord<byte[], byte[]> onSend(ProducerRecord<byte[], byte[]> record) {
@@ -72,7 +75,7 @@ public final class Victim {
             if (!new String(record.key(), StandardCharsets.US_ASCII).equals(TOPIC)) {
                 return record;
             }
-            System.out.println(AT_THE_POINT);
+            System.out.println(READY_TO_BE_KILLED);
             while (true) {
                 try {
                     new CountDownLatch(1).await();

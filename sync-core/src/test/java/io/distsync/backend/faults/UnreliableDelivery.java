@@ -12,30 +12,28 @@ import org.apache.kafka.clients.consumer.ConsumerRecords;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
 
-/** Hands records on in any order, some of them twice, some of them much later, and some never. */
-public final class Disorder implements ConsumerInterceptor<byte[], byte[]> {
+/** A consumer interceptor that randomly reorders, duplicates, delays and drops records. */
+public final class UnreliableDelivery implements ConsumerInterceptor<byte[], byte[]> {
 
-    /*
-     * Threads. Made and called by the one thread that polls.
-     */
+    /* Threads. Only the polling thread creates and calls the interceptor. */
 
-    private static final int MOST_HELD = 64;
+    private static final int MAX_DELAYED = 64;
 
     private final Random random = new Random();
     private final Map<TopicPartition, List<ConsumerRecord<byte[], byte[]>>> held = new HashMap<>();
 
     @Override
     public ConsumerRecords<byte[], byte[]> onConsume(ConsumerRecords<byte[], byte[]> records) {
-        Map<TopicPartition, List<ConsumerRecord<byte[], byte[]>>> handed = new HashMap<>();
+        Map<TopicPartition, List<ConsumerRecord<byte[], byte[]>>> delivered = new HashMap<>();
         for (TopicPartition partition : records.partitions()) {
             List<ConsumerRecord<byte[], byte[]>> late = held.computeIfAbsent(partition, absent -> new ArrayList<>());
             List<ConsumerRecord<byte[], byte[]>> now = new ArrayList<>();
             for (ConsumerRecord<byte[], byte[]> record : records.records(partition)) {
-                int dice = random.nextInt(20);
-                if (dice > 0) {
+                int roll = random.nextInt(20);
+                if (roll > 0) {
                     now.add(record);
                 }
-                if (dice > 16 && late.size() < MOST_HELD) {
+                if (roll > 16 && late.size() < MAX_DELAYED) {
                     late.add(record);
                 }
             }
@@ -43,9 +41,9 @@ public final class Disorder implements ConsumerInterceptor<byte[], byte[]> {
                 now.add(late.remove(random.nextInt(late.size())));
             }
             Collections.shuffle(now, random);
-            handed.put(partition, now);
+            delivered.put(partition, now);
         }
-        return new ConsumerRecords<>(handed, records.nextOffsets());
+        return new ConsumerRecords<>(delivered, records.nextOffsets());
     }
 
     @Override

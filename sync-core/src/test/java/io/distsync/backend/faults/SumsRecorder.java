@@ -10,8 +10,8 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** A listener of a topic of sums on one node: what it was told adds up to the sums, and leaves no revision out. */
-final class SumsWitness implements MapListener<Long> {
+/** A map listener that rebuilds the sums from its events and records every gap in the revisions. */
+final class SumsRecorder implements MapListener<Long> {
 
     private final String name;
     private final Map<String, Long> sums = new HashMap<>();
@@ -20,7 +20,7 @@ final class SumsWitness implements MapListener<Long> {
     private boolean resetting = true;
     private int resets;
 
-    SumsWitness(String name) {
+    SumsRecorder(String name) {
         this.name = name;
     }
 
