@@ -18,7 +18,10 @@ class ClientConfigTest {
 
     private static final int MEGABYTE = 1 << 20;
 
-    /** Settings that an application may have for its own records, and that would delay, lose or forbid those of the backend. */
+    /**
+     * Settings that an application may use for its own records, but that would delay, lose or reject the backend's
+     * records.
+     */
     private static final Map<String, Object> HOSTILE = Map.ofEntries(
             // all clients
             Map.entry("request.timeout.ms", "3600000"),
@@ -63,7 +66,7 @@ class ClientConfigTest {
             Map.entry("max.partition.fetch.bytes", "1"));
 
     @Test
-    void settingsOfTheApplicationsRecordsDoNotApply() {
+    void applicationRecordSettingsAreIgnored() {
         ClientConfig plain = config(Map.of(), MEGABYTE);
         ClientConfig hostile = config(HOSTILE, MEGABYTE);
 
@@ -73,7 +76,7 @@ class ClientConfigTest {
     }
 
     @Test
-    void settingsOfTheConnectionDo() {
+    void connectionSettingsApply() {
         Map<String, Object> connection = Map.of(
                 "client.rack",
                 "a",
@@ -90,7 +93,7 @@ class ClientConfigTest {
     }
 
     @Test
-    void shorterTimesApplyUnlessTheyAreTooShort() {
+    void shorterTimeoutsApplyDownToAMinimum() {
         ClientConfig shorter = config(
                 Map.of(
                         "request.timeout.ms",
@@ -117,7 +120,7 @@ class ClientConfigTest {
 
     @ParameterizedTest
     @ValueSource(ints = {1_000, MEGABYTE, 40 * MEGABYTE, 512 * MEGABYTE, Integer.MAX_VALUE - RecordFormat.OVERHEAD})
-    void everyCommitThatIsAllowedFits(int maxPayloadBytes) {
+    void clientLimitsFitTheLargestCommit(int maxPayloadBytes) {
         ClientConfig config = config(Map.of(), maxPayloadBytes);
         ProducerConfig producer = producer(config);
         ConsumerConfig consumer = consumer(config);
@@ -128,14 +131,14 @@ class ClientConfigTest {
         assertThat(producer.getLong("buffer.memory"))
                 .isGreaterThanOrEqualTo(maxPayloadBytes + (long) Limits.MAX_MUTATIONS * RecordFormat.OVERHEAD);
         assertThat((long) producer.getInt("batch.size"))
-                .as("a batch that the topic takes")
+                .as("a batch fits the topic's size limit")
                 .isLessThanOrEqualTo(record);
         assertThat((long) consumer.getInt("max.partition.fetch.bytes")).isGreaterThanOrEqualTo(record);
         assertThat((long) consumer.getInt("fetch.max.bytes")).isGreaterThanOrEqualTo(record);
     }
 
     @Test
-    void payloadsThatNoRecordCanHoldAreRefused() {
+    void payloadLimitAboveTheLargestRecordIsRejected() {
         assertThatThrownBy(() -> config(Map.of(), Integer.MAX_VALUE))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessage("maxPayloadBytes must be at most 2147467263 with Kafka, but is 2147483647");
@@ -165,7 +168,7 @@ class ClientConfigTest {
         return new ConsumerConfig(settings);
     }
 
-    /** As Kafka understands it, without the id, which is random. */
+    /** Returns the settings as Kafka parses them, without the random client id. */
     private static Map<String, Object> values(AbstractConfig config) {
         Map<String, Object> values = new HashMap<>(config.values());
         values.remove("client.id");

@@ -24,12 +24,12 @@ class CommitAssemblerTest {
     private final CommitAssembler assembler = new CommitAssembler(BUDGET);
 
     @Test
-    void commitOfOneChangeIsWhole() {
+    void singleChangeCommitIsComplete() {
         assertThat(assembler.add(change(5, 7, 0, 1))).containsExactly(change(5, 7, 0, 1));
     }
 
     @Test
-    void partsMayComeInAnyOrderTwiceAndAmongOthers() {
+    void recordsMayBeReorderedDuplicatedAndInterleaved() {
         assertThat(assembler.add(change(7, 1, 2, 3))).isNull();
         assertThat(assembler.add(change(8, 2, 0, 2))).isNull();
         assertThat(assembler.add(change(7, 1, 2, 3))).isNull();
@@ -48,7 +48,7 @@ class CommitAssemblerTest {
     }
 
     @Test
-    void wholeCommitMayComeAgain() {
+    void completeCommitMayBeRedelivered() {
         for (int i = 0; i < 2; i++) {
             assertThat(assembler.add(change(5, 1, 0, 2))).isNull();
             assertThat(assembler.add(change(6, 1, 1, 2))).hasSize(2);
@@ -56,26 +56,28 @@ class CommitAssemblerTest {
     }
 
     @Test
-    void partsThatContradictEachOtherAreLeftAlone() {
+    void contradictoryRecordsAreIgnored() {
         assertThat(assembler.add(change(5, 1, 0, 2))).isNull();
         assertThat(assembler.add(change(7, 1, 2, 3))).isNull();
         assertThat(assembler.add(change(6, 1, 1, 2))).hasSize(2);
     }
 
     @Test
-    void unfinishedCommitsAreForgottenInTheOrderTheyCame() {
+    void oldestIncompleteCommitIsEvictedFirst() {
         for (int i = 0; i < 17; i++) {
             assertThat(assembler.add(change(10 * i + 1, i, 0, 2))).isNull();
         }
 
-        assertThat(assembler.add(change(2, 0, 1, 2))).as("the first").isNull();
+        assertThat(assembler.add(change(2, 0, 1, 2)))
+                .as("the oldest commit was evicted")
+                .isNull();
         assertThat(assembler.add(change(162, 16, 1, 2)))
-                .as("the last")
+                .as("the newest commit was kept")
                 .isEqualTo(List.of(change(161, 16, 0, 2), change(162, 16, 1, 2)));
     }
 
     @Test
-    void whatIsKeptOfUnfinishedCommitsIsBounded() {
+    void memoryForIncompleteCommitsIsBounded() {
         Payload large = Payload.ofBytes(new byte[BUDGET / 4]);
 
         assertThat(assembler.add(change(1, 1, 0, 2))).isNull();
@@ -87,7 +89,7 @@ class CommitAssemblerTest {
         for (int round = 0; round < 10; round++) {
             assertThat(assembler.add(change(20, 3 + round, 0, 2, large))).isNull();
             assertThat(assembler.add(change(21, 3 + round, 1, 2, large)))
-                    .as("what is whole counts no more")
+                    .as("complete commits do not count against the budget")
                     .hasSize(2);
         }
     }
@@ -105,20 +107,20 @@ class CommitAssemblerTest {
             List<Change> records =
                     new ArrayList<>(commits.stream().flatMap(List::stream).toList());
             Collections.shuffle(records, new Random(random.anyLong()));
-            CommitAssembler any = new CommitAssembler(BUDGET);
+            CommitAssembler fresh = new CommitAssembler(BUDGET);
 
-            List<List<Change>> whole = new ArrayList<>();
+            List<List<Change>> assembled = new ArrayList<>();
             for (Change record : records) {
-                List<Change> commit = any.add(record);
+                List<Change> commit = fresh.add(record);
                 if (commit != null) {
-                    whole.add(commit);
+                    assembled.add(commit);
                 }
                 if (record.count() > 1 && random.below(4) == 0 && commit == null) {
-                    assertThat(any.add(record)).as("again").isNull();
+                    assertThat(fresh.add(record)).as("again").isNull();
                 }
             }
 
-            assertThat(whole).containsExactlyInAnyOrderElementsOf(commits);
+            assertThat(assembled).containsExactlyInAnyOrderElementsOf(commits);
         });
     }
 
@@ -126,9 +128,9 @@ class CommitAssemblerTest {
     @Test
     void assembledCommitsAreCompleteAndInOrder() {
         RandomTrials.run(1_000, random -> {
-            CommitAssembler any = new CommitAssembler(BUDGET);
+            CommitAssembler fresh = new CommitAssembler(BUDGET);
             for (Change change : random.list(0, 200, () -> changeAtAnyPosition(random))) {
-                List<Change> commit = any.add(change);
+                List<Change> commit = fresh.add(change);
                 if (commit != null) {
                     Version first = commit.get(0).version();
                     for (int i = 0; i < commit.size(); i++) {

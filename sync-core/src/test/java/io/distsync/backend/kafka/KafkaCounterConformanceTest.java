@@ -7,7 +7,7 @@ import io.distsync.counter.CounterConformance;
 import io.distsync.testsupport.tier.ServerTest;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** Counters on Kafka. */
+/** Runs the counter conformance suite in Kafka mode. */
 @ServerTest
 class KafkaCounterConformanceTest extends CounterConformance {
 

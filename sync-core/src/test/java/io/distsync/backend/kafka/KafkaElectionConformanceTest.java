@@ -7,7 +7,7 @@ import io.distsync.election.ElectionConformance;
 import io.distsync.testsupport.tier.ServerTest;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** Elections on Kafka. */
+/** Runs the election conformance suite in Kafka mode. */
 @ServerTest
 class KafkaElectionConformanceTest extends ElectionConformance {
 

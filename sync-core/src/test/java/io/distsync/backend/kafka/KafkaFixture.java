@@ -10,7 +10,10 @@ import io.distsync.testsupport.redis.RedisServer;
 import io.lettuce.core.RedisClient;
 import java.util.function.Function;
 
-/** A real Redis and a real Kafka. All clients go to Kafka by one way, so that a client who is cut off takes the others along. */
+/**
+ * A fixture with a real Redis and a real Kafka. All clients share one Kafka proxy, so cutting off one client
+ * disconnects all of them from Kafka.
+ */
 final class KafkaFixture extends RedisFixture {
 
     private final FaultProxy kafka;
@@ -18,9 +21,9 @@ final class KafkaFixture extends RedisFixture {
     KafkaFixture(
             RedisServer redis,
             RedisClient driver,
-            Function<RedisSyncBackend.Builder, SyncBackend> making,
+            Function<RedisSyncBackend.Builder, SyncBackend> backendFactory,
             FaultProxy kafka) {
-        super(redis, driver, making);
+        super(redis, driver, backendFactory);
         this.kafka = kafka;
     }
 
@@ -42,7 +45,10 @@ final class KafkaFixture extends RedisFixture {
         super.silence(client);
     }
 
-    /** Redis first: otherwise Kafka may deliver what the log of Redis has lost, and no follower is reset. */
+    /**
+     * Reconnects Redis first. Otherwise Kafka may deliver changes that the Redis log has lost, and no subscriber is
+     * reset.
+     */
     @Override
     public void heal(SyncBackend client) {
         super.heal(client);
@@ -58,6 +64,6 @@ final class KafkaFixture extends RedisFixture {
     @Override
     public void close() {
         super.close();
-        healKafka(); // it is shared with the next case
+        healKafka(); // the next test uses the same proxy
     }
 }

@@ -51,12 +51,14 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.slf4j.LoggerFactory;
 
-/** Somebody writes to a Kafka topic of ours: whoever follows is told what was committed all the same, and nothing else. */
+/**
+ * Another producer writes to the backend's Kafka topic. Subscribers must still receive exactly the committed changes.
+ */
 @ServerTest
 @FullBuildTest
 class KafkaHostileDataTest {
 
-    private static final Duration BOUND = Duration.ofSeconds(30);
+    private static final Duration TIMEOUT = Duration.ofSeconds(30);
     private static final long SEED = 20_261_122;
     private static final String SHARED = "stream_shared";
 
@@ -72,7 +74,7 @@ class KafkaHostileDataTest {
     private final ListAppender<ILoggingEvent> lines = new ListAppender<>();
     private final List<AutoCloseable> opened = new ArrayList<>();
     private final List<KafkaSyncBackend> nodes = new ArrayList<>();
-    private SyncBackend mute;
+    private SyncBackend redisOnly;
     private Version known = Version.ABSENT;
     private long requests;
 
@@ -105,21 +107,21 @@ class KafkaHostileDataTest {
             nodes.add(node);
             KafkaStore.awaitFeed(node);
         }
-        mute = redis().broadcaster(new Mute()).build();
-        opened.add(0, mute);
+        redisOnly = redis().broadcaster(new UnavailableBroadcaster()).build();
+        opened.add(0, redisOnly);
         lines.start();
-        logOfFeeds().addAppender(lines);
+        feedLogger().addAppender(lines);
     }
 
     @AfterEach
     void close() throws Exception {
-        logOfFeeds().detachAppender(lines);
+        feedLogger().detachAppender(lines);
         for (AutoCloseable each : opened) {
             each.close();
         }
     }
 
-    /** Checks of heads, and looks into the outbox, find what a feed has missed; here they come too late for that. */
+    /** Uses long heartbeat and sweep intervals, so that neither can recover a change that the feed missed. */
     private static RedisSyncBackend.Builder redis() {
         return RedisSyncBackend.builder(
                         store.driver(),
@@ -128,22 +130,22 @@ class KafkaHostileDataTest {
                 .sweep(Duration.ofHours(1));
     }
 
-    private static Logger logOfFeeds() {
+    private static Logger feedLogger() {
         return (Logger) LoggerFactory.getLogger(RecordFeed.class);
     }
 
     @Test
-    @DisplayName("F26: records that are not ours do not stop a feed")
-    void recordsThatAreNotOursDoNotStopAFeed() {
-        List<Told> followers = following();
-        byte[] any = new byte[200];
+    @DisplayName("F26: foreign records do not stop a feed")
+    void foreignRecordsDoNotStopAFeed() {
+        List<Told> subscribers = subscribe();
+        byte[] randomBytes = new byte[200];
         for (int i = 0; i < 400; i++) {
-            random.nextBytes(any);
-            byte[] key = i % 4 == 0 ? null : i % 4 == 1 ? any.clone() : RecordFormat.key(topic);
-            byte[] value = i % 3 == 0 ? null : any.clone();
+            random.nextBytes(randomBytes);
+            byte[] key = i % 4 == 0 ? null : i % 4 == 1 ? randomBytes.clone() : RecordFormat.key(topic);
+            byte[] value = i % 3 == 0 ? null : randomBytes.clone();
             ProducerRecord<byte[], byte[]> record = new ProducerRecord<>(SHARED, key, value);
             if (i % 5 == 0) {
-                record.headers().add("sync-format", any.clone()).add("sync-version", null);
+                record.headers().add("sync-format", randomBytes.clone()).add("sync-version", null);
             }
             send(record);
             if (i % 20 == 0) {
@@ -151,15 +153,15 @@ class KafkaHostileDataTest {
             }
         }
 
-        assertGoOn(followers);
+        assertFeedStillWorks(subscribers);
         assertThat(nodes).allSatisfy(node -> assertThat(malformed(node)).isEqualTo(200));
         assertThat(lines.list).hasSizeLessThanOrEqualTo(3 * 8);
     }
 
     @Test
-    @DisplayName("F26: damaged copies of records do not stop a feed, and are not told")
+    @DisplayName("F26: damaged copies of records do not stop a feed and are not delivered")
     void damagedCopiesOfRecordsDoNotStopAFeed() {
-        List<Told> followers = following();
+        List<Told> subscribers = subscribe();
         for (int i = 0; i < 600; i++) {
             if (i % 10 == 0) {
                 commit();
@@ -169,29 +171,29 @@ class KafkaHostileDataTest {
             send(copy);
         }
 
-        assertGoOn(followers);
+        assertFeedStillWorks(subscribers);
     }
 
     @Test
     @DisplayName("F26: records of a later format do not stop a feed")
     void recordsOfALaterFormatDoNotStopAFeed() {
-        List<Told> followers = following();
+        List<Told> subscribers = subscribe();
         for (int i = 0; i < 5; i++) {
-            commit(mute);
+            commit(redisOnly);
             ProducerRecord<byte[], byte[]> later = copy(committed.get(committed.size() - 1));
             later.headers().remove(RecordFormat.FORMAT).add(RecordFormat.FORMAT, new byte[] {'2'});
             send(later);
         }
 
-        assertToldAll(followers);
-        assertGoOn(followers);
+        awaitAllDelivered(subscribers);
+        assertFeedStillWorks(subscribers);
         assertThat(nodes).allSatisfy(node -> assertThat(malformed(node)).isEqualTo(5));
     }
 
     @Test
-    @DisplayName("F26: records that come again and in any order are told once")
-    void recordsThatComeAgainAndInAnyOrderAreToldOnce() {
-        List<Told> followers = following();
+    @DisplayName("F26: duplicated and reordered records are delivered once")
+    void duplicatedAndReorderedRecordsAreDeliveredOnce() {
+        List<Told> subscribers = subscribe();
         for (int round = 0; round < 20; round++) {
             commit();
             List<Change> again = new ArrayList<>(committed);
@@ -199,18 +201,20 @@ class KafkaHostileDataTest {
             again.forEach(change -> send(copy(change)));
         }
 
-        assertGoOn(followers);
+        assertFeedStillWorks(subscribers);
     }
 
     @Test
-    @DisplayName("F26: large records, and such as are large when they are unpacked, do not stop a feed")
+    @DisplayName("F26: large records, including highly compressed ones, do not stop a feed")
     void largeRecordsDoNotStopAFeed() {
-        List<Told> followers = following();
+        List<Told> subscribers = subscribe();
         commit();
         Change ahead = ahead(committed.get(0), 5);
-        ProducerRecord<byte[], byte[]> nonsense = copy(ahead);
-        nonsense.headers().add(RecordFormat.VERSION, "1\n".repeat(1 << 20).getBytes(StandardCharsets.US_ASCII));
-        send(nonsense);
+        ProducerRecord<byte[], byte[]> oversizedHeader = copy(ahead);
+        oversizedHeader
+                .headers()
+                .add(RecordFormat.VERSION, "1\n".repeat(1 << 20).getBytes(StandardCharsets.US_ASCII));
+        send(oversizedHeader);
         for (int i = 0; i < 4; i++) {
             send(new ProducerRecord<>(SHARED, 0, RecordFormat.key(topic), new byte[16 << 20]));
             send(new ProducerRecord<>(
@@ -222,26 +226,26 @@ class KafkaHostileDataTest {
             send(new ProducerRecord<>(SHARED, 0, new byte[4 << 20], null));
         }
 
-        assertGoOn(followers);
+        assertFeedStillWorks(subscribers);
     }
 
     @Test
-    @DisplayName("F26: a record of a version that never comes does not delay what is read from the log")
-    void recordOfAVersionThatNeverComesDelaysNothing() {
-        List<Told> followers = following();
+    @DisplayName("F26: a record with a version far in the future does not delay reads from the log")
+    void recordWithFutureVersionDelaysNothing() {
+        List<Told> subscribers = subscribe();
         commit();
         send(copy(ahead(committed.get(0), Long.MAX_VALUE / 2)));
-        assertGoOn(followers);
+        assertFeedStillWorks(subscribers);
 
         for (int i = 0; i < 3; i++) {
-            commit(mute);
-            assertToldAll(followers);
+            commit(redisOnly);
+            awaitAllDelivered(subscribers);
         }
     }
 
     @Test
-    @DisplayName("B60: what is no commit goes out of the outbox")
-    void whatIsNoCommitGoesOutOfTheOutbox() {
+    @DisplayName("B60: malformed members are removed from the outbox")
+    void malformedOutboxMembersAreRemoved() {
         for (String member : List.of(
                 "nonsense",
                 "",
@@ -257,30 +261,30 @@ class KafkaHostileDataTest {
                 store.on(redis().sweep(Duration.ofMillis(50))).build();
         opened.add(0, sweeping);
 
-        await().atMost(BOUND)
+        await().atMost(TIMEOUT)
                 .untilAsserted(
                         () -> assertThat(store.redis().call("ZCARD", "outbox")).isEqualTo(0L));
     }
 
     // --- helpers ----------------------------------------------------------------------------------------------------
 
-    /** One follower of each scope, each on a node of its own. */
-    private List<Told> following() {
-        List<Told> followers = List.of(
+    /** Opens one subscription for each scope, each on a different node. */
+    private List<Told> subscribe() {
+        List<Told> subscribers = List.of(
                 Told.follow(nodes.get(0), topic, Scope.entries()),
                 Told.follow(nodes.get(1), topic, Scope.log()),
                 Told.follow(nodes.get(2), topic, Scope.keys(Set.of("k0", "k1", "k2", "never"))));
-        opened.addAll(0, followers);
-        await().atMost(BOUND).untilAsserted(() -> assertThat(followers).allMatch(Told::isCurrent));
-        return followers;
+        opened.addAll(0, subscribers);
+        await().atMost(TIMEOUT).untilAsserted(() -> assertThat(subscribers).allMatch(Told::isCurrent));
+        return subscribers;
     }
 
-    /** What is committed comes, and comes by Kafka. */
-    private void assertGoOn(List<Told> followers) {
-        await().atMost(BOUND).untilAsserted(() -> {
+    /** Asserts that new commits still arrive through Kafka, and that all log lines are short and printable. */
+    private void assertFeedStillWorks(List<Told> subscribers) {
+        await().atMost(TIMEOUT).untilAsserted(() -> {
             List<Long> before = nodes.stream().map(KafkaStore::delivered).toList();
             commit();
-            assertToldAll(followers);
+            awaitAllDelivered(subscribers);
             for (int i = 0; i < nodes.size(); i++) {
                 assertThat(KafkaStore.delivered(nodes.get(i))).isGreaterThan(before.get(i));
             }
@@ -291,15 +295,15 @@ class KafkaHostileDataTest {
                         .matches("\\p{Print}*"));
     }
 
-    private void assertToldAll(List<Told> followers) {
-        await().atMost(BOUND).untilAsserted(() -> assertTold(followers));
+    private void awaitAllDelivered(List<Told> subscribers) {
+        await().atMost(TIMEOUT).untilAsserted(() -> assertAllDelivered(subscribers));
     }
 
-    private void assertTold(List<Told> followers) {
-        for (Told told : followers) {
-            assertThat(told.changes()).isEqualTo(committed);
-            assertThat(told.isCurrent()).isTrue();
-            assertThat(told.resets()).isZero();
+    private void assertAllDelivered(List<Told> subscribers) {
+        for (Told received : subscribers) {
+            assertThat(received.changes()).isEqualTo(committed);
+            assertThat(received.isCurrent()).isTrue();
+            assertThat(received.resets()).isZero();
         }
     }
 
@@ -307,13 +311,13 @@ class KafkaHostileDataTest {
         commit(nodes.get((int) (requests % 2)));
     }
 
-    private void commit(SyncBackend by) {
+    private void commit(SyncBackend node) {
         requests++;
         List<Mutation> mutations = IntStream.range(0, (int) (requests % 3) + 1)
                 .<Mutation>mapToObj(i -> requests % 7 == 0 ? Mutation.delete("k" + i) : Mutation.put("k" + i, text()))
                 .toList();
         CommitResult.Committed result = (CommitResult.Committed)
-                answer(by.commit(Commit.of(topic, new RequestId(5, requests), known, List.of(), mutations)));
+                answer(node.commit(Commit.of(topic, new RequestId(5, requests), known, List.of(), mutations)));
         known = result.head();
         result.outcomes().stream().filter(Objects::nonNull).forEach(committed::add);
     }
@@ -326,7 +330,7 @@ class KafkaHostileDataTest {
         return RecordFormat.record(SHARED, 0, RecordFormat.key(topic), change);
     }
 
-    /** A change of nobody, as many revisions later. */
+    /** Returns a forged change that is the given number of revisions ahead. */
     private static Change ahead(Change change, long revisions) {
         Version version = change.version();
         return new Change(
@@ -341,7 +345,7 @@ class KafkaHostileDataTest {
                 1);
     }
 
-    /** Cuts a header short, changes a byte of it, takes it away, or puts another one in its place. */
+    /** Truncates a random header, changes one of its bytes, removes it, or gives it another header's value. */
     private void damage(Headers headers) {
         List<Header> all = List.of(headers.toArray());
         Header header = all.get(random.nextInt(all.size()));
@@ -362,7 +366,7 @@ class KafkaHostileDataTest {
         try {
             hostile.send(record).get();
         } catch (InterruptedException | ExecutionException e) {
-            throw new AssertionError("the broker did not take it", e);
+            throw new AssertionError("the broker rejected the record", e);
         }
     }
 

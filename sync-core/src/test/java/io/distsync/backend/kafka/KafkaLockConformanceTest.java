@@ -7,7 +7,7 @@ import io.distsync.lock.LockConformance;
 import io.distsync.testsupport.tier.ServerTest;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** Locks on Kafka. */
+/** Runs the lock conformance suite in Kafka mode. */
 @ServerTest
 class KafkaLockConformanceTest extends LockConformance {
 

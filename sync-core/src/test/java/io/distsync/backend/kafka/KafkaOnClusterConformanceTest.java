@@ -24,7 +24,7 @@ import java.util.Objects;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 
-/** A real cluster of three masters, each with outboxes of its own, and a real Kafka. */
+/** Runs the backend conformance suite on Kafka and a Redis Cluster of three masters, each with its own outboxes. */
 @ServerTest
 @FullBuildTest
 class KafkaOnClusterConformanceTest extends SyncBackendConformance {
@@ -46,7 +46,7 @@ class KafkaOnClusterConformanceTest extends SyncBackendConformance {
     static void stop() {
         try {
             if (cluster.hasShardedChannels()) {
-                awaitNothingWaiting();
+                awaitEmptyOutbox();
             }
         } finally {
             driver.shutdown();
@@ -55,8 +55,8 @@ class KafkaOnClusterConformanceTest extends SyncBackendConformance {
         }
     }
 
-    /** Whatever the cases did: what was committed has been broadcast in the end, by whoever was there. */
-    private static void awaitNothingWaiting() {
+    /** Asserts that every commit of the suite is eventually broadcast, if necessary by a new node. */
+    private static void awaitEmptyOutbox() {
         SyncBackend last = connected(RedisSyncBackend.builder(driver, RedisURI.create("127.0.0.1", 0)));
         try {
             await().atMost(Duration.ofSeconds(30))

@@ -10,7 +10,7 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** Registries on Kafka. */
+/** Runs the registry conformance suite in Kafka mode. */
 @ServerTest
 class KafkaRegistryConformanceTest extends RegistryConformance {
 
@@ -21,9 +21,9 @@ class KafkaRegistryConformanceTest extends RegistryConformance {
 
     @Override
     protected ServiceFixture createFixture() {
-        RedisFixture made = STORE.get().fixture();
-        fixture = made;
-        return new RedisServiceFixture(made);
+        RedisFixture created = STORE.get().fixture();
+        fixture = created;
+        return new RedisServiceFixture(created);
     }
 
     @Override

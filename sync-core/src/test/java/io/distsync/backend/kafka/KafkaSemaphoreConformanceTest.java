@@ -7,7 +7,7 @@ import io.distsync.semaphore.SemaphoreConformance;
 import io.distsync.testsupport.tier.ServerTest;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** Semaphores on Kafka. */
+/** Runs the semaphore conformance suite in Kafka mode. */
 @ServerTest
 class KafkaSemaphoreConformanceTest extends SemaphoreConformance {
 

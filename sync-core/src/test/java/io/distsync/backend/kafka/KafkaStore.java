@@ -23,16 +23,16 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 
-/** A real Redis and a real Kafka, for the tests of one class or of one JVM. */
+/** A real Redis and a real Kafka, shared by the tests of one class or one JVM. */
 final class KafkaStore implements AutoCloseable {
 
-    /** For tests that neither stop nor configure the servers. */
+    /** The instance for tests that neither stop nor configure the servers. */
     static final Shared<KafkaStore> SHARED = new Shared<>(() -> new KafkaStore(Durability.NONE));
 
-    private static final Duration BOUND = Duration.ofSeconds(20);
-    private static final String ANYTHING = "anything";
+    private static final Duration TIMEOUT = Duration.ofSeconds(20);
+    private static final String PROBE_TOPIC = "anything";
 
-    /** Half a second by default, for which each consumer that closes would wait. */
+    /** Shortens the default of 500 ms, which every consumer would wait for on close. */
     private static final int FETCH_WAIT_MILLIS = 50;
 
     private final RedisServer redis;
@@ -54,7 +54,7 @@ final class KafkaStore implements AutoCloseable {
         return kafka;
     }
 
-    /** What every client goes through. */
+    /** Returns the address of the proxy that all Kafka clients use. */
     String bootstrapServers() {
         return "127.0.0.1:" + proxy.port();
     }
@@ -63,12 +63,12 @@ final class KafkaStore implements AutoCloseable {
         return driver;
     }
 
-    /** Cases on both; each client reads Kafka before it is used, or the cases would be about Redis alone. */
+    /** Returns a fixture whose clients already read from Kafka. Otherwise the tests would exercise only Redis. */
     RedisFixture fixture() {
         return new KafkaFixture(redis, driver, this::connected, proxy);
     }
 
-    /** A backend that is about to read Kafka. */
+    /** Returns a builder for a backend that uses this broker. */
     KafkaSyncBackend.Builder on(RedisSyncBackend.Builder store) {
         return KafkaSyncBackend.builder(store, Map.of("bootstrap.servers", bootstrapServers()))
                 .consumer(Map.of("bootstrap.servers", bootstrapServers(), "fetch.max.wait.ms", FETCH_WAIT_MILLIS))
@@ -81,16 +81,18 @@ final class KafkaStore implements AutoCloseable {
         return backend;
     }
 
-    /** Waits until the backend reads the shared topic; it goes on with that. */
+    /**
+     * Waits until the backend reads the shared Kafka topic. The subscription stays open, so the backend keeps reading.
+     */
     static void awaitFeed(KafkaSyncBackend backend) {
-        Subscription unused = backend.follow(ANYTHING, Version.ABSENT, Scope.log(), new Nobody());
-        await().atMost(BOUND)
+        Subscription unused = backend.follow(PROBE_TOPIC, Version.ABSENT, Scope.log(), new NoOpListener());
+        await().atMost(TIMEOUT)
                 .pollInterval(Duration.ofMillis(2))
-                .until(() -> backend.broadcaster().brings(ANYTHING)
+                .until(() -> backend.broadcaster().brings(PROBE_TOPIC)
                         && backend.broadcaster().isAble());
     }
 
-    /** Commits that came by Kafka. */
+    /** Returns the number of commits that the backend received through Kafka. */
     static long delivered(KafkaSyncBackend backend) {
         return Objects.requireNonNull(backend.broadcaster().feed()).delivered();
     }
@@ -107,8 +109,7 @@ final class KafkaStore implements AutoCloseable {
         }
     }
 
-    /** Listens to nothing. */
-    private static final class Nobody implements ChangeListener {
+    private static final class NoOpListener implements ChangeListener {
 
         @Override
         public void onSnapshot(Page page) {}

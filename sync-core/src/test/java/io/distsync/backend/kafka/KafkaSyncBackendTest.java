@@ -74,12 +74,12 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** What is particular to Kafka. */
+/** Tests the records that the Kafka backend sends, and its behaviour when the broker fails. */
 @ServerTest
 @FullBuildTest
 class KafkaSyncBackendTest {
 
-    private static final Duration BOUND = Duration.ofSeconds(30);
+    private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
     private static KafkaStore store;
 
@@ -125,24 +125,24 @@ class KafkaSyncBackendTest {
     }
 
     private KafkaSyncBackend connected(KafkaSyncBackend.Builder builder) {
-        KafkaSyncBackend made = made(builder);
-        KafkaStore.awaitFeed(made);
-        return made;
+        KafkaSyncBackend created = build(builder);
+        KafkaStore.awaitFeed(created);
+        return created;
     }
 
-    private KafkaSyncBackend made(KafkaSyncBackend.Builder builder) {
-        KafkaSyncBackend made = builder.heartbeat(Duration.ofMillis(100)).build();
-        opened.add(0, made);
-        return made;
+    private KafkaSyncBackend build(KafkaSyncBackend.Builder builder) {
+        KafkaSyncBackend created = builder.heartbeat(Duration.ofMillis(100)).build();
+        opened.add(0, created);
+        return created;
     }
 
     // --- records ----------------------------------------------------------------------------------------------------
 
     @Test
-    void commitIsARowOfRecordsInOnePartition() throws Exception {
-        backend.close(); // it would take late commits for its own, and not know where they belong
+    void commitBecomesConsecutiveRecordsInOnePartition() throws Exception {
+        backend.close(); // it could send overdue commits from the outbox to the wrong Kafka topic
         KafkaSyncBackend own = connected(builder().topics(Set.of(topic)));
-        assertThat(own.awaitTopics(BOUND)).isNull();
+        assertThat(own.awaitTopics(TIMEOUT)).isNull();
         eventually().until(() -> own.broadcaster().isAble());
         List<Change> first = commit(own, Mutation.put("a", text("1")), Mutation.put("b", text("2")));
         List<Change> second = commit(own, Mutation.delete("a"), Mutation.add("n", 5));
@@ -156,7 +156,7 @@ class KafkaSyncBackendTest {
 
     @Test
     void onlyDeclaredTopicsHaveATopicOfTheirOwn() throws Exception {
-        made(builder().topics(Set.of(topic))).awaitTopics(BOUND);
+        build(builder().topics(Set.of(topic))).awaitTopics(TIMEOUT);
         commit(backend, Mutation.put("a", text("1")));
 
         awaitRecords("stream_shared", 1);
@@ -169,7 +169,7 @@ class KafkaSyncBackendTest {
     }
 
     @Test
-    void topicWhoseLogHasNoPayloadsHasRecordsWithoutValues() {
+    void keysOnlyTopicHasRecordsWithoutValues() {
         TopicOptions keysOnly = TopicOptions.defaults().withLogPayloads(false);
         commit(backend, keysOnly, Mutation.put("a", text("secret")));
 
@@ -188,30 +188,30 @@ class KafkaSyncBackendTest {
         Change expiry = RecordFormat.change(records.get(1));
         assertThat(expiry.cause()).isEqualTo(Change.Cause.EXPIRED);
         assertThat(expiry.request()).isEqualTo(RequestId.NONE);
-        awaitNothingWaiting(backend);
+        awaitEmptyOutbox(backend);
     }
 
-    // --- followers --------------------------------------------------------------------------------------------------
+    // --- subscriptions -----------------------------------------------------------------------------------------------
 
     @Test
-    void changesComeByKafkaAndTheLogIsNotRead() {
+    void changesArriveThroughKafkaWithoutLogReads() {
         KafkaSyncBackend writer = connected(builder());
-        Recorded told = follow(backend);
-        eventually().until(() -> told.states.contains(FeedState.CURRENT));
-        long calls = KafkaStore.delivered(backend);
+        RecordingListener received = follow(backend);
+        eventually().until(() -> received.states.contains(FeedState.CURRENT));
+        long deliveredBefore = KafkaStore.delivered(backend);
 
         for (int i = 0; i < 20; i++) {
             commit(writer, Mutation.put("a", text("" + i)), Mutation.put("b", text("" + i)));
         }
 
-        eventually().untilAsserted(() -> assertThat(told.changes).hasSize(40));
-        assertThat(KafkaStore.delivered(backend) - calls).isEqualTo(20);
-        assertThat(told.states).as("no question was put").containsExactly(FeedState.CURRENT);
-        assertThat(told.commits).isEqualTo(20);
+        eventually().untilAsserted(() -> assertThat(received.changes).hasSize(40));
+        assertThat(KafkaStore.delivered(backend) - deliveredBefore).isEqualTo(20);
+        assertThat(received.states).as("the subscription never had to catch up").containsExactly(FeedState.CURRENT);
+        assertThat(received.commits).isEqualTo(20);
     }
 
     @Test
-    void settingsOfTheApplicationsOwnRecordsDoNotDelayTheFeed() {
+    void applicationRecordSettingsDoNotDelayTheFeed() {
         Map<String, Object> hostile = Map.of(
                 "bootstrap.servers",
                 store.bootstrapServers(),
@@ -229,61 +229,63 @@ class KafkaSyncBackendTest {
                 true);
         KafkaSyncBackend reader =
                 connected(KafkaSyncBackend.builder(redis(), hostile).partitions(1));
-        Recorded told = follow(reader);
-        eventually().until(() -> told.states.contains(FeedState.CURRENT));
-        long calls = KafkaStore.delivered(reader);
+        RecordingListener received = follow(reader);
+        eventually().until(() -> received.states.contains(FeedState.CURRENT));
+        long deliveredBefore = KafkaStore.delivered(reader);
 
         for (int i = 0; i < 20; i++) {
             commit(reader, Mutation.put("a", text("" + i)));
         }
 
-        eventually().untilAsserted(() -> assertThat(told.changes).hasSize(20));
+        eventually().untilAsserted(() -> assertThat(received.changes).hasSize(20));
         eventually()
-                .untilAsserted(
-                        () -> assertThat(KafkaStore.delivered(reader) - calls).isEqualTo(20));
-        assertThat(told.states).as("no question was put").containsExactly(FeedState.CURRENT);
+                .untilAsserted(() -> assertThat(KafkaStore.delivered(reader) - deliveredBefore)
+                        .isEqualTo(20));
+        assertThat(received.states).as("the subscription never had to catch up").containsExactly(FeedState.CURRENT);
     }
 
     @Test
-    void changeWhoseRecordDoesNotComeIsReadAndBroadcastByWhoeverNotices() {
-        Recorded told = follow(backend);
-        eventually().until(() -> told.states.contains(FeedState.CURRENT));
-        long calls = KafkaStore.delivered(backend);
-        try (SyncBackend mute = redis().broadcaster(new Mute()).build()) {
-            List<Change> changes = commit(mute, Mutation.put("a", text("1")));
+    void unsentChangeIsReadFromTheLogAndSentByAnotherNode() {
+        RecordingListener received = follow(backend);
+        eventually().until(() -> received.states.contains(FeedState.CURRENT));
+        long deliveredBefore = KafkaStore.delivered(backend);
+        try (SyncBackend redisOnly =
+                redis().broadcaster(new UnavailableBroadcaster()).build()) {
+            List<Change> changes = commit(redisOnly, Mutation.put("a", text("1")));
 
-            eventually().untilAsserted(() -> assertThat(told.changes).isEqualTo(changes));
-            assertThat(KafkaStore.delivered(backend)).as("read from the log").isEqualTo(calls);
+            eventually().untilAsserted(() -> assertThat(received.changes).isEqualTo(changes));
+            assertThat(KafkaStore.delivered(backend)).as("read from the log").isEqualTo(deliveredBefore);
             assertThat(RecordFormat.change(awaitRecords("stream_shared", 1).get(0)))
                     .isEqualTo(changes.get(0));
         }
-        awaitNothingWaiting(backend);
-        assertThat(told.resets).isZero();
+        awaitEmptyOutbox(backend);
+        assertThat(received.resets).isZero();
     }
 
     @Test
-    @DisplayName("F27: a record that comes late does not let what came after it be told first")
-    void keysAreToldInTheOrderOfTheTopicThoughARecordIsLate() {
+    @DisplayName("F27: changes are delivered in order when a record arrives late")
+    void keySubscriptionKeepsOrderWhenARecordIsLate() {
         KafkaSyncBackend writer = connected(builder());
-        Recorded told = follow(backend, Scope.keys(Set.of("a", "b")));
-        eventually().until(() -> told.states.contains(FeedState.CURRENT));
-        try (SyncBackend mute = redis().broadcaster(new Mute()).build()) {
+        RecordingListener received = follow(backend, Scope.keys(Set.of("a", "b")));
+        eventually().until(() -> received.states.contains(FeedState.CURRENT));
+        try (SyncBackend redisOnly =
+                redis().broadcaster(new UnavailableBroadcaster()).build()) {
             List<Change> expected = new ArrayList<>(commit(writer, Mutation.put("b", text("1"))));
-            expected.addAll(commit(mute, Mutation.put("a", text("2"))));
+            expected.addAll(commit(redisOnly, Mutation.put("a", text("2"))));
             expected.addAll(commit(writer, Mutation.put("b", text("3"))));
 
-            eventually().untilAsserted(() -> assertThat(told.changes).isEqualTo(expected));
+            eventually().untilAsserted(() -> assertThat(received.changes).isEqualTo(expected));
             awaitRecords("stream_shared", 3);
-            awaitNothingWaiting(backend);
-            assertThat(told.changes).isEqualTo(expected);
+            awaitEmptyOutbox(backend);
+            assertThat(received.changes).isEqualTo(expected);
         }
-        assertThat(told.resets).isZero();
+        assertThat(received.resets).isZero();
     }
 
     @Test
-    void recordsOfOthersDoNotStopTheFeed() throws Exception {
-        Recorded told = follow(backend);
-        eventually().until(() -> told.states.contains(FeedState.CURRENT));
+    void foreignRecordsDoNotStopTheFeed() throws Exception {
+        RecordingListener received = follow(backend);
+        eventually().until(() -> received.states.contains(FeedState.CURRENT));
         try (Producer<byte[], byte[]> other =
                 new KafkaProducer<>(clientConfig(), new ByteArraySerializer(), new ByteArraySerializer())) {
             other.send(new ProducerRecord<>("stream_shared", null, bytes("no key")))
@@ -295,16 +297,16 @@ class KafkaSyncBackendTest {
         }
         List<Change> changes = commit(backend, Mutation.put("a", text("1")));
 
-        eventually().untilAsserted(() -> assertThat(told.changes).isEqualTo(changes));
+        eventually().untilAsserted(() -> assertThat(received.changes).isEqualTo(changes));
         assertThat(Objects.requireNonNull(backend.broadcaster().feed()).malformed())
                 .isEqualTo(1);
     }
 
     @Test
-    @DisplayName("F20: the end of a transaction of somebody else is no gap")
-    void controlRecordsAreNoGap() throws Exception {
-        Recorded told = follow(backend);
-        eventually().until(() -> told.states.contains(FeedState.CURRENT));
+    @DisplayName("F20: the transaction marker of another producer is not a gap")
+    void controlRecordsCauseNoGap() throws Exception {
+        RecordingListener received = follow(backend);
+        eventually().until(() -> received.states.contains(FeedState.CURRENT));
         Map<String, Object> transactional =
                 Map.of("bootstrap.servers", store.bootstrapServers(), "transactional.id", "somebody-else");
         commit(backend, Mutation.put("a", text("1")));
@@ -317,16 +319,16 @@ class KafkaSyncBackendTest {
         }
         commit(backend, Mutation.put("a", text("2")));
 
-        eventually().untilAsserted(() -> assertThat(told.changes).hasSize(2));
-        assertThat(told.states).as("no question was put").containsExactly(FeedState.CURRENT);
-        assertThat(told.resets).isZero();
+        eventually().untilAsserted(() -> assertThat(received.changes).hasSize(2));
+        assertThat(received.states).as("the subscription never had to catch up").containsExactly(FeedState.CURRENT);
+        assertThat(received.resets).isZero();
     }
 
     @Test
-    @DisplayName("F20: records that are deleted before they are read are no gap")
-    void recordsThatAreDeletedBeforeTheyAreReadAreNoGap() throws Exception {
-        Recorded told = follow(backend);
-        eventually().until(() -> told.states.contains(FeedState.CURRENT));
+    @DisplayName("F20: records that are deleted before they are read cause no gap")
+    void deletedUnreadRecordsCauseNoGap() throws Exception {
+        RecordingListener received = follow(backend);
+        eventually().until(() -> received.states.contains(FeedState.CURRENT));
         for (int i = 0; i < 50; i++) {
             commit(backend, Mutation.put("a", text("" + i)));
         }
@@ -338,45 +340,45 @@ class KafkaSyncBackendTest {
         }
         commit(backend, Mutation.put("a", text("last")));
 
-        eventually().untilAsserted(() -> assertThat(told.changes).hasSize(51));
-        assertThat(told.resets).isZero();
+        eventually().untilAsserted(() -> assertThat(received.changes).hasSize(51));
+        assertThat(received.resets).isZero();
     }
 
     @Test
-    void topicThatIsLookedForElsewhereIsReadFromTheLog() {
+    void changeSentToAnotherKafkaTopicIsReadFromTheLog() {
         KafkaSyncBackend elsewhere = connected(builder().topics(Set.of(topic)));
-        Recorded told = follow(backend);
-        eventually().until(() -> told.states.contains(FeedState.CURRENT));
+        RecordingListener received = follow(backend);
+        eventually().until(() -> received.states.contains(FeedState.CURRENT));
 
         List<Change> changes = commit(elsewhere, Mutation.put("a", text("1")));
 
-        eventually().untilAsserted(() -> assertThat(told.changes).isEqualTo(changes));
+        eventually().untilAsserted(() -> assertThat(received.changes).isEqualTo(changes));
     }
 
     // --- the broker -------------------------------------------------------------------------------------------------
 
     @Test
-    void brokerThatIsAwayDelaysNothingButTheBroadcast() {
-        Recorded told = follow(backend);
-        eventually().until(() -> told.states.contains(FeedState.CURRENT));
+    void brokerOutageDelaysOnlyTheBroadcast() {
+        RecordingListener received = follow(backend);
+        eventually().until(() -> received.states.contains(FeedState.CURRENT));
         store.kafka().stop();
         List<Change> changes;
         try {
             changes = commit(backend, Mutation.put("a", text("1")));
 
-            eventually().untilAsserted(() -> assertThat(told.changes).isEqualTo(changes));
+            eventually().untilAsserted(() -> assertThat(received.changes).isEqualTo(changes));
             eventually().untilAsserted(() -> {
                 assertThat(broadcast(backend).unreachableSince()).isNotNull();
                 assertThat(broadcast(backend).pending()).isPositive();
                 assertThat(broadcast(backend).isWell()).isFalse();
             });
             assertThat(backend.info().unreachableSince()).as("the store").isNull();
-            commit(backend, Mutation.put("b", text("2"))); // when the producer has forgotten what it knew
+            commit(backend, Mutation.put("b", text("2"))); // the producer has dropped its metadata by this point
             assertThat(broadcast(backend).problem()).isNull();
         } finally {
             store.kafka().start();
         }
-        awaitNothingWaiting(backend);
+        awaitEmptyOutbox(backend);
         eventually().until(() -> broadcast(backend).isWell());
         assertThat(awaitRecords("stream_shared", 2))
                 .extracting(RecordFormat::change)
@@ -384,8 +386,8 @@ class KafkaSyncBackendTest {
     }
 
     @Test
-    void commitWaitsForTheBrokerIfSoAsked() throws Exception {
-        KafkaSyncBackend waiting = connected(builder().waitForBroker(BOUND));
+    void commitWaitsForTheBrokerIfConfigured() throws Exception {
+        KafkaSyncBackend waiting = connected(builder().waitForBroker(TIMEOUT));
         for (int i = 1; i <= 20; i++) {
             commit(waiting, Mutation.put("a", text("" + i)));
             assertThat(records("stream_shared"))
@@ -395,7 +397,7 @@ class KafkaSyncBackendTest {
     }
 
     @Test
-    void commitThatWaitedInVainIsCommitted() {
+    void commitSucceedsWhenTheBrokerWaitTimesOut() {
         KafkaSyncBackend waiting = connected(builder().waitForBroker(Duration.ofMillis(200)));
         store.kafka().stop();
         try {
@@ -403,13 +405,13 @@ class KafkaSyncBackendTest {
         } finally {
             store.kafka().start();
         }
-        awaitNothingWaiting(waiting);
+        awaitEmptyOutbox(waiting);
     }
 
     @Test
-    void nameThatCannotBeResolvedIsTriedAgain() {
+    void unresolvableBrokerIsReportedAsUnreachable() {
         KafkaSyncBackend lost =
-                made(KafkaSyncBackend.builder(redis(), Map.of("bootstrap.servers", "no-such-host.invalid:9092")));
+                build(KafkaSyncBackend.builder(redis(), Map.of("bootstrap.servers", "no-such-host.invalid:9092")));
 
         List<Change> changes = commit(lost, Mutation.put("a", text("1")));
 
@@ -418,7 +420,7 @@ class KafkaSyncBackendTest {
     }
 
     @Test
-    void settingsThatKafkaDoesNotTakeAreRefused() {
+    void invalidClientSettingsAreRejected() {
         KafkaSyncBackend.Builder wrong = KafkaSyncBackend.builder(
                 redis(), Map.of("bootstrap.servers", store.bootstrapServers(), "security.protocol", "NONSENSE"));
 
@@ -426,7 +428,7 @@ class KafkaSyncBackendTest {
     }
 
     @Test
-    void nothingIsLeftOfAClosedBackend() {
+    void closedBackendLeavesNoThreads() {
         KafkaSyncBackend another = connected(builder());
         commit(another, Mutation.put("a", text("1")));
         String clients = another.broadcaster().clientId();
@@ -441,48 +443,48 @@ class KafkaSyncBackendTest {
     // --- topics -----------------------------------------------------------------------------------------------------
 
     @Test
-    @DisplayName("F20: a compacted Kafka topic is refused")
-    void compactedTopicIsRefused() throws Exception {
+    @DisplayName("F20: a compacted Kafka topic is rejected")
+    void compactedTopicIsRejected() throws Exception {
         create("stream_" + TopicNames.escaped(topic), Map.of("cleanup.policy", "compact"));
 
-        assertThat(made(builder().topics(Set.of(topic))).awaitTopics(BOUND))
+        assertThat(build(builder().topics(Set.of(topic))).awaitTopics(TIMEOUT))
                 .contains(TopicNames.escaped(topic))
                 .contains("cleanup.policy is 'compact', but must be 'delete'");
     }
 
     @Test
-    @DisplayName("F20: a Kafka topic that takes small records only is refused, and commits go on")
-    void topicThatTakesOnlySmallRecordsIsRefused() throws Exception {
+    @DisplayName("F20: a Kafka topic with a low record size limit is rejected, and commits still succeed")
+    void topicWithLowSizeLimitIsRejected() throws Exception {
         create("stream_" + TopicNames.escaped(topic), Map.of("max.message.bytes", "1000"));
 
-        KafkaSyncBackend refusing = made(builder().topics(Set.of(topic)).createTopics(false));
+        KafkaSyncBackend rejecting = build(builder().topics(Set.of(topic)).createTopics(false));
 
-        assertThat(refusing.awaitTopics(BOUND)).contains("max.message.bytes is 1000, but must be at least");
-        assertThat(broadcast(refusing).problem()).contains("max.message.bytes");
-        assertThat(commit(refusing, Mutation.put("a", text("1"))))
-                .as("commits go on")
+        assertThat(rejecting.awaitTopics(TIMEOUT)).contains("max.message.bytes is 1000, but must be at least");
+        assertThat(broadcast(rejecting).problem()).contains("max.message.bytes");
+        assertThat(commit(rejecting, Mutation.put("a", text("1"))))
+                .as("commits still succeed")
                 .hasSize(1);
     }
 
     @Test
-    @DisplayName("F20: a Kafka topic that can never have enough replicas is refused")
-    void topicThatCanNeverHaveEnoughReplicasIsRefused() throws Exception {
+    @DisplayName("F20: a Kafka topic that can never have enough in-sync replicas is rejected")
+    void topicWithTooFewReplicasIsRejected() throws Exception {
         create(
                 "stream_" + TopicNames.escaped(topic),
                 Map.of("min.insync.replicas", "2", "max.message.bytes", "2000000"));
 
-        assertThat(made(builder().topics(Set.of(topic))).awaitTopics(BOUND))
+        assertThat(build(builder().topics(Set.of(topic))).awaitTopics(TIMEOUT))
                 .contains("min.insync.replicas is 2, but it has 1 replicas");
     }
 
     @Test
-    @DisplayName("F20: a Kafka topic that another client made first is changed to take the largest payloads")
-    void topicThatAnotherClientMadeFirstIsChangedToTakeTheLargestPayloads() throws Exception {
+    @DisplayName("F20: the record size limit of a Kafka topic that another client created is raised")
+    void sizeLimitOfExistingTopicIsRaised() throws Exception {
         String own = "stream_" + TopicNames.escaped(topic);
         create(own, Map.of());
         assertThat(setting(own, "max.message.bytes")).isEqualTo("1048588");
 
-        assertThat(made(builder().topics(Set.of(topic))).awaitTopics(BOUND)).isNull();
+        assertThat(build(builder().topics(Set.of(topic))).awaitTopics(TIMEOUT)).isNull();
 
         eventually()
                 .untilAsserted(() -> assertThat(setting(own, "max.message.bytes"))
@@ -490,48 +492,48 @@ class KafkaSyncBackendTest {
     }
 
     @Test
-    void topicsThatDifferInPointsAndUnderscoresAreBothCarried() throws Exception {
-        String point = topic + ".eu";
+    void topicsThatDifferInDotsAndUnderscoresBothWork() throws Exception {
+        String dot = topic + ".eu";
         String underscore = topic + "_eu";
-        KafkaSyncBackend both = made(builder().topics(Set.of(point, underscore)));
+        KafkaSyncBackend both = build(builder().topics(Set.of(dot, underscore)));
 
-        assertThat(both.awaitTopics(BOUND)).isNull();
+        assertThat(both.awaitTopics(TIMEOUT)).isNull();
 
-        for (String each : List.of(point, underscore)) {
+        for (String each : List.of(dot, underscore)) {
             assertThat(both.broadcaster().send(each, List.of(change(1))))
-                    .succeedsWithin(BOUND)
+                    .succeedsWithin(TIMEOUT)
                     .isEqualTo(true);
         }
         try (Admin admin = admin()) {
             assertThat(admin.listTopics().names().get())
-                    .contains("stream_" + TopicNames.escaped(point))
+                    .contains("stream_" + TopicNames.escaped(dot))
                     .doesNotContain("stream_" + TopicNames.escaped(underscore))
                     .anyMatch(name -> name.startsWith("stream_" + TopicNames.escaped(underscore) + "_x2E_"));
         }
     }
 
     @Test
-    void topicThatExistsKeepsItsNameWhenAnotherComesThatKafkaTakesForTheSame() throws Exception {
-        String point = topic + ".eu";
+    void existingTopicKeepsItsNameOnCollision() throws Exception {
+        String dot = topic + ".eu";
         String underscore = topic + "_eu";
-        assertThat(made(builder().topics(Set.of(underscore))).awaitTopics(BOUND))
+        assertThat(build(builder().topics(Set.of(underscore))).awaitTopics(TIMEOUT))
                 .isNull();
 
-        assertThat(made(builder().topics(Set.of(point, underscore))).awaitTopics(BOUND))
+        assertThat(build(builder().topics(Set.of(dot, underscore))).awaitTopics(TIMEOUT))
                 .isNull();
 
         try (Admin admin = admin()) {
             assertThat(admin.listTopics().names().get())
                     .contains("stream_" + TopicNames.escaped(underscore))
-                    .anyMatch(name -> name.startsWith("stream_" + TopicNames.escaped(point) + "_x2E_"));
+                    .anyMatch(name -> name.startsWith("stream_" + TopicNames.escaped(dot) + "_x2E_"));
         }
     }
 
     @Test
-    void prefixesThatDifferInPointsAndUnderscoresDoNotExcludeEachOther() throws Exception {
-        assertThat(made(apart("point.")).awaitTopics(BOUND)).isNull();
-        assertThat(made(apart("point_")).awaitTopics(BOUND)).isNull();
-        assertThat(made(apart("point_")).awaitTopics(BOUND)).as("again").isNull();
+    void prefixesThatDifferInDotsAndUnderscoresDoNotCollide() throws Exception {
+        assertThat(build(isolated("point.")).awaitTopics(TIMEOUT)).isNull();
+        assertThat(build(isolated("point_")).awaitTopics(TIMEOUT)).isNull();
+        assertThat(build(isolated("point_")).awaitTopics(TIMEOUT)).as("again").isNull();
 
         try (Admin admin = admin()) {
             assertThat(admin.listTopics().names().get())
@@ -542,10 +544,10 @@ class KafkaSyncBackendTest {
     }
 
     @Test
-    void prefixAndTopicThatRunTogetherDoNotShareAKafkaTopic() throws Exception {
-        assertThat(made(apart("run:").topics(Set.of("stream_x"))).awaitTopics(BOUND))
+    void equalConcatenationsOfPrefixAndTopicGetSeparateKafkaTopics() throws Exception {
+        assertThat(build(isolated("run:").topics(Set.of("stream_x"))).awaitTopics(TIMEOUT))
                 .isNull();
-        assertThat(made(apart("run:stream_").topics(Set.of("x"))).awaitTopics(BOUND))
+        assertThat(build(isolated("run:stream_").topics(Set.of("x"))).awaitTopics(TIMEOUT))
                 .isNull();
 
         try (Admin admin = admin()) {
@@ -557,11 +559,11 @@ class KafkaSyncBackendTest {
     }
 
     @Test
-    void ambiguousPrefixKeepsTheTopicsThatItHas() throws Exception {
+    void ambiguousPrefixKeepsItsExistingTopics() throws Exception {
         create("old_stream_stream_shared", Map.of());
         create("old_stream_stream_x", Map.of());
 
-        assertThat(made(apart("old_stream_").topics(Set.of("x"))).awaitTopics(BOUND))
+        assertThat(build(isolated("old_stream_").topics(Set.of("x"))).awaitTopics(TIMEOUT))
                 .isNull();
 
         try (Admin admin = admin()) {
@@ -572,50 +574,50 @@ class KafkaSyncBackendTest {
     }
 
     @Test
-    void payloadsThatTheBrokersCannotTakeAreRefused() throws Exception {
+    void payloadLimitAboveTheBrokerLimitIsRejected() throws Exception {
         try (KafkaBroker small = EmbeddedKafka.launch("socket.request.max.bytes=2000000")) {
             RedisSyncBackend.Builder large = redis().prefix("large:").maxPayloadBytes(4_000_000);
-            KafkaSyncBackend refusing =
-                    made(KafkaSyncBackend.builder(large, Map.of("bootstrap.servers", small.bootstrapServers())));
+            KafkaSyncBackend rejecting =
+                    build(KafkaSyncBackend.builder(large, Map.of("bootstrap.servers", small.bootstrapServers())));
 
-            assertThat(refusing.awaitTopics(BOUND))
+            assertThat(rejecting.awaitTopics(TIMEOUT))
                     .contains("requests of at most 2000000 bytes (socket.request.max.bytes)")
                     .contains("must take 4016384");
-            refusing.close();
+            rejecting.close();
         }
     }
 
     @Test
-    void missingTopicIsRefusedIfItIsNotToBeMade() throws Exception {
-        assertThat(made(builder().topics(Set.of(topic)).createTopics(false)).awaitTopics(BOUND))
+    void missingTopicIsRejectedIfCreationIsDisabled() throws Exception {
+        assertThat(build(builder().topics(Set.of(topic)).createTopics(false)).awaitTopics(TIMEOUT))
                 .contains(TopicNames.escaped(topic))
                 .contains("does not exist");
     }
 
     @Test
-    void topicsThatWereWaitedForAreSentToAtOnce() throws Exception {
+    void sendSucceedsImmediatelyAfterAwaitTopics() throws Exception {
         for (int i = 0; i < 5; i++) {
             String fresh = topic + i;
-            KafkaSyncBackend own = made(builder().topics(Set.of(fresh)));
-            assertThat(own.awaitTopics(BOUND)).isNull();
+            KafkaSyncBackend own = build(builder().topics(Set.of(fresh)));
+            assertThat(own.awaitTopics(TIMEOUT)).isNull();
             assertThat(own.broadcaster().send(fresh, List.of(change(1))))
-                    .as("whether the brokers have it")
-                    .succeedsWithin(BOUND)
+                    .as("acknowledged by the broker")
+                    .succeedsWithin(TIMEOUT)
                     .isEqualTo(true);
             own.close();
         }
     }
 
     @Test
-    void topicsAreMadeAsConfigured() throws Exception {
-        made(KafkaSyncBackend.builder(
+    void topicsAreCreatedAsConfigured() throws Exception {
+        build(KafkaSyncBackend.builder(
                                 redis().prefix("made:").maxPayloadBytes(2_000_000),
                                 Map.of("bootstrap.servers", store.bootstrapServers()))
                         .topics(Set.of("own"))
                         .partitions(4)
                         .replicationFactor(1)
                         .retention(Duration.ofDays(30)))
-                .awaitTopics(BOUND);
+                .awaitTopics(TIMEOUT);
 
         try (Admin admin = admin()) {
             var described = admin.describeTopics(List.of("made_x3A_stream_shared", "made_x3A_stream_own"))
@@ -636,13 +638,13 @@ class KafkaSyncBackendTest {
     }
 
     @Test
-    void topicThatGetsMorePartitionsIsReadWhereItIsThen() throws Exception {
-        KafkaSyncBackend writer = connected(apart("grown:"));
-        KafkaSyncBackend reader = connected(apart("grown:"));
-        Recorded told = follow(reader);
-        eventually().until(() -> told.states.contains(FeedState.CURRENT));
+    void feedSwitchesPartitionWhenPartitionsAreAdded() throws Exception {
+        KafkaSyncBackend writer = connected(isolated("grown:"));
+        KafkaSyncBackend reader = connected(isolated("grown:"));
+        RecordingListener received = follow(reader);
+        eventually().until(() -> received.states.contains(FeedState.CURRENT));
         int partitions = IntStream.iterate(2, more -> more + 1)
-                .filter(count -> placeAmong(count) > 0)
+                .filter(count -> partitionAmong(count) > 0)
                 .findFirst()
                 .orElseThrow();
         try (Admin admin = admin()) {
@@ -654,70 +656,71 @@ class KafkaSyncBackendTest {
         eventually()
                 .until(() -> Objects.requireNonNull(reader.broadcaster().feed())
                         .partitions()
-                        .contains(new TopicPartition("grown_x3A_stream_shared", placeAmong(partitions))));
-        awaitCarried(writer, reader, told);
+                        .contains(new TopicPartition("grown_x3A_stream_shared", partitionAmong(partitions))));
+        awaitDeliveryThroughKafka(writer, reader, received);
         assertThat(awaitRecords("grown_x3A_stream_shared", 1))
                 .last()
                 .extracting(ConsumerRecord::partition)
-                .isEqualTo(placeAmong(partitions));
-        assertThat(told.resets).isZero();
+                .isEqualTo(partitionAmong(partitions));
+        assertThat(received.resets).isZero();
     }
 
-    private int placeAmong(int partitions) {
+    private int partitionAmong(int partitions) {
         return RecordFormat.partition(RecordFormat.key(topic), partitions);
     }
 
     @Test
-    void topicThatIsDeletedIsMadeAgain() throws Exception {
-        KafkaSyncBackend writer = connected(apart("deleted:"));
-        KafkaSyncBackend reader = connected(apart("deleted:"));
-        Recorded told = follow(reader);
-        eventually().until(() -> told.states.contains(FeedState.CURRENT));
-        awaitCarried(writer, reader, told);
+    void deletedTopicIsRecreated() throws Exception {
+        KafkaSyncBackend writer = connected(isolated("deleted:"));
+        KafkaSyncBackend reader = connected(isolated("deleted:"));
+        RecordingListener received = follow(reader);
+        eventually().until(() -> received.states.contains(FeedState.CURRENT));
+        awaitDeliveryThroughKafka(writer, reader, received);
         try (Admin admin = admin()) {
             admin.deleteTopics(List.of("deleted_x3A_stream_shared")).all().get();
         }
 
         List<Change> changes = commit(writer, Mutation.put("a", text("without")));
 
-        eventually().untilAsserted(() -> assertThat(told.changes).containsAll(changes));
-        awaitCarried(writer, reader, told);
+        eventually().untilAsserted(() -> assertThat(received.changes).containsAll(changes));
+        awaitDeliveryThroughKafka(writer, reader, received);
         assertThat(awaitRecords("deleted_x3A_stream_shared", 2))
                 .extracting(RecordFormat::change)
                 .containsAll(changes);
         eventually().until(() -> broadcast(writer).isWell() && broadcast(reader).isWell());
-        assertThat(told.resets).isZero();
+        assertThat(received.resets).isZero();
     }
 
-    /** Backends that have nothing to do with those of the other tests. */
-    private static KafkaSyncBackend.Builder apart(String prefix) {
+    /** Returns a builder whose prefix isolates the backend from other tests. */
+    private static KafkaSyncBackend.Builder isolated(String prefix) {
         return store.on(redis().prefix(prefix));
     }
 
-    /** Commits until one comes to the reader by Kafka. */
-    private void awaitCarried(KafkaSyncBackend writer, KafkaSyncBackend reader, Recorded told) {
+    /** Commits until the reader receives a commit through Kafka. */
+    private void awaitDeliveryThroughKafka(
+            KafkaSyncBackend writer, KafkaSyncBackend reader, RecordingListener received) {
         eventually().untilAsserted(() -> {
             long before = KafkaStore.delivered(reader);
             List<Change> changes = commit(writer, Mutation.add("n", 1));
-            eventually().untilAsserted(() -> assertThat(told.changes).containsAll(changes));
+            eventually().untilAsserted(() -> assertThat(received.changes).containsAll(changes));
             assertThat(KafkaStore.delivered(reader)).isGreaterThan(before);
         });
     }
 
     @Test
-    void largestCommitIsCarried() {
-        Recorded told = follow(backend);
-        eventually().until(() -> told.states.contains(FeedState.CURRENT));
-        long calls = KafkaStore.delivered(backend);
+    void largestCommitIsDelivered() {
+        RecordingListener received = follow(backend);
+        eventually().until(() -> received.states.contains(FeedState.CURRENT));
+        long deliveredBefore = KafkaStore.delivered(backend);
 
         List<Change> changes = commit(backend, Mutation.put("a", Payload.ofBytes(new byte[1 << 20])));
 
-        eventually().untilAsserted(() -> assertThat(told.changes).isEqualTo(changes));
-        assertThat(KafkaStore.delivered(backend)).isEqualTo(calls + 1);
+        eventually().untilAsserted(() -> assertThat(received.changes).isEqualTo(changes));
+        assertThat(KafkaStore.delivered(backend)).isEqualTo(deliveredBefore + 1);
     }
 
     @Test
-    void payloadThatIsLargerThanTheProducersUsualBufferIsCarried() {
+    void payloadLargerThanTheDefaultProducerBufferIsSent() {
         int bytes = 33 << 20;
         KafkaSyncBackend large = connected(
                 store.on(redis().prefix("large:").maxPayloadBytes(bytes).heartbeat(Duration.ofSeconds(30))));
@@ -731,32 +734,33 @@ class KafkaSyncBackendTest {
     }
 
     @Test
-    void problemOfSendingIsForgottenOnceItHasNotShownForAWhile() throws Exception {
+    void sendProblemExpiresUnlessItRecurs() throws Exception {
         VirtualTime time = new VirtualTime();
-        RedisSyncBackend mute = redis().broadcaster(new Mute()).build();
-        opened.add(0, mute);
+        RedisSyncBackend redisOnly =
+                redis().broadcaster(new UnavailableBroadcaster()).build();
+        opened.add(0, redisOnly);
         try (Admin admin = admin();
-                Scheduler looks = Scheduler.threaded("looks");
+                Scheduler scheduler = Scheduler.threaded("looks");
                 MockProducer<byte[], byte[]> producer = new MockProducer<>(
                         false, new RoundRobinPartitioner(), new ByteArraySerializer(), new ByteArraySerializer())) {
             KafkaTopics targets = new KafkaTopics(
                     admin,
                     new TopicNames("", Set.of()),
                     new KafkaTopics.Settings(true, 1, null, null, 1_000_000, Duration.ofSeconds(1)),
-                    looks,
+                    scheduler,
                     TimeSource.system(),
                     null,
                     target -> {});
             targets.start();
-            targets.firstInspection().get(BOUND.toSeconds(), TimeUnit.SECONDS);
-            Publisher publisher = new Publisher(producer, targets, mute.outbox(), time);
+            targets.firstInspection().get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
+            Publisher publisher = new Publisher(producer, targets, redisOnly.outbox(), time);
             assertThat(publisher.prepare("stream_shared")).isCompleted();
 
-            sendInVain(publisher, producer, 1);
+            sendAndFail(publisher, producer, 1);
             time.advance(Duration.ofSeconds(29));
-            sendInVain(publisher, producer, 2);
+            sendAndFail(publisher, producer, 2);
             time.advance(Duration.ofSeconds(29));
-            assertThat(publisher.problem()).as("it has shown again").contains("refused");
+            assertThat(publisher.problem()).as("the problem has recurred").contains("refused");
 
             time.advance(Duration.ofSeconds(31));
             assertThat(publisher.problem()).isNull();
@@ -764,7 +768,7 @@ class KafkaSyncBackendTest {
         }
     }
 
-    private void sendInVain(Publisher publisher, MockProducer<byte[], byte[]> producer, long revision) {
+    private void sendAndFail(Publisher publisher, MockProducer<byte[], byte[]> producer, long revision) {
         CompletableFuture<Boolean> sent = publisher.send(topic, List.of(change(revision)));
         assertThat(producer.errorNext(new IllegalStateException("refused"))).isTrue();
         assertThat(sent).isCompletedWithValue(false);
@@ -785,12 +789,12 @@ class KafkaSyncBackendTest {
 
     // --- helpers ----------------------------------------------------------------------------------------------------
 
-    private List<Change> commit(SyncBackend by, Mutation... mutations) {
-        return commit(by, TopicOptions.defaults(), mutations);
+    private List<Change> commit(SyncBackend node, Mutation... mutations) {
+        return commit(node, TopicOptions.defaults(), mutations);
     }
 
-    private List<Change> commit(SyncBackend by, TopicOptions options, Mutation... mutations) {
-        Version known = answer(by.read(topic, Selection.none())).head();
+    private List<Change> commit(SyncBackend node, TopicOptions options, Mutation... mutations) {
+        Version known = answer(node.read(topic, Selection.none())).head();
         Commit commit = new Commit(
                 topic,
                 new RequestId(9, sequence.incrementAndGet()),
@@ -799,19 +803,19 @@ class KafkaSyncBackendTest {
                 List.of(mutations),
                 Selection.none(),
                 options);
-        CommitResult.Committed committed = (CommitResult.Committed) answer(by.commit(commit));
+        CommitResult.Committed committed = (CommitResult.Committed) answer(node.commit(commit));
         return committed.outcomes().stream().map(Objects::requireNonNull).toList();
     }
 
-    private Recorded follow(SyncBackend by) {
-        return follow(by, Scope.entries());
+    private RecordingListener follow(SyncBackend node) {
+        return follow(node, Scope.entries());
     }
 
-    private Recorded follow(SyncBackend by, Scope scope) {
-        Recorded told = new Recorded();
-        Subscription subscription = by.follow(topic, Version.ABSENT, scope, told);
+    private RecordingListener follow(SyncBackend node, Scope scope) {
+        RecordingListener received = new RecordingListener();
+        Subscription subscription = node.follow(topic, Version.ABSENT, scope, received);
         opened.add(0, subscription);
-        return told;
+        return received;
     }
 
     private List<ConsumerRecord<byte[], byte[]>> awaitRecords(String kafkaTopic, int count) {
@@ -819,7 +823,7 @@ class KafkaSyncBackendTest {
         return records(kafkaTopic);
     }
 
-    /** Those of the topic of this test, in the order of their partition. */
+    /** Returns the records of this test's topic, in partition order. */
     private List<ConsumerRecord<byte[], byte[]>> records(String kafkaTopic) {
         List<ConsumerRecord<byte[], byte[]>> records = new ArrayList<>();
         try (Consumer<byte[], byte[]> consumer =
@@ -849,8 +853,8 @@ class KafkaSyncBackendTest {
 
     private static void create(String kafkaTopic, Map<String, String> config) throws Exception {
         try (Admin admin = admin()) {
-            NewTopic made = new NewTopic(kafkaTopic, Optional.of(1), Optional.empty()).configs(config);
-            admin.createTopics(List.of(made)).all().get();
+            NewTopic created = new NewTopic(kafkaTopic, Optional.of(1), Optional.empty()).configs(config);
+            admin.createTopics(List.of(created)).all().get();
         }
     }
 
@@ -864,15 +868,15 @@ class KafkaSyncBackendTest {
         }
     }
 
-    private static void awaitNothingWaiting(SyncBackend by) {
+    private static void awaitEmptyOutbox(SyncBackend node) {
         eventually().untilAsserted(() -> {
             assertThat(store.redis().call("ZCARD", "outbox")).isEqualTo(0L);
-            assertThat(broadcast(by).pending()).isZero();
+            assertThat(broadcast(node).pending()).isZero();
         });
     }
 
-    private static Broadcast broadcast(SyncBackend by) {
-        return Objects.requireNonNull(by.info().broadcast());
+    private static Broadcast broadcast(SyncBackend node) {
+        return Objects.requireNonNull(node.info().broadcast());
     }
 
     private static List<String> threadsOf(String clients) {
@@ -901,10 +905,10 @@ class KafkaSyncBackendTest {
     }
 
     private static ConditionFactory eventually() {
-        return await().atMost(BOUND).pollInterval(Duration.ofMillis(10));
+        return await().atMost(TIMEOUT).pollInterval(Duration.ofMillis(10));
     }
 
-    private static final class Recorded implements ChangeListener {
+    private static final class RecordingListener implements ChangeListener {
 
         private final List<Change> changes = new CopyOnWriteArrayList<>();
         private final List<FeedState> states = new CopyOnWriteArrayList<>();
@@ -916,9 +920,9 @@ class KafkaSyncBackendTest {
 
         @Override
         @SuppressWarnings("NonAtomicVolatileUpdate") // calls never overlap
-        public void onChanges(List<Change> told) {
+        public void onChanges(List<Change> received) {
             commits++;
-            changes.addAll(told);
+            changes.addAll(received);
         }
 
         @Override

@@ -7,7 +7,7 @@ import io.distsync.backend.redis.RedisServiceFixture;
 import io.distsync.testsupport.tier.ServerTest;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** The service on Kafka. */
+/** Runs the service conformance suite in Kafka mode. */
 @ServerTest
 class KafkaSyncServiceConformanceTest extends SyncServiceConformance {
 

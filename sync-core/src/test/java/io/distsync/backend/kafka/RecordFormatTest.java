@@ -64,7 +64,7 @@ class RecordFormatTest {
     }
 
     @Test
-    void partitionIsThatOfKafkasPartitioner() {
+    void partitionMatchesKafkasPartitioner() {
         for (int i = 0; i < 1_000; i++) {
             byte[] key = RecordFormat.key("topic-" + i);
             assertThat(RecordFormat.partition(key, 7)).isEqualTo(BuiltInPartitioner.partitionForKey(key, 7));
@@ -72,7 +72,7 @@ class RecordFormatTest {
     }
 
     @Test
-    void headersOfTheLibraryThatAreNotKnownAreIgnored() {
+    void unknownLibraryHeadersAreIgnored() {
         ProducerRecord<byte[], byte[]> record = RecordFormat.record("t", 0, RecordFormat.key("t"), CHANGE);
         record.headers().add("sync-later", new byte[] {1});
 
@@ -81,7 +81,7 @@ class RecordFormatTest {
     }
 
     @Test
-    void headersOfTheChangeAreHeadersOfTheRecord() {
+    void changeHeadersBecomeRecordHeaders() {
         Change change = CHANGE.withHeaders(Map.of("traceparent", "00-1-2-01", "baggage", "id=é"));
         ProducerRecord<byte[], byte[]> record = RecordFormat.record("t", 0, RecordFormat.key("t"), change);
 
@@ -93,7 +93,7 @@ class RecordFormatTest {
     }
 
     @Test
-    void headersThatOthersAddedAreTakenAsLongAsThereIsRoom() {
+    void foreignHeadersAreKeptUpToTheSizeLimit() {
         ProducerRecord<byte[], byte[]> record = RecordFormat.record("t", 0, RecordFormat.key("t"), CHANGE);
         record.headers().add("first", new byte[Limits.MAX_HEADERS_LENGTH - 5]);
         record.headers().add("no value", null);
@@ -122,7 +122,7 @@ class RecordFormatTest {
         "sync-place, 0/257, no place",
         "sync-place, 12, headers of a record"
     })
-    void recordThatIsNotAsItShouldBeIsRefused(String header, String value, String reason) {
+    void malformedRecordIsRejected(String header, String value, String reason) {
         ProducerRecord<byte[], byte[]> record = RecordFormat.record("t", 0, RecordFormat.key("t"), CHANGE);
         record.headers().remove(header).add(header, value.getBytes(StandardCharsets.US_ASCII));
 
@@ -132,14 +132,14 @@ class RecordFormatTest {
     }
 
     @Test
-    void recordWithoutAHeaderIsRefused() {
+    void recordWithMissingHeaderIsRejected() {
         for (Header header :
                 RecordFormat.record("t", 0, RecordFormat.key("t"), CHANGE).headers()) {
             Headers headers = new RecordHeaders(RecordFormat.record("t", 0, RecordFormat.key("t"), CHANGE)
                     .headers()
                     .toArray());
             headers.remove(header.key());
-            if (!header.key().equals("sync-topic")) { // for others; the key says the same
+            if (!header.key().equals("sync-topic")) { // only external consumers need it; it repeats the key
                 assertThatThrownBy(() -> RecordFormat.change(consumed(headers, null)))
                         .as(header.key())
                         .isInstanceOf(MalformedDataException.class)
@@ -177,7 +177,7 @@ class RecordFormatTest {
     }
 
     @Test
-    void recordsWithTruncatedHeadersAreRefused() {
+    void recordsWithTruncatedHeadersAreRejected() {
         RandomTrials.run(1_000, random -> {
             RecordHeaders headers = new RecordHeaders();
             random.map(20, () -> random.text(20), () -> random.bytes(255)).forEach(headers::add);

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 class TopicNamesTest {
 
     @Test
-    void ordinaryNamesAreThemselves() {
+    void ordinaryNamesStayReadable() {
         TopicNames names = new TopicNames("", Set.of("app_state", "room:42", "a/b.c-d"));
 
         assertThat(names.of("app_state")).isEqualTo("stream_app_state");
@@ -43,7 +43,7 @@ class TopicNamesTest {
     }
 
     @Test
-    void nameThatIsTooLongForKafkaIsRefused() {
+    void nameTooLongForKafkaIsRejected() {
         String topic = ":".repeat(60);
 
         assertThatThrownBy(() -> new TopicNames("", Set.of(topic)))
@@ -65,7 +65,7 @@ class TopicNamesTest {
     }
 
     @Test
-    void prefixThatIsTooLongForKafkaIsRefused() {
+    void prefixTooLongForKafkaIsRejected() {
         assertThatThrownBy(() -> new TopicNames(":".repeat(60), Set.of()))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContaining("prefix '::::")
@@ -73,7 +73,7 @@ class TopicNamesTest {
     }
 
     @Test
-    void oneOfTwoTopicsThatKafkaTakesForTheSameHasAnotherName() {
+    void collidingTopicGetsAnAlternativeName() {
         TopicNames names = new TopicNames("", Set.of("orders.eu", "orders_eu", "orders"));
 
         assertThat(names.all())
@@ -83,7 +83,7 @@ class TopicNamesTest {
     }
 
     @Test
-    void prefixAndTopicThatRunTogetherHaveNamesOfTheirOwn() {
+    void equalConcatenationsOfPrefixAndTopicGetDistinctNames() {
         TopicNames one = new TopicNames("shop:", Set.of("stream_x"));
         TopicNames other = new TopicNames("shop:stream_", Set.of("x"));
 
@@ -94,7 +94,7 @@ class TopicNamesTest {
                 .startsWith("shop_x3A_stream_stream_x_x2E_")
                 .isNotEqualTo(one.alternative(one.of("stream_x")));
         assertThat(other.evidence(other.of("x")))
-                .as("what release 0.1.0 made for this prefix")
+                .as("the topics that release 0.1.0 created for this prefix")
                 .containsExactly("shop_x3A_stream_stream_x", "shop_x3A_stream_stream_shared");
     }
 
@@ -114,7 +114,7 @@ class TopicNamesTest {
             String topic = topic(random);
             String otherPrefix = random.below(2) == 0 ? prefix : topic(random);
             String otherTopic = topic(random);
-            // Most likely to meet: the same characters, divided elsewhere.
+            // A collision is most likely when the same characters are split differently into prefix and topic.
             String together = prefix + "stream_" + topic;
             int split = together.indexOf("stream_", random.below(together.length()));
             if (split >= 0 && random.below(2) == 0 && split + 7 < together.length()) {
@@ -129,7 +129,7 @@ class TopicNamesTest {
     }
 
     @Test
-    void topicsOfOneBackendNeverExcludeEachOther() {
+    void topicsOfOneBackendNeverCollide() {
         RandomTrials.run(1_000, random -> {
             Set<String> topics = Set.copyOf(random.list(1, 12, () -> topic(random)));
             TopicNames names = new TopicNames("", topics);
@@ -156,7 +156,7 @@ class TopicNamesTest {
                         match -> Matcher.quoteReplacement(String.valueOf((char) Integer.parseInt(match.group(1), 16))));
     }
 
-    /** A name of parts that mostly belong to escape sequences. */
+    /** Returns a random name that consists mostly of fragments of escape sequences. */
     private static String topic(RandomValues random) {
         String[] parts = {
             "_", "x", "3", "A", "5", "F", ":", "/", "_x3A", "_x3A_", "x3A_", "_x5F_", "a", ".", "-", "stream_", "shared"

@@ -15,29 +15,29 @@ class TopicSettingsTest {
     private final TopicSettings settings = new TopicSettings(2_000_000, null);
 
     @Test
-    void newTopicTakesTheLargestRecordAndKeepsAll() {
+    void newTopicFitsTheLargestRecordAndIsNotCompacted() {
         assertThat(settings.initial()).isEqualTo(Map.of("cleanup.policy", "delete", "max.message.bytes", "2000000"));
         assertThat(new TopicSettings(1, Duration.ofHours(1)).initial()).containsEntry("retention.ms", "3600000");
     }
 
     @Test
-    void defaultsOfTheBrokersAreChanged() {
-        Config ofABroker = new Config(List.of(
+    void unsuitableBrokerDefaultsAreOverridden() {
+        Config brokerDefaults = new Config(List.of(
                 entry("cleanup.policy", "compact,delete", ConfigSource.STATIC_BROKER_CONFIG),
                 entry("max.message.bytes", "1048588", ConfigSource.DEFAULT_CONFIG)));
 
-        assertThat(settings.changes(ofABroker)).isEqualTo(settings.initial());
+        assertThat(settings.changes(brokerDefaults)).isEqualTo(settings.initial());
     }
 
     @Test
-    void sizeThatWasSetForSmallerPayloadsIsChanged() {
+    void lowSizeLimitIsRaised() {
         assertThat(settings.changes(
                         new Config(List.of(entry("max.message.bytes", "1064960", ConfigSource.DYNAMIC_TOPIC_CONFIG)))))
                 .isEqualTo(Map.of("max.message.bytes", "2000000"));
     }
 
     @Test
-    void policyThatWasSetForTheTopicIsRefusedAndNotChanged() {
+    void explicitCompactionIsRejectedAndNotChanged() {
         Config compacted = new Config(List.of(
                 entry("cleanup.policy", "compact", ConfigSource.DYNAMIC_TOPIC_CONFIG),
                 entry("max.message.bytes", "2000000", ConfigSource.DYNAMIC_TOPIC_CONFIG)));
@@ -47,7 +47,7 @@ class TopicSettingsTest {
     }
 
     @Test
-    void whatFitsOrIsNotToldStays() {
+    void suitableOrUnreportedSettingsAreKept() {
         Config larger = new Config(List.of(
                 entry("cleanup.policy", "delete", ConfigSource.DEFAULT_CONFIG),
                 entry("max.message.bytes", "2000001", ConfigSource.STATIC_BROKER_CONFIG),

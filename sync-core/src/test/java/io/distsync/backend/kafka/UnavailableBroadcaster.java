@@ -4,8 +4,8 @@ import io.distsync.backend.Change;
 import io.distsync.backend.redis.Broadcaster;
 import java.util.List;
 
-/** Commits, and never broadcasts. */
-final class Mute implements Broadcaster {
+/** A broadcaster that is never available, so commits stay in the outbox. */
+final class UnavailableBroadcaster implements Broadcaster {
 
     @Override
     public boolean isAble() {
@@ -19,6 +19,6 @@ final class Mute implements Broadcaster {
 
     @Override
     public void broadcast(String topic, List<Change> commit) {
-        throw new AssertionError("it said that it is not able to");
+        throw new AssertionError("broadcast() was called although isAble() returned false");
     }
 }
