@@ -20,7 +20,10 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Whatever bytes are stored, they are a value of the type, or the documented exception: no other one, and no error. */
+/**
+ * Checks that any stored bytes either decode to a value of the type or cause the documented exception, never another
+ * throwable.
+ */
 class HostileJsonTest {
 
     record Tree(String name, long size, List<Tree> children, Object anything) {}
@@ -80,7 +83,7 @@ class HostileJsonTest {
     @ParameterizedTest
     @MethodSource("hostile")
     @Timeout(30)
-    void whatIsMadeToDoHarm(String json) {
+    void hostileJsonIsDecodedOrUndecodable(String json) {
         decodesOrIsUndecodable(json.getBytes(StandardCharsets.UTF_8));
     }
 

@@ -40,13 +40,13 @@ class JacksonCodecTest {
     class Values {
 
         @Test
-        void recordsComeBackEqual() {
+        void recordsRoundTrip() {
             assertRoundTrip(Account.class, new Account("alice", 5, new Address("Rue", null), List.of("a", "b")));
             assertRoundTrip(Account.class, new Account("", 0, null, null));
         }
 
         @Test
-        void javaTimeComesBackEqual() {
+        void javaTimeRoundTrips() {
             assertRoundTrip(
                     Times.class,
                     new Times(
@@ -56,7 +56,7 @@ class JacksonCodecTest {
         }
 
         @Test
-        void simpleTypesComeBackEqual() {
+        void simpleTypesRoundTrip() {
             assertRoundTrip(String.class, "text \u0000 \ud83d\ude00 \"quoted\"");
             assertRoundTrip(Long.class, Long.MIN_VALUE);
             assertRoundTrip(Boolean.class, true);
@@ -76,7 +76,7 @@ class JacksonCodecTest {
         }
 
         @Test
-        void decimalIntegersAreWhatAnAddWrites() {
+        void longsUseTheDecimalFormatOfAddMutations() {
             PayloadFormat<Long> format = codec.format(Long.class);
             assertThat(format.encode(-42L)).isEqualTo(bytes("-42"));
             assertThat(format.decode(bytes("9007199254740991"))).isEqualTo(9007199254740991L);
@@ -97,11 +97,11 @@ class JacksonCodecTest {
         }
 
         @Test
-        void aValueThatCannotBeEncodedIsRefused() {
+        void unencodableValueIsRejected() {
             assertThatThrownBy(() -> codec.format(Node.class).encode(Node.cycle()))
                     .isInstanceOf(IllegalArgumentException.class)
                     .hasMessageContaining(Node.class.getName());
-            assertThatThrownBy(() -> codec.format(Unspeakable.class).encode(new Unspeakable()))
+            assertThatThrownBy(() -> codec.format(ThrowingGetter.class).encode(new ThrowingGetter()))
                     .isInstanceOf(IllegalArgumentException.class)
                     .hasMessageNotContaining(SECRET);
         }
@@ -139,7 +139,7 @@ class JacksonCodecTest {
         }
 
         @Test
-        void theMapperHandedInIsNotChanged() {
+        void suppliedMapperIsNotModified() {
             JsonMapper strict = JsonMapper.builder()
                     .enable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
                     .build();
@@ -154,7 +154,7 @@ class JacksonCodecTest {
     }
 
     @Nested
-    class Refusals {
+    class InvalidInput {
 
         @ParameterizedTest
         @ValueSource(
@@ -174,7 +174,7 @@ class JacksonCodecTest {
                     "{\"number\":1e400}",
                     "{\"street\":{}}"
                 })
-        void whatIsNoValueIsUndecodable(String json) {
+        void invalidJsonIsUndecodable(String json) {
             PayloadFormat<Address> format = codec.format(Address.class);
             assertThatThrownBy(() -> format.decode(bytes(json))).isInstanceOf(UndecodableStateException.class);
         }
@@ -191,7 +191,7 @@ class JacksonCodecTest {
         }
 
         @Test
-        void absurdNumbersAndDepthsAreUndecodable() {
+        void extremeNumbersAndDepthsAreUndecodable() {
             PayloadFormat<Money> money = codec.format(Money.class);
             assertThatThrownBy(() -> money.decode(bytes("{\"cents\":1e1000000000}")))
                     .isInstanceOf(UndecodableStateException.class);
@@ -202,7 +202,7 @@ class JacksonCodecTest {
         }
 
         @Test
-        void aTypeThatRefusesTheValueIsUndecodable() {
+        void valueRejectedByItsConstructorIsUndecodable() {
             PayloadFormat<Positive> format = codec.format(Positive.class);
             assertThatThrownBy(() -> format.decode(bytes("{\"value\":-1}")))
                     .isInstanceOf(UndecodableStateException.class)
@@ -244,11 +244,11 @@ class JacksonCodecTest {
                 try {
                     assertThat(format.decode(bytes(json)).anything()).isNotInstanceOf(Gadget.class);
                 } catch (UndecodableStateException e) {
-                    // refusing it is as good
+                    // Rejecting the input is equally safe.
                     assertThat(e).hasMessageNotContaining(name);
                 }
             }
-            assertThat(Gadget.made).isZero();
+            assertThat(Gadget.deserializations).isZero();
         }
     }
 
@@ -281,13 +281,14 @@ class JacksonCodecTest {
         }
 
         @Test
-        void neverShowWhatTheTypeItselfSays() {
-            PayloadFormat<Picky> format = codec.format(Picky.class);
-            assertKeepsSecret(catchThrowable(() -> format.decode(bytes("{\"word\":\"hunter2\"}"))), Picky.class);
+        void neverShowExceptionMessagesOfTheType() {
+            PayloadFormat<ThrowingConstructor> format = codec.format(ThrowingConstructor.class);
+            assertKeepsSecret(
+                    catchThrowable(() -> format.decode(bytes("{\"word\":\"hunter2\"}"))), ThrowingConstructor.class);
         }
 
         @Test
-        void sayWhatAndWhere() {
+        void nameTheTypeSizeAndLocation() {
             PayloadFormat<Address> format = codec.format(Address.class);
             assertThatThrownBy(() -> format.decode(bytes("{\"street\":\"Rue\",\n  \"number\":\"many\"}")))
                     .isInstanceOf(UndecodableStateException.class)
@@ -335,9 +336,9 @@ class JacksonCodecTest {
         }
     }
 
-    record Picky(String word) {
-        Picky {
-            throw new IllegalArgumentException("what is this: " + word);
+    record ThrowingConstructor(String word) {
+        ThrowingConstructor {
+            throw new IllegalArgumentException("invalid word: " + word);
         }
     }
 
@@ -353,9 +354,9 @@ class JacksonCodecTest {
         public int value = 7;
     }
 
-    /** Counts how often it was made from data. */
+    /** Counts how often it is deserialized. */
     static final class Gadget {
-        static int made;
+        static int deserializations;
 
         public final String name;
 
@@ -365,7 +366,7 @@ class JacksonCodecTest {
 
         Gadget() {
             this("");
-            made++;
+            deserializations++;
         }
     }
 
@@ -379,7 +380,7 @@ class JacksonCodecTest {
         }
     }
 
-    static final class Unspeakable {
+    static final class ThrowingGetter {
         private final String word = SECRET;
 
         public String getWord() {

@@ -31,8 +31,8 @@ import tools.jackson.databind.PropertyNamingStrategies;
 import tools.jackson.databind.SerializationFeature;
 import tools.jackson.databind.json.JsonMapper;
 
-/** Stored values with newer versions of a type, settings of the application's mapper, and unusual contents. */
-@SuppressWarnings("JavaUtilDate") // as users have them
+/** Tests the stored JSON against newer versions of a type, application mapper settings and unusual values. */
+@SuppressWarnings("JavaUtilDate") // applications use such types
 class StoredFormTest {
 
     private final Codec codec = Codec.json();
@@ -86,7 +86,7 @@ class StoredFormTest {
     class MissingProperties {
 
         @Test
-        void takeTheirValueFromTheInitialOne() {
+        void areFilledFromTheInitialValue() {
             PayloadFormat<Settings> format = codec.format(Settings.class);
             Settings initial = new Settings(7, new Owner("nobody"), List.of(new Owner("all")));
             assertThat(format.decode(bytes("{\"owner\":{}}"), () -> initial)).isEqualTo(initial);
@@ -106,7 +106,7 @@ class StoredFormTest {
         }
     }
 
-    /** Each changes the JSON of the web API. */
+    /** Returns mappers with settings that applications choose for their web APIs. */
     static List<JsonMapper> mappers() {
         return List.of(
                 JsonMapper.builder()
@@ -129,13 +129,13 @@ class StoredFormTest {
     }
 
     @Nested
-    class SettingsOfTheMapper {
+    class MapperSettings {
 
         private final Price price = new Price(250, 0, "", List.of(), new Date(1_000));
 
         @ParameterizedTest
         @MethodSource("io.distsync.codec.StoredFormTest#mappers")
-        void doNotChangeWhatIsStored(JsonMapper mapper) {
+        void doNotChangeTheStoredJson(JsonMapper mapper) {
             byte[] plain = codec.<Price>format(Price.class).encode(price);
             assertThat(JacksonCodec.using(mapper).<Price>format(Price.class).encode(price))
                     .asString()
@@ -180,33 +180,33 @@ class StoredFormTest {
 
         @Test
         void datesKeepTheirZone() {
-            assertSurvives(new Dates(
+            assertRoundTrip(new Dates(
                     ZonedDateTime.of(2026, 3, 1, 0, 30, 0, 0, ZoneId.of("Europe/Berlin")),
                     OffsetDateTime.of(2026, 3, 1, 0, 30, 0, 0, ZoneOffset.ofHours(5))));
-            assertSurvives(new Dates(
+            assertRoundTrip(new Dates(
                     ZonedDateTime.of(2026, 3, 1, 0, 30, 0, 0, ZoneId.of("UTC")),
                     OffsetDateTime.of(2026, 3, 1, 0, 30, 0, 0, ZoneOffset.UTC)));
         }
 
         @Test
-        void whatCanBeWrittenCanBeRead() {
-            assertSurvives(new Large(
+        void veryLargeValuesRoundTrip() {
+            assertRoundTrip(new Large(
                     BigInteger.TEN.pow(5_000),
                     Map.of("k".repeat(60_000), "v".repeat(25_000_000)),
                     new TreeSet<>(Set.of("a"))));
         }
 
         @Test
-        void namesWithHalfACharacterAreRefused() {
+        void namesWithAnUnpairedSurrogateAreRejected() {
             String half = "party \ud83c";
             PayloadFormat<Large> format = codec.format(Large.class);
             format.encode(new Large(BigInteger.ONE, Map.of(), new TreeSet<>()));
             assertThatThrownBy(() -> format.encode(new Large(BigInteger.ONE, Map.of(half, ""), new TreeSet<>())))
                     .isInstanceOf(IllegalArgumentException.class);
-            assertSurvives(new Large(BigInteger.ONE, Map.of("", half), new TreeSet<>()));
+            assertRoundTrip(new Large(BigInteger.ONE, Map.of("", half), new TreeSet<>()));
         }
 
-        private void assertSurvives(Object value) {
+        private void assertRoundTrip(Object value) {
             PayloadFormat<Object> format = codec.format(value.getClass());
             assertThat(format.decode(format.encode(value)).equals(value)).isTrue();
         }
@@ -216,17 +216,17 @@ class StoredFormTest {
     class UnsuitableTypes {
 
         @Test
-        void areRefused() {
-            assertRefused(new Job("7", new Running("me")), "cannot be read back");
-            assertRefused(new Silent(5), "no JSON properties");
-            assertRefused(new Pair("a", new Silent(5)), "no JSON properties");
-            assertRefused(new Halved(5), "different JSON");
-            assertRefused(new Rounded(5), "value (");
-            assertRefused(new WithoutCreator(3, "s"), "cannot be read back");
+        void areRejected() {
+            assertRejected(new Job("7", new Running("me")), "cannot be read back");
+            assertRejected(new WithoutProperties(5), "no JSON properties");
+            assertRejected(new Pair("a", new WithoutProperties(5)), "no JSON properties");
+            assertRejected(new Halved(5), "different JSON");
+            assertRejected(new Rounded(5), "value (");
+            assertRejected(new WithoutCreator(3, "s"), "cannot be read back");
         }
 
         @Test
-        void areRefusedWhenTheyAppearLater() {
+        void areRejectedWhenTheyAppearLater() {
             PayloadFormat<Job> format = codec.format(Job.class);
             codec.format(Running.class).encode(new Running("me"));
             format.encode(new Job("1", null));
@@ -246,7 +246,7 @@ class StoredFormTest {
             codec.format(Pair.class).encode(new Pair("a", new Object[] {1L}));
         }
 
-        private void assertRefused(Object value, String reason) {
+        private void assertRejected(Object value, String reason) {
             PayloadFormat<Object> format = codec.format(value.getClass());
             for (int i = 0; i < 2; i++) {
                 assertThatThrownBy(() -> format.encode(value))
@@ -290,17 +290,17 @@ class StoredFormTest {
 
     record Pair(String name, Object value) {}
 
-    @SuppressWarnings("ArrayRecordComponent") // as users have them
+    @SuppressWarnings("ArrayRecordComponent") // applications use such types
     record Arrays(byte[] bytes, String[] names, Plain plain) {}
 
     static final class Plain {
         public int value = 3;
     }
 
-    static final class Silent {
+    static final class WithoutProperties {
         private final int value;
 
-        Silent(int value) {
+        WithoutProperties(int value) {
             this.value = value;
         }
 
@@ -309,7 +309,7 @@ class StoredFormTest {
         }
     }
 
-    /** Writes something else than it reads. */
+    /** A type that serializes a different value than it was created with. */
     record Halved(int value) {
         @com.fasterxml.jackson.annotation.JsonProperty("value")
         int half() {
@@ -317,7 +317,7 @@ class StoredFormTest {
         }
     }
 
-    /** Its JSON has less than its equality. */
+    /** A type whose JSON drops information that {@code equals} compares. */
     record Rounded(
             @com.fasterxml.jackson.annotation.JsonFormat(
                     shape = com.fasterxml.jackson.annotation.JsonFormat.Shape.STRING,

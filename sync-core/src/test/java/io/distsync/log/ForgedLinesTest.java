@@ -30,7 +30,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.slf4j.LoggerFactory;
 
-/** Names, keys and ids with a line break, which could look like a line of the log. */
+/** Checks that a line break in a name, key or id cannot forge a log line. */
 @Timeout(60)
 class ForgedLinesTest {
 
@@ -39,7 +39,7 @@ class ForgedLinesTest {
     private final ListAppender<ILoggingEvent> logged = new ListAppender<>() {
         @Override
         protected void append(ILoggingEvent line) {
-            StackTraceElement[] unused = line.getCallerData(); // found only while it is logged
+            StackTraceElement[] unused = line.getCallerData(); // available only during the logging call
             super.append(line);
         }
     };
@@ -48,7 +48,7 @@ class ForgedLinesTest {
 
     private final LocalSyncBackend store = LocalSyncBackend.create();
     private final SyncService service = SyncService.using(store);
-    private final SyncService others = SyncService.using(store);
+    private final SyncService otherService = SyncService.using(store);
 
     @BeforeEach
     void listen() {
@@ -61,12 +61,12 @@ class ForgedLinesTest {
     void close() {
         library.detachAppender(logged);
         library.setLevel(level);
-        others.close();
+        otherService.close();
         service.close();
         store.close();
     }
 
-    /** Waits for a line of that event, and looks at all lines so far. */
+    /** Waits until the event is logged, then asserts that no line so far contains a raw line break. */
     private void assertLogged(LogEvent event) {
         await().atMost(Duration.ofSeconds(20))
                 .until(() -> lines().stream()
@@ -91,17 +91,17 @@ class ForgedLinesTest {
     }
 
     @Test
-    void keyOfAMapStaysWithinItsLine() {
+    void lineBreakInMapKeyIsEscaped() {
         SyncMap<Long> numbers = service.map(Topic.of("shared", Long.class));
-        others.map(Topic.of("shared", String.class)).put(FORGED, "no number");
+        otherService.map(Topic.of("shared", String.class)).put(FORGED, "no number");
         assertThat(numbers.readAllAsync("").join().entries()).isEmpty();
         assertLogged(LogEvent.VALUE_UNDECODABLE);
     }
 
     @Test
-    void nameOfAnElectionStaysWithinItsLine() {
+    void lineBreakInElectionNameIsEscaped() {
         try (SyncElections elections = SyncElections.using(service);
-                Candidacy candidacy = elections.join(FORGED, new Failing())) {
+                Candidacy candidacy = elections.join(FORGED, new FailingListener())) {
             assertLogged(LogEvent.ELECTION_WON);
             assertLogged(LogEvent.ELECTION_LISTENER_FAILED);
             assertThat(candidacy.election()).isEqualTo(FORGED);
@@ -109,11 +109,11 @@ class ForgedLinesTest {
         assertLogged(LogEvent.ELECTION_TERM_ENDED);
     }
 
-    private static final class Failing implements LeadershipListener {
+    private static final class FailingListener implements LeadershipListener {
 
         @Override
         public void elected(LeaderTerm term) {
-            throw new IllegalStateException("by the listener");
+            throw new IllegalStateException("listener failed");
         }
 
         @Override
@@ -121,11 +121,11 @@ class ForgedLinesTest {
     }
 
     @Test
-    void idOfAnInstanceStaysWithinItsLine() {
+    void lineBreakInInstanceIdIsEscaped() {
         RegistrationOptions options = RegistrationOptions.defaults()
                 .withHealthCheck(
                         (instance, timeout) -> {
-                            throw new IllegalStateException("by the check");
+                            throw new IllegalStateException("health check failed");
                         },
                         HealthCheckOptions.defaults().withInterval(Duration.ofMillis(10)));
         try (SyncRegistry registry = SyncRegistry.using(service);
@@ -137,11 +137,11 @@ class ForgedLinesTest {
     }
 
     @Test
-    void lineComesFromThePlaceThatLogs() {
+    void callerDataNamesTheLoggingMethod() {
         LogEvent.STORE_LOST.on(LoggerFactory.getLogger(ForgedLinesTest.class)).log("lost {}: {}", FORGED, 1);
         ILoggingEvent line = lines().get(0);
         assertThat(line.getFormattedMessage()).isEqualTo("lost x\\n2026-01-01 ERROR forged: 1");
-        assertThat(line.getCallerData()[0].getMethodName()).isEqualTo("lineComesFromThePlaceThatLogs");
+        assertThat(line.getCallerData()[0].getMethodName()).isEqualTo("callerDataNamesTheLoggingMethod");
         assertThat(line.getArgumentArray()[1]).isEqualTo(1);
     }
 }

@@ -56,13 +56,13 @@ class TextTest {
                 "a  b",
                 "\ud83d\udc69\u200d\ud83d\udcbb"
             })
-    void lettersStayAsTheyAre(String text) {
+    void printableTextIsUnchanged(String text) {
         assertThat(Text.printable(text)).isSameAs(text);
         assertThat(Text.quote(text)).isSameAs(text);
     }
 
     @Test
-    void quoteIsShort() {
+    void longQuoteIsTruncated() {
         assertThat(Text.quote("x".repeat(60))).isEqualTo("x".repeat(60));
         assertThat(Text.quote("x".repeat(61))).isEqualTo("x".repeat(60) + "...");
         assertThat(Text.quote("x".repeat(59) + "\ud83d\ude00")).isEqualTo("x".repeat(59) + "...");

@@ -12,7 +12,7 @@ class SchedulerTest {
     private static final Duration SECOND = Duration.ofSeconds(1);
 
     @Test
-    void aGivenSchedulerStaysOpenWhenWhoeverWasGivenItCloses() {
+    void closingTheWrapperLeavesASuppliedSchedulerOpen() {
         VirtualTime given = new VirtualTime();
         List<String> ran = new ArrayList<>();
         Scheduler scheduler = Scheduler.givenOrThreaded(given, "distsync-never-made");

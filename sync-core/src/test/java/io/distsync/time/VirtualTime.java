@@ -6,16 +6,17 @@ import java.util.PriorityQueue;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A clock and a scheduler that are moved by hand. Time stands still until {@link #advance} is called; due tasks then
- * run on the calling thread, in the order of their due times, each seeing the time it was due at. Safe to share:
- * tasks may be scheduled and cancelled from any thread, but only one thread at a time should move the clock. What a
- * task throws leaves {@link #advance}.
+ * A clock and scheduler that a test advances manually. Time stands still until {@link #advance} is called. Due tasks
+ * then run on the calling thread in the order of their due times, and each task sees its due time on the clock. An
+ * exception from a task propagates to the caller of {@link #advance}.
+ *
+ * <p>Threads. Any thread may schedule and cancel tasks, but only one thread at a time should advance the clock.
  */
 public final class VirtualTime implements TimeSource, Scheduler {
 
     private static final long START_MILLIS = 1_700_000_000_000L;
 
-    // Guarded by this. Tasks run outside the monitor, so that they may schedule others or hand over to other threads.
+    // Guarded by this. Tasks run outside the monitor, so they can schedule tasks or pass work to other threads.
     private final PriorityQueue<Task> tasks =
             new PriorityQueue<>(Comparator.comparingLong((Task t) -> t.dueNanos).thenComparingLong(t -> t.order));
     private long nowNanos;
@@ -32,7 +33,7 @@ public final class VirtualTime implements TimeSource, Scheduler {
         return START_MILLIS + nowNanos / 1_000_000;
     }
 
-    /** Moves the clock forward and runs what becomes due meanwhile, tasks scheduled by those tasks included. */
+    /** Advances the clock and runs all tasks that become due, including tasks that they schedule. */
     public void advance(Duration step) {
         if (step.isNegative()) {
             throw new IllegalArgumentException("time does not run backwards: " + step);
@@ -47,9 +48,9 @@ public final class VirtualTime implements TimeSource, Scheduler {
     }
 
     /**
-     * Moves the clock to the due time of the earliest task and runs what is due then.
+     * Advances the clock to the earliest due time and runs the tasks that are due then.
      *
-     * @return false if nothing is scheduled; the clock then stands still
+     * @return false if no task is scheduled, in which case the clock does not move
      */
     public boolean advanceToNextTask() {
         Duration step;
@@ -64,7 +65,7 @@ public final class VirtualTime implements TimeSource, Scheduler {
         return true;
     }
 
-    /** How many tasks are scheduled and neither run nor cancelled. */
+    /** Returns the number of scheduled tasks that have neither run nor been cancelled. */
     public synchronized int pendingTasks() {
         return tasks.size();
     }
@@ -78,7 +79,7 @@ public final class VirtualTime implements TimeSource, Scheduler {
         return () -> cancel(task);
     }
 
-    /** Drops every task; nothing runs any more. The clock can still be moved. */
+    /** Drops all current and future tasks. The clock can still be advanced. */
     @Override
     public synchronized void close() {
         closed = true;

@@ -19,7 +19,7 @@ class LimitsTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"a b", "{a}", "a\n", "ä", "a\u0000", "a*", "a\\", "\ud83d\ude00"})
-    void otherCharactersAreRefusedAndNamed(String name) {
+    void otherCharactersAreRejectedAndReported(String name) {
         assertThatThrownBy(() -> Limits.checkTopic(name))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContaining("index")

@@ -37,7 +37,7 @@ class TopicNameTest {
         });
     }
 
-    /** Any text, one that differs little from another, or one that is taken from a topic. */
+    /** Returns random text, a small variation of an earlier name, or a name copied from an earlier topic. */
     private static String name(RandomValues random, Map<String, String> names) {
         if (names.isEmpty() || random.below(2) == 0) {
             return random.oneOf(() -> random.text(400), () -> random.text(1, 250, VALID));
@@ -85,19 +85,19 @@ class TopicNameTest {
                 "a\nb",
                 "#7"
             })
-    void peopleSeeTheGivenName(String name) {
+    void originalNameCanBeRecovered(String name) {
         assertThat(TopicName.given(TopicName.of("my_app:lock:", name))).isEqualTo("my_app:lock:" + name);
     }
 
     @Test
-    void operatorsRecogniseTheNameInTheStore() {
+    void storedNameStaysRecognisable() {
         assertThat(TopicName.of("lock:", "nightly report"))
                 .matches("lock:nightly_20report::sha256::[0-9a-f]{64}")
                 .endsWith("88de5e292271"); // printf 'nightly report' | sha256sum
     }
 
     @Test
-    void longNameIsShownFromItsBeginning() {
+    void longNameIsTruncatedForDisplay() {
         String name = "x ".repeat(200);
         String shown = TopicName.given(TopicName.of("lock:", name));
         assertThat(shown).matches("lock:(x )+x?\\.\\.\\.[0-9a-f]{8}").hasSizeLessThan(120);
@@ -105,7 +105,7 @@ class TopicNameTest {
     }
 
     @Test
-    void emptyNameAndPrefixWithoutRoomAreRefused() {
+    void emptyNameAndOverlongPrefixAreRejected() {
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> TopicName.of("lock:", ""))
                 .withMessageContaining("empty");

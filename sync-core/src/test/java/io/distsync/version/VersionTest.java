@@ -38,7 +38,7 @@ class VersionTest {
     }
 
     @Test
-    void negativeNumbersAreRefused() {
+    void negativeNumbersAreRejected() {
         assertThatThrownBy(() -> new Version(-1, 0, 0))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContaining("-1");
@@ -49,7 +49,7 @@ class VersionTest {
     }
 
     @Test
-    void textTellsAllThreeParts() {
+    void toStringShowsAllThreeParts() {
         assertThat(new Version(17, 4, 255)).hasToString("17-4@ff");
         assertThat(Version.ABSENT).hasToString("absent");
     }

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** What this thread allocates while it chooses, as the JVM counts it. */
+/** Measures the allocation of a choice with the JVM's per-thread counter. */
 class AllocationTest {
 
     private static final int CHOICES = 20_000;
@@ -21,14 +21,14 @@ class AllocationTest {
     @ParameterizedTest
     @MethodSource("io.distsync.registry.balance.StrategiesTest#everyStrategy")
     @DisplayName("R32: a choice allocates nothing")
-    void nothing(StrategiesTest.Named named) {
+    void choiceAllocatesNothing(StrategiesTest.Named named) {
         assumeTrue(ManagementFactory.getThreadMXBean() instanceof ThreadMXBean bean
                 && bean.isThreadAllocatedMemorySupported());
         List<ServiceInstance> instances = Fleet.of(1_000);
         Balancer balancer = Balancer.of(() -> instances, named.strategy());
-        choose(balancer); // makes tables, loads classes
+        choose(balancer); // warm-up: builds tables and loads classes
 
-        // Less than one object for each choice: what the JVM itself may allocate meanwhile does not come to that.
+        // The limit is far below one object per choice, but leaves room for the JVM's own allocations.
         assertThat(allocatedBy(() -> choose(balancer))).isLessThan((long) CHOICES * BYTES_OF_THE_SMALLEST_OBJECT / 10);
     }
 
@@ -42,14 +42,14 @@ class AllocationTest {
 
     private static void choose(Balancer balancer) {
         for (int i = 0; i < CHOICES / 2; i++) {
-            assertThatOneWasChosen(balancer.choose());
-            assertThatOneWasChosen(balancer.choose("order:4711"));
+            assertChosen(balancer.choose());
+            assertChosen(balancer.choose("order:4711"));
         }
     }
 
-    private static void assertThatOneWasChosen(@Nullable ServiceInstance instance) {
+    private static void assertChosen(@Nullable ServiceInstance instance) {
         if (instance == null) {
-            throw new AssertionError("none was chosen");
+            throw new AssertionError("no instance was chosen");
         }
     }
 }

@@ -25,33 +25,33 @@ class BalancerTest {
 
     private final VirtualTime time = new VirtualTime();
     private final List<ServiceInstance> four = Fleet.of(4);
-    private final AtomicReference<List<ServiceInstance>> present = new AtomicReference<>(four);
+    private final AtomicReference<List<ServiceInstance>> instances = new AtomicReference<>(four);
     private final Balancer balancer = balancer(OutlierOptions.defaults());
 
     private Balancer balancer(OutlierOptions options) {
-        return Balancer.of(present::get, LoadBalancer.roundRobin(), options, time);
+        return Balancer.of(instances::get, LoadBalancer.roundRobin(), options, time);
     }
 
     @Test
-    @DisplayName("R33: a change of the instances counts from the next call on")
+    @DisplayName("R33: a change of the instances takes effect on the next call")
     void changeOfInstances() {
-        present.set(List.of(four.get(2)));
+        instances.set(List.of(four.get(2)));
         assertThat(chosen(balancer)).containsExactly("i2");
-        present.set(List.of());
+        instances.set(List.of());
         assertThat(balancer.choose()).isNull();
         assertThat(balancer.choose("key")).isNull();
         assertThat(balancer.begin()).isEmpty();
-        present.set(List.of(four.get(0), four.get(1).withStatus(InstanceStatus.DRAINING)));
+        instances.set(List.of(four.get(0), four.get(1).withStatus(InstanceStatus.DRAINING)));
         assertThat(chosen(balancer)).containsExactly("i0");
     }
 
     @Test
-    @DisplayName("R33: threads that choose while instances come and go get none that was gone before")
+    @DisplayName("R33: concurrent choices never return an instance that was removed before the call")
     void changesWhileThreadsChoose() throws Exception {
-        // Each list has the instances of one generation only; a choice may be of the list that was replaced during it.
+        // Each list holds one generation of instances. A choice may use a list that is replaced during the call.
         AtomicReference<List<ServiceInstance>> generation = new AtomicReference<>(generation(0));
         AtomicLong begun = new AtomicLong();
-        AtomicReference<Throwable> wrong = new AtomicReference<>();
+        AtomicReference<Throwable> failure = new AtomicReference<>();
         Balancer shared = Balancer.of(generation::get, LoadBalancer.weightedRoundRobin());
         List<Thread> threads = IntStream.range(0, 4)
                 .mapToObj(i -> new Thread(() -> {
@@ -62,7 +62,7 @@ class BalancerTest {
                     }
                 }))
                 .toList();
-        threads.forEach(thread -> thread.setUncaughtExceptionHandler((same, e) -> wrong.set(e)));
+        threads.forEach(thread -> thread.setUncaughtExceptionHandler((same, e) -> failure.set(e)));
         threads.forEach(Thread::start);
         while (begun.get() < 500) {
             generation.set(generation(begun.incrementAndGet()));
@@ -70,7 +70,7 @@ class BalancerTest {
         for (Thread thread : threads) {
             thread.join(20_000);
         }
-        assertThat(wrong).hasNullValue();
+        assertThat(failure).hasNullValue();
     }
 
     private static List<ServiceInstance> generation(long number) {
@@ -80,7 +80,7 @@ class BalancerTest {
     }
 
     @Test
-    @DisplayName("R29: after so many failures in a row an instance is ejected, and returns when its time is over")
+    @DisplayName("R29: consecutive failures eject an instance until its ejection time has passed")
     void ejectedAndReturned() {
         fail(balancer, "i1", 4);
         assertThat(chosen(balancer)).hasSize(4);
@@ -97,7 +97,7 @@ class BalancerTest {
     }
 
     @Test
-    @DisplayName("R29: a success between failures keeps an instance from being ejected")
+    @DisplayName("R29: a success between failures prevents the ejection")
     void successBetween() {
         for (int i = 0; i < 10; i++) {
             fail(balancer, "i1", 4);
@@ -107,21 +107,21 @@ class BalancerTest {
     }
 
     @Test
-    @DisplayName("R29: each further ejection is longer, up to the maximum, until the former ones are forgotten")
+    @DisplayName("R29: repeated ejections grow longer, up to the maximum, until earlier ejections are forgotten")
     void longerEachTime() {
         for (int times : new int[] {1, 2, 3}) {
             fail(balancer, "i1", 5);
-            Begun ejection = ejection(balancer);
-            assertThat(ejection.lasts()).isEqualTo(BASE.multipliedBy(times));
-            time.advance(ejection.lasts());
+            RemainingEjection ejection = ejection(balancer);
+            assertThat(ejection.duration()).isEqualTo(BASE.multipliedBy(times));
+            time.advance(ejection.duration());
         }
         time.advance(BASE.multipliedBy(2));
         fail(balancer, "i1", 5);
-        assertThat(ejection(balancer).lasts()).isEqualTo(BASE.multipliedBy(2));
+        assertThat(ejection(balancer).duration()).isEqualTo(BASE.multipliedBy(2));
     }
 
     @Test
-    @DisplayName("R29: what becomes of calls that began before an ejection does not lengthen or end it")
+    @DisplayName("R29: outcomes of calls that began before an ejection neither extend nor end it")
     void lateOutcomes() {
         List<Attempt> failing =
                 IntStream.range(0, 9).mapToObj(i -> attempt(balancer, "i1")).toList();
@@ -129,15 +129,15 @@ class BalancerTest {
         fail(balancer, "i1", 5);
         failing.forEach(Attempt::failed);
         succeeding.succeeded();
-        assertThat(ejection(balancer).lasts()).isEqualTo(BASE);
+        assertThat(ejection(balancer).duration()).isEqualTo(BASE);
         time.advance(BASE);
         fail(balancer, "i1", 4);
         assertThat(balancer.ejections()).isEmpty();
     }
 
     @Test
-    @DisplayName("R30: no more than the given part of the instances is ejected at once")
-    void notTooMany() {
+    @DisplayName("R30: at most the configured percentage of instances is ejected at a time")
+    void ejectionsAreLimited() {
         for (String id : List.of("i0", "i1", "i2", "i3")) {
             fail(balancer, id, 5);
         }
@@ -146,15 +146,15 @@ class BalancerTest {
 
         time.advance(BASE);
         fail(balancer, "i2", 1);
-        assertThat(ejected(balancer)).containsExactly("i2"); // it still fails, and there is room now
+        assertThat(ejected(balancer)).containsExactly("i2"); // i2 still fails and the limit allows it
     }
 
     @Test
-    @DisplayName("R30: those that are ejected and down as well leave room for others")
+    @DisplayName("R30: ejected instances that are also down do not count against the limit")
     void ejectedAndDown() {
         fail(balancer, "i0", 5);
         fail(balancer, "i1", 5);
-        present.set(Fleet.of(6).stream()
+        instances.set(Fleet.of(6).stream()
                 .map(each -> ejected(balancer).contains(each.id()) ? each.withStatus(InstanceStatus.DOWN) : each)
                 .toList());
         fail(balancer, "i2", 5);
@@ -162,33 +162,33 @@ class BalancerTest {
     }
 
     @Test
-    @DisplayName("R30: one may be ejected though it is more than the given part, but never the only one")
-    void oneButNotTheOnlyOne() {
-        Balancer careful = balancer(OutlierOptions.defaults().withMaximumEjectedPercent(10));
-        fail(careful, "i0", 5);
-        fail(careful, "i1", 5);
-        assertThat(ejected(careful)).containsExactly("i0");
+    @DisplayName("R30: one instance may be ejected even above the percentage, unless it is the only instance")
+    void onlyInstanceIsNeverEjected() {
+        Balancer limited = balancer(OutlierOptions.defaults().withMaximumEjectedPercent(10));
+        fail(limited, "i0", 5);
+        fail(limited, "i1", 5);
+        assertThat(ejected(limited)).containsExactly("i0");
 
-        present.set(four.subList(3, 4));
-        fail(careful, "i3", 50);
-        assertThat(careful.ejections()).isEmpty();
-        assertThat(chosen(careful)).containsExactly("i3");
+        instances.set(four.subList(3, 4));
+        fail(limited, "i3", 50);
+        assertThat(limited.ejections()).isEmpty();
+        assertThat(chosen(limited)).containsExactly("i3");
     }
 
     @Test
-    @DisplayName("R30: with a part of 0 nobody is ejected")
-    void nobody() {
-        Balancer trusting = balancer(OutlierOptions.defaults().withMaximumEjectedPercent(0));
-        fail(trusting, "i0", 100);
-        assertThat(chosen(trusting)).hasSize(4);
+    @DisplayName("R30: a percentage of 0 disables ejection")
+    void zeroPercentDisablesEjection() {
+        Balancer neverEjecting = balancer(OutlierOptions.defaults().withMaximumEjectedPercent(0));
+        fail(neverEjecting, "i0", 100);
+        assertThat(chosen(neverEjecting)).hasSize(4);
     }
 
     @Test
-    @DisplayName("R30: if all that take calls are ejected, none is; those that are down stay out")
+    @DisplayName("R30: ejections are ignored if all eligible instances are ejected; down instances stay excluded")
     void allEjected() {
         fail(balancer, "i0", 5);
         fail(balancer, "i1", 5);
-        present.set(List.of(
+        instances.set(List.of(
                 four.get(0),
                 four.get(1),
                 four.get(2).withStatus(InstanceStatus.DOWN),
@@ -196,22 +196,22 @@ class BalancerTest {
         assertThat(chosen(balancer)).containsExactlyInAnyOrder("i0", "i1");
         assertThat(ejected(balancer)).containsExactly("i0", "i1");
 
-        present.set(four);
+        instances.set(four);
         assertThat(chosen(balancer)).containsExactlyInAnyOrder("i2", "i3");
     }
 
     @Test
-    @DisplayName("R31: what was known of an instance that is gone is forgotten")
-    void gone() {
+    @DisplayName("R31: the failure history of a removed instance is dropped")
+    void removedInstanceIsForgotten() {
         Attempt late = attempt(balancer, "i1");
         fail(balancer, "i1", 5);
         fail(balancer, "i2", 4);
-        present.set(List.of(four.get(0), four.get(3)));
+        instances.set(List.of(four.get(0), four.get(3)));
         assertThat(chosen(balancer)).hasSize(2);
         assertThat(balancer.ejections()).isEmpty();
         late.failed();
 
-        present.set(List.copyOf(four));
+        instances.set(List.copyOf(four));
         assertThat(chosen(balancer)).hasSize(4);
         fail(balancer, "i1", 4);
         fail(balancer, "i2", 4);
@@ -219,57 +219,57 @@ class BalancerTest {
     }
 
     @Test
-    @DisplayName("R34: a call is counted while it lasts, and what it throws is thrown and held against the instance")
+    @DisplayName("R34: a running call counts as a job, and its exception propagates and counts as a failure")
     void call() {
-        present.set(four.subList(0, 2));
+        instances.set(four.subList(0, 2));
         for (int i = 0; i < 10; i++) {
             assertThatThrownBy(() -> balancer.call(instance -> {
                         assertThat(balancer.jobCounts().of(instance).getAsInt()).isEqualTo(1);
                         if (instance.id().equals("i1")) {
                             throw new IOException("refused");
                         }
-                        throw new Answered();
+                        throw new ApplicationException();
                     }))
-                    .isInstanceOfAny(IOException.class, Answered.class);
+                    .isInstanceOfAny(IOException.class, ApplicationException.class);
         }
         assertThat(balancer.jobCounts().total()).isZero();
         assertThat(balancer.ejections()).hasSize(1);
     }
 
     @Test
-    @DisplayName("R34: what is said to be no failure is an answer")
-    void answers() {
+    @DisplayName("R34: an exception that the failure predicate does not match counts as a response")
+    void unmatchedExceptionIsNotAFailure() {
         Balancer lenient = balancer(OutlierOptions.defaults().withFailures(e -> e instanceof IOException));
         for (int i = 0; i < 100; i++) {
             assertThatThrownBy(() -> lenient.call(instance -> {
-                        throw new Answered();
+                        throw new ApplicationException();
                     }))
-                    .isInstanceOf(Answered.class);
+                    .isInstanceOf(ApplicationException.class);
         }
         assertThat(lenient.ejections()).isEmpty();
         fail(lenient, "i1", 4);
-        try (Attempt neither = attempt(lenient, "i1")) {
-            assertThat(neither.instance().id()).isEqualTo("i1");
+        try (Attempt withoutOutcome = attempt(lenient, "i1")) {
+            assertThat(withoutOutcome.instance().id()).isEqualTo("i1");
         }
         fail(lenient, "i1", 1);
-        assertThat(ejected(lenient)).containsExactly("i1"); // what was only closed is neither
+        assertThat(ejected(lenient)).containsExactly("i1"); // close() alone records no outcome
     }
 
     @Test
-    @DisplayName("R34: what a call throws is thrown, and a failure, though judging it throws")
-    void judgeThatThrows() {
-        IllegalStateException wrong = new IllegalStateException("by the judge");
-        Balancer runAndRecord =
+    @DisplayName("R34: if the failure predicate throws, the call's exception propagates and counts as a failure")
+    void throwingFailurePredicate() {
+        IllegalStateException failure = new IllegalStateException("predicate failed");
+        Balancer strict =
                 balancer(OutlierOptions.defaults().withConsecutiveFailures(1).withFailures(e -> {
-                    throw wrong;
+                    throw failure;
                 }));
-        assertThatThrownBy(() -> runAndRecord.call(instance -> {
+        assertThatThrownBy(() -> strict.call(instance -> {
                     throw new IOException("refused");
                 }))
                 .isInstanceOf(IOException.class)
-                .hasSuppressedException(wrong);
-        assertThat(runAndRecord.ejections()).hasSize(1);
-        assertThat(runAndRecord.jobCounts().total()).isZero();
+                .hasSuppressedException(failure);
+        assertThat(strict.ejections()).hasSize(1);
+        assertThat(strict.jobCounts().total()).isZero();
     }
 
     @Test
@@ -286,9 +286,9 @@ class BalancerTest {
     }
 
     @Test
-    @DisplayName("R34: without an instance nothing is called")
-    void nobodyToCall() {
-        present.set(List.of());
+    @DisplayName("R34: a call does not run if no instance is available")
+    void noInstanceToCall() {
+        instances.set(List.of());
         assertThatThrownBy(() -> balancer.call("key", instance -> {
                     throw new AssertionError("called");
                 }))
@@ -296,18 +296,18 @@ class BalancerTest {
     }
 
     @Test
-    @DisplayName("R28: when an instance crashes in mid-job, its job counts until the call ends, and then no more")
+    @DisplayName("R28: the job of a crashed instance counts until the call ends")
     void crashInMidJob() {
         JobCounts counts = JobCounts.inProcess();
         Balancer least =
-                Balancer.of(present::get, LoadBalancer.leastConnections(counts), OutlierOptions.defaults(), time);
+                Balancer.of(instances::get, LoadBalancer.leastConnections(counts), OutlierOptions.defaults(), time);
         assertThatThrownBy(() -> least.call(instance -> {
-                    present.set(four.stream()
+                    instances.set(four.stream()
                             .filter(each -> !each.id().equals(instance.id()))
                             .toList());
                     assertThat(least.choose()).isNotEqualTo(instance);
                     assertThat(counts.of(instance).getAsInt()).isEqualTo(1);
-                    present.set(List.copyOf(four)); // it is back under its id, with the lost call still open
+                    instances.set(List.copyOf(four)); // the instance returns while the call is still open
                     for (int i = 0; i < 50; i++) {
                         assertThat(least.choose()).isNotEqualTo(instance);
                     }
@@ -319,7 +319,7 @@ class BalancerTest {
     }
 
     @Test
-    void optionsOutOfRangeAreRefused() {
+    void optionsOutOfRangeAreRejected() {
         OutlierOptions options = OutlierOptions.defaults();
         assertThatThrownBy(() -> options.withConsecutiveFailures(0)).hasMessageContaining("0");
         assertThatThrownBy(() -> options.withMaximumEjectedPercent(101)).hasMessageContaining("101");
@@ -330,24 +330,24 @@ class BalancerTest {
                 .hasMessageContaining("400 d");
     }
 
-    private static final class Answered extends RuntimeException {
+    private static final class ApplicationException extends RuntimeException {
 
         private static final long serialVersionUID = 1L;
     }
 
-    /** An ejection that has just begun. */
-    private record Begun(Duration lasts) {}
+    private record RemainingEjection(Duration duration) {}
 
-    private Begun ejection(Balancer of) {
+    private RemainingEjection ejection(Balancer of) {
         assertThat(of.ejections()).hasSize(1);
-        return new Begun(Duration.between(time.instant(), of.ejections().get(0).until()));
+        return new RemainingEjection(
+                Duration.between(time.instant(), of.ejections().get(0).until()));
     }
 
     private static List<String> ejected(Balancer of) {
         return of.ejections().stream().map(Ejection::instanceId).toList();
     }
 
-    /** An attempt at a given instance: whoever else comes first is passed over. */
+    /** Begins an attempt on the given instance, and closes attempts on instances that are chosen before it. */
     private static Attempt attempt(Balancer of, String id) {
         while (true) {
             Attempt attempt = of.begin().orElseThrow();

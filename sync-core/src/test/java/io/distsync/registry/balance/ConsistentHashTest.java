@@ -22,26 +22,26 @@ class ConsistentHashTest {
     private static final int KEYS = 2_000;
 
     /*
-     * These must never change, not even in a major release: processes of different releases have to agree on who has a
-     * key. If one of them fails, the code is wrong.
+     * The golden values must never change, not even in a major release: processes of different releases must map a key
+     * to the same instance. If one of these tests fails, fix the code.
      */
 
     @Test
-    @DisplayName("R25: who has a key is the same in every process and release")
+    @DisplayName("R25: a key maps to the same instance in every process and release")
     void golden() {
         Candidates three = Candidates.of(List.of(Fleet.instance("a"), Fleet.instance("b"), Fleet.instance("c")));
-        assertThat(owners(three, "", "a", "user-1", "user-2", "order:42", "Köln", "\uD83D\uDE00"))
+        assertThat(assignments(three, "", "a", "user-1", "user-2", "order:42", "Köln", "\uD83D\uDE00"))
                 .containsExactly("a", "a", "b", "c", "c", "c", "a");
     }
 
     @Test
-    @DisplayName("R25: who has a key is the same with weights, in every process and release")
+    @DisplayName("R25: a key maps to the same weighted instance in every process and release")
     void goldenWithWeights() {
         Candidates weighted = Candidates.of(List.of(
                 Fleet.instance("10.0.0.1:8080").withWeight(1),
                 Fleet.instance("10.0.0.2:8080").withWeight(3),
                 Fleet.instance("10.0.0.3:8080").withWeight(10)));
-        assertThat(owners(weighted, "k0", "k1", "k2", "k3", "k4", "k5", "k6", "k7"))
+        assertThat(assignments(weighted, "k0", "k1", "k2", "k3", "k4", "k5", "k6", "k7"))
                 .containsExactly(
                         "10.0.0.2:8080",
                         "10.0.0.3:8080",
@@ -54,13 +54,13 @@ class ConsistentHashTest {
     }
 
     @Test
-    @DisplayName("R25: who has each of ten thousand keys among a thousand instances is the same everywhere")
+    @DisplayName("R25: the mapping of 10,000 keys to 1,000 instances is the same in every process and release")
     void goldenSum() {
         StringBuilder all = new StringBuilder();
         Candidates thousand = Candidates.of(Fleet.of(1_000));
         LoadBalancer strategy = LoadBalancer.consistentHash();
         for (int i = 0; i < 10_000; i++) {
-            all.append(owner(strategy, thousand, "key-" + i)).append('\n');
+            all.append(instanceId(strategy, thousand, "key-" + i)).append('\n');
         }
         assertThat(Long.toHexString(XxHash64.hash(all.toString(), 0))).isEqualTo("2b1595656814b971");
     }
@@ -69,41 +69,41 @@ class ConsistentHashTest {
     @DisplayName("R25: the order of the instances makes no difference")
     void orderOfInstances() {
         List<ServiceInstance> instances = new ArrayList<>(Fleet.weighted(3, 1, 4, 1, 5, 9, 2, 6));
-        Map<String, String> before = owners(instances);
+        Map<String, String> before = assignments(instances);
         Collections.shuffle(instances, new Random(5));
-        assertThat(owners(instances)).isEqualTo(before);
+        assertThat(assignments(instances)).isEqualTo(before);
     }
 
     @Test
-    @DisplayName("R26: when one of many goes, only its keys go elsewhere; when it comes back, only those come back")
+    @DisplayName("R26: removing or restoring an instance moves only the keys of that instance")
     void leastDisruption() {
         List<ServiceInstance> all = Fleet.of(50);
         List<ServiceInstance> without = all.subList(1, 50);
-        Map<String, String> before = owners(all);
-        Map<String, String> after = owners(without);
+        Map<String, String> before = assignments(all);
+        Map<String, String> after = assignments(without);
 
         assertThat(before.values()).contains("i0");
-        before.forEach((key, owner) -> {
-            if (!owner.equals("i0")) {
-                assertThat(after).containsEntry(key, owner);
+        before.forEach((key, instanceId) -> {
+            if (!instanceId.equals("i0")) {
+                assertThat(after).containsEntry(key, instanceId);
             }
         });
     }
 
     @Test
-    @DisplayName("whoever goes, only the keys it had go elsewhere")
+    @DisplayName("removing an instance moves only its keys, for any weights")
     void leastDisruptionForAnyWeights() {
         RandomTrials.run(100, random -> {
             int[] weights = Fleet.ints(random.list(2, 10, () -> random.between(1, 5)));
-            weights[0] = 5; // the points of an instance depend on the greatest weight, so that instance stays
+            weights[0] = 5; // ring points depend on the largest weight, so that instance must stay
             List<ServiceInstance> all = Fleet.weighted(weights);
             List<ServiceInstance> without = all.subList(0, all.size() - 1);
             String gone = all.get(all.size() - 1).id();
-            Map<String, String> before = owners(all);
-            Map<String, String> after = owners(without);
-            before.forEach((key, owner) -> {
-                if (!owner.equals(gone)) {
-                    assertThat(after).containsEntry(key, owner);
+            Map<String, String> before = assignments(all);
+            Map<String, String> after = assignments(without);
+            before.forEach((key, instanceId) -> {
+                if (!instanceId.equals(gone)) {
+                    assertThat(after).containsEntry(key, instanceId);
                 }
             });
         });
@@ -112,14 +112,14 @@ class ConsistentHashTest {
     @Test
     @DisplayName("R26: keys are spread in proportion to the weights, as evenly as 128 points allow")
     void spread() {
-        // The share of an instance is the sum of 128 of 12,800 nearly exponential gaps: its standard deviation is
-        // 1/sqrt(128) = 8.8 %, so of 100 instances none is further off than 4.5 of those, save once in 1,500 sets.
+        // The share of an instance is the sum of 128 of 12,800 nearly exponential gaps. Its standard deviation is
+        // 1/sqrt(128) = 8.8 %. Only one in 1,500 sets of 100 instances has a share beyond 4.5 standard deviations.
         int keys = 500_000;
         Candidates candidates = Candidates.of(Fleet.of(100));
         LoadBalancer strategy = LoadBalancer.consistentHash();
         Map<String, Integer> chosen = new HashMap<>();
         for (int i = 0; i < keys; i++) {
-            chosen.merge(owner(strategy, candidates, "key-" + i), 1, Integer::sum);
+            chosen.merge(instanceId(strategy, candidates, "key-" + i), 1, Integer::sum);
         }
         assertThat(chosen).hasSize(100);
         assertThat(chosen.values())
@@ -128,7 +128,7 @@ class ConsistentHashTest {
         Map<String, Integer> weighted = new HashMap<>();
         Candidates two = Candidates.of(Fleet.weighted(100, 300));
         for (int i = 0; i < keys; i++) {
-            weighted.merge(owner(strategy, two, "key-" + i), 1, Integer::sum);
+            weighted.merge(instanceId(strategy, two, "key-" + i), 1, Integer::sum);
         }
         assertThat(weighted.getOrDefault("i1", 0) / (double) keys).isBetween(0.6, 0.9);
     }
@@ -148,7 +148,7 @@ class ConsistentHashTest {
     }
 
     @Test
-    @DisplayName("R27: a key that everybody asks for fills nobody beyond 1.25 times its share")
+    @DisplayName("R27: a hot key loads no instance beyond 1.25 times its share")
     void hotKey() {
         JobCounts counts = JobCounts.inProcess();
         LoadBalancer strategy = LoadBalancer.consistentHash(counts);
@@ -164,25 +164,27 @@ class ConsistentHashTest {
     }
 
     @Test
-    @DisplayName("R27: while there is room at its own instance a key goes there")
-    void roomAtItsOwn() {
+    @DisplayName("R27: a key stays on its instance while that instance has capacity")
+    void keyStaysWhileItsInstanceHasCapacity() {
         JobCounts counts = JobCounts.inProcess();
         LoadBalancer bounded = LoadBalancer.consistentHash(counts);
         LoadBalancer strict = LoadBalancer.consistentHash();
         Candidates candidates = Candidates.of(Fleet.of(20));
         for (int i = 0; i < KEYS; i++) {
-            assertThat(owner(bounded, candidates, "key-" + i)).isEqualTo(owner(strict, candidates, "key-" + i));
+            assertThat(instanceId(bounded, candidates, "key-" + i))
+                    .isEqualTo(instanceId(strict, candidates, "key-" + i));
         }
         for (int i = 0; i < 20; i++) {
             counts.begin(candidates.get(i)); // each below ceil(1.25 * 21 / 20) = 2
         }
         for (int i = 0; i < KEYS; i++) {
-            assertThat(owner(bounded, candidates, "key-" + i)).isEqualTo(owner(strict, candidates, "key-" + i));
+            assertThat(instanceId(bounded, candidates, "key-" + i))
+                    .isEqualTo(instanceId(strict, candidates, "key-" + i));
         }
     }
 
     @Test
-    @DisplayName("R27: counts that contradict each other do not keep a key from an answer")
+    @DisplayName("R27: an instance is chosen even if the job counts are inconsistent")
     void contradictingCounts() {
         LoadBalancer strategy = LoadBalancer.consistentHash(new JobCounts() {
             @Override
@@ -201,26 +203,27 @@ class ConsistentHashTest {
             }
         });
         Candidates candidates = Candidates.of(Fleet.of(5));
-        assertThat(owner(strategy, candidates, "key"))
-                .isEqualTo(owner(LoadBalancer.consistentHash(), candidates, "key"));
+        assertThat(instanceId(strategy, candidates, "key"))
+                .isEqualTo(instanceId(LoadBalancer.consistentHash(), candidates, "key"));
     }
 
-    private static Map<String, String> owners(List<ServiceInstance> instances) {
+    private static Map<String, String> assignments(List<ServiceInstance> instances) {
         LoadBalancer strategy = LoadBalancer.consistentHash();
         Candidates candidates = Candidates.of(instances);
-        Map<String, String> owners = new HashMap<>();
-        IntStream.range(0, KEYS).forEach(i -> owners.put("key-" + i, owner(strategy, candidates, "key-" + i)));
-        return owners;
+        Map<String, String> assignments = new HashMap<>();
+        IntStream.range(0, KEYS)
+                .forEach(i -> assignments.put("key-" + i, instanceId(strategy, candidates, "key-" + i)));
+        return assignments;
     }
 
-    private static List<String> owners(Candidates candidates, String... keys) {
+    private static List<String> assignments(Candidates candidates, String... keys) {
         LoadBalancer strategy = LoadBalancer.consistentHash();
         return List.of(keys).stream()
-                .map(key -> owner(strategy, candidates, key))
+                .map(key -> instanceId(strategy, candidates, key))
                 .toList();
     }
 
-    private static String owner(LoadBalancer strategy, Candidates candidates, String key) {
+    private static String instanceId(LoadBalancer strategy, Candidates candidates, String key) {
         return Objects.requireNonNull(strategy.choose(candidates, key)).id();
     }
 }

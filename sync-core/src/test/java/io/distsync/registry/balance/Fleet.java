@@ -4,7 +4,7 @@ import io.distsync.registry.ServiceInstance;
 import java.util.List;
 import java.util.stream.IntStream;
 
-/** Instances for tests, with ids that say which is which. */
+/** Creates service instances with predictable ids. */
 final class Fleet {
 
     private Fleet() {}
@@ -13,14 +13,14 @@ final class Fleet {
         return ServiceInstance.of("orders", "localhost", 8080).withId(id);
     }
 
-    /** As many as there are weights, named i0, i1, ... */
+    /** Returns one instance for each weight, with the ids i0, i1 and so on. */
     static List<ServiceInstance> weighted(int... weights) {
         return IntStream.range(0, weights.length)
                 .mapToObj(i -> instance("i" + i).withWeight(weights[i]))
                 .toList();
     }
 
-    /** So many of the same weight. */
+    /** Returns the given number of instances with equal weights. */
     static List<ServiceInstance> of(int size) {
         return weighted(IntStream.generate(() -> 1).limit(size).toArray());
     }

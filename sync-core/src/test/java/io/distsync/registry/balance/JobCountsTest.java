@@ -20,7 +20,7 @@ class JobCountsTest {
     private final ServiceInstance other = Fleet.instance("other");
 
     @Test
-    @DisplayName("R28: a job is counted from its beginning to its end, at its instance and in all")
+    @DisplayName("R28: a running job counts for its instance and for the total")
     void counted() {
         IntSupplier atOne = counts.of(one);
         JobCounts.Job first = counts.begin(one);
@@ -38,7 +38,7 @@ class JobCountsTest {
     }
 
     @Test
-    @DisplayName("R28: a job that is ended twice ends once")
+    @DisplayName("R28: closing a job twice decrements the counts once")
     void endedTwice() {
         JobCounts.Job job = counts.begin(one);
         JobCounts.Job another = counts.begin(one);
@@ -50,8 +50,8 @@ class JobCountsTest {
     }
 
     @Test
-    @DisplayName("R28: an instance that is registered anew in mid-job has the jobs it had, until they end")
-    void registeredAnew() {
+    @DisplayName("R28: an instance that registers again keeps its running jobs")
+    void registeredAgain() {
         JobCounts.Job job = counts.begin(one);
         IntSupplier again = counts.of(one.withWeight(7).withMetadata(Map.of("version", "2")));
         assertThat(again.getAsInt()).isEqualTo(1);
@@ -60,14 +60,14 @@ class JobCountsTest {
     }
 
     @Test
-    @DisplayName("R28: jobs that threads begin and end together are counted exactly")
+    @DisplayName("R28: concurrent jobs are counted exactly")
     void manyThreads() throws InterruptedException {
         List<Thread> threads = IntStream.range(0, 4)
                 .mapToObj(i -> new Thread(() -> {
                     for (int job = 0; job < 20_000; job++) {
-                        JobCounts.Job stays = counts.begin(job % 2 == 0 ? one : other);
+                        JobCounts.Job started = counts.begin(job % 2 == 0 ? one : other);
                         if (job >= 10) {
-                            stays.close();
+                            started.close();
                         }
                     }
                 }))
@@ -82,7 +82,7 @@ class JobCountsTest {
     }
 
     @Test
-    @DisplayName("R28: threads that begin the first job of an instance together count on the same counter")
+    @DisplayName("R28: threads that race to begin the first job of an instance share one counter")
     void firstJobs() throws InterruptedException {
         List<ServiceInstance> instances = Fleet.of(20_000);
         Queue<JobCounts.Job> jobs = new ConcurrentLinkedQueue<>();
@@ -99,7 +99,7 @@ class JobCountsTest {
     }
 
     @Test
-    @DisplayName("R31: counters of instances that nobody refers to any more are dropped")
+    @DisplayName("R31: unreferenced counters are dropped")
     void dropped() {
         JobCounts.Job job = counts.begin(one);
         for (int i = 0; i < 1_000; i++) {

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** Jobs that are counted in the whole cluster; how that is kept by each backend is shown by the suite of the counters. */
+/** Tests cluster-wide job counts on the local backend. The counter conformance suite covers the other backends. */
 @Timeout(60)
 class SharedJobCountsTest {
 
@@ -65,8 +65,8 @@ class SharedJobCountsTest {
     }
 
     @Test
-    @DisplayName("R35: the fewest jobs are those of all nodes, and jobs that ended count no more")
-    void jobsOfOthers() {
+    @DisplayName("R35: least connections counts the running jobs of all nodes")
+    void jobsOfOtherNodesCount() {
         Node a = new Node(nodes);
         Node b = new Node(nodes);
         Candidates both = Candidates.of(List.of(BUSY, IDLE));
@@ -85,7 +85,7 @@ class SharedJobCountsTest {
     }
 
     @Test
-    void callsGoOnWhenTheCounterIsClosed() {
+    void callsContinueWhenTheCounterIsClosed() {
         Node a = new Node(nodes);
         a.closeRecipe();
         Job job = a.counts.begin(BUSY);
@@ -95,7 +95,7 @@ class SharedJobCountsTest {
     }
 
     @Test
-    void idsThatAreTooLongAreRefused() {
+    void overlongIdsAreRejected() {
         Node a = new Node(nodes);
         a.counts.begin(BUSY.withId("x".repeat(987))).close();
         assertThatThrownBy(() -> a.counts.begin(BUSY.withId("x".repeat(988))))
@@ -103,7 +103,7 @@ class SharedJobCountsTest {
     }
 
     @Test
-    @DisplayName("R35: jobs of a node that crashed in the middle of them count until its lease is over")
+    @DisplayName("R35: the jobs of a crashed node count until its lease expires")
     void crashInMidJob() {
         Node a = new Node(nodes);
         Node b = new Node(nodes);
@@ -111,7 +111,7 @@ class SharedJobCountsTest {
             Job unused = a.counts.begin(BUSY);
         }
         eventually().until(() -> b.counts.of(BUSY).getAsInt() == 3);
-        a.closeRecipe(); // no crash: but nobody ends these jobs any more
+        a.closeRecipe(); // a graceful close that leaves the jobs open
         eventually().until(() -> b.counts.of(BUSY).getAsInt() == 0);
         Node c = new Node(nodes);
         Job crashed = c.counts.begin(IDLE);

@@ -14,23 +14,23 @@ import org.junit.jupiter.api.Test;
 class SmoothOrderTest {
 
     @Test
-    @DisplayName("R22: the order is that of nginx")
+    @DisplayName("R22: the order matches nginx")
     void orderOfNginx() {
-        // The example of the commit that brought the algorithm to nginx: weights 5, 1, 1.
+        // The example comes from the commit that added the algorithm to nginx.
         assertThat(order(5, 1, 1)).containsExactly(0, 0, 1, 0, 2, 0, 0);
     }
 
     @Test
-    @DisplayName("the order is that of nginx, whatever the weights")
+    @DisplayName("the order matches nginx for any weights")
     void orderOfNginxForAnyWeights() {
         RandomTrials.run(1_000, random -> {
             int[] weights = Fleet.ints(random.list(1, 12, () -> random.between(1, 20)));
-            assertThat(SmoothOrder.order(weights)).isEqualTo(literally(weights));
+            assertThat(SmoothOrder.order(weights)).isEqualTo(referenceOrder(weights));
         });
     }
 
     @Test
-    @DisplayName("in every stretch nobody is further than its weight allows from its share")
+    @DisplayName("every instance stays close to its share in every prefix of the order")
     void neverFarFromItsShare() {
         RandomTrials.run(1_000, random -> {
             int[] weights = Fleet.ints(random.list(1, 8, () -> random.between(1, 50)));
@@ -56,7 +56,7 @@ class SmoothOrderTest {
     }
 
     @Test
-    @DisplayName("R22: with a thousand instances of any weights the order is bounded, and shares are right to 1/65,536")
+    @DisplayName("R22: the order for 1,000 weighted instances is bounded, and shares are accurate to 1/65,536")
     void boundedOrder() {
         int[] weights =
                 new Random(7).ints(1_000, 1, ServiceInstance.MAX_WEIGHT + 1).toArray();
@@ -81,8 +81,8 @@ class SmoothOrderTest {
         return SmoothOrder.order(SmoothOrder.turns(weights));
     }
 
-    /** The algorithm as nginx has it, step by step. */
-    private static int[] literally(int[] weights) {
+    /** Computes the order step by step, as nginx does. */
+    private static int[] referenceOrder(int[] weights) {
         int sum = Arrays.stream(weights).sum();
         long[] current = new long[weights.length];
         return IntStream.range(0, sum)

@@ -24,7 +24,7 @@ class StrategiesTest {
 
     private static final long SEED = 20_201;
 
-    /** Of a chi-square test with 99 degrees of freedom: exceeded by chance once in a million. */
+    /** The critical chi-square value for 99 degrees of freedom. Chance exceeds it once in a million runs. */
     private static final double CHI_SQUARE_99 = 181.0;
 
     private final SplittableRandom random = new SplittableRandom(SEED);
@@ -52,17 +52,17 @@ class StrategiesTest {
 
     @ParameterizedTest
     @MethodSource("everyStrategy")
-    @DisplayName("R20: of no instances none is chosen")
-    void none(Named named) {
-        Candidates nobody = Candidates.of(List.of());
-        assertThat(named.strategy.choose(nobody, null)).isNull();
-        assertThat(named.strategy.choose(nobody, "key")).isNull();
+    @DisplayName("R20: an empty list yields no instance")
+    void noInstances(Named named) {
+        Candidates empty = Candidates.of(List.of());
+        assertThat(named.strategy.choose(empty, null)).isNull();
+        assertThat(named.strategy.choose(empty, "key")).isNull();
     }
 
     @ParameterizedTest
     @MethodSource("everyStrategy")
-    @DisplayName("R20: of one instance that one is chosen")
-    void one(Named named) {
+    @DisplayName("R20: a single instance is always chosen")
+    void singleInstance(Named named) {
         ServiceInstance only = Fleet.instance("only").withWeight(3);
         Candidates candidates = Candidates.of(List.of(only));
         for (int i = 0; i < 10; i++) {
@@ -73,29 +73,31 @@ class StrategiesTest {
 
     @ParameterizedTest
     @MethodSource("everyStrategy")
-    @DisplayName("R20: those that are down, draining or without weight are never chosen, even if there are no others")
-    void unable(Named named) {
-        List<ServiceInstance> unable = List.of(
+    @DisplayName("R20: down, draining and zero-weight instances are never chosen, even if no others exist")
+    void ineligible(Named named) {
+        List<ServiceInstance> ineligible = List.of(
                 Fleet.instance("down").withStatus(InstanceStatus.DOWN),
                 Fleet.instance("draining").withStatus(InstanceStatus.DRAINING),
                 Fleet.instance("weightless").withWeight(0));
-        List<ServiceInstance> withOthers = new ArrayList<>(unable);
+        List<ServiceInstance> withOthers = new ArrayList<>(ineligible);
         withOthers.addAll(Fleet.of(3));
 
-        assertThat(named.strategy.choose(Candidates.of(unable), "key")).isNull();
+        assertThat(named.strategy.choose(Candidates.of(ineligible), "key")).isNull();
         Candidates candidates = Candidates.of(withOthers);
         for (int i = 0; i < 1_000; i++) {
             assertThat(named.strategy.choose(candidates, "key" + i))
-                    .isNotIn(unable)
+                    .isNotIn(ineligible)
                     .isNotNull();
-            assertThat(named.strategy.choose(candidates, null)).isNotIn(unable).isNotNull();
+            assertThat(named.strategy.choose(candidates, null))
+                    .isNotIn(ineligible)
+                    .isNotNull();
         }
     }
 
     @ParameterizedTest
     @MethodSource("everyStrategy")
-    @DisplayName("R20: every instance with a weight is chosen some time")
-    void everybody(Named named) {
+    @DisplayName("R20: every instance with a positive weight is eventually chosen")
+    void everyInstanceIsChosen(Named named) {
         Candidates candidates = Candidates.of(Fleet.weighted(1, 2, 3, 10));
         Map<String, Integer> chosen = new HashMap<>();
         for (int i = 0; i < 2_000; i++) {
@@ -105,7 +107,7 @@ class StrategiesTest {
     }
 
     @Test
-    @DisplayName("R21: round robin chooses one after the other, whatever their weights")
+    @DisplayName("R21: round robin chooses instances in turn and ignores their weights")
     void inTurn() {
         LoadBalancer strategy = new RoundRobin(Candidates::toArray, 0);
         Candidates candidates = Candidates.of(Fleet.weighted(1, 7, 3));
@@ -114,7 +116,7 @@ class StrategiesTest {
     }
 
     @Test
-    @DisplayName("R21: threads that choose together leave nobody out and choose nobody twice in a round")
+    @DisplayName("R21: concurrent choices neither skip nor repeat a turn")
     void inTurnFromManyThreads() {
         LoadBalancer strategy = LoadBalancer.weightedRoundRobin();
         Candidates candidates = Candidates.of(Fleet.weighted(1, 2, 5));
@@ -136,7 +138,7 @@ class StrategiesTest {
     }
 
     @Test
-    @DisplayName("R22: each is chosen as often as its weight says, and its turns are spread")
+    @DisplayName("R22: an instance gets turns in proportion to its weight, spread across the round")
     void smooth() {
         LoadBalancer strategy = new RoundRobin(SmoothOrder::of, 0);
         Candidates candidates = Candidates.of(Fleet.weighted(5, 1, 0, 1));
@@ -152,7 +154,7 @@ class StrategiesTest {
     }
 
     @Test
-    @DisplayName("R23: idle instances are chosen in proportion to the weights by those who look at jobs, too")
+    @DisplayName("R23: load-aware strategies choose idle instances in proportion to their weights")
     void idleInProportion() {
         int[] weights = IntStream.range(0, 100).map(i -> 1 + i % 10).toArray();
         assertThat(chiSquare(LoadBalancer.leastConnections(counts, random::nextLong), weights))
@@ -162,7 +164,7 @@ class StrategiesTest {
     }
 
     @Test
-    @DisplayName("R24: least connections chooses the one with the fewest jobs for its weight")
+    @DisplayName("R24: least connections chooses the instance with the fewest jobs per weight")
     void fewestJobs() {
         List<ServiceInstance> instances = Fleet.weighted(1, 1, 4, 0);
         begin(instances.get(0), 2);
@@ -177,8 +179,8 @@ class StrategiesTest {
     }
 
     @Test
-    @DisplayName("R24: of two instances power of two choices takes the one with fewer jobs for its weight")
-    void lessOfTwo() {
+    @DisplayName("R24: power of two choices picks the instance with fewer jobs per weight")
+    void lessLoadedOfTwo() {
         List<ServiceInstance> instances = Fleet.weighted(1, 3);
         begin(instances.get(0), 1);
         begin(instances.get(1), 2);
@@ -190,16 +192,16 @@ class StrategiesTest {
     }
 
     @Test
-    @DisplayName("R24: power of two choices keeps jobs level where random choices do not")
-    void levelled() {
-        // 1,000 jobs on 1,000 instances: the fullest has about ln n / ln ln n = 3.6 (in practice 5 or 6) by chance, and
-        // about ln ln n / ln 2 + 1 = 3.8 at most with two choices.
-        assertThat(fullestAfterJobsOnAll(LoadBalancer.powerOfTwoChoices(counts, random::nextLong)))
+    @DisplayName("R24: power of two choices spreads jobs more evenly than random choice")
+    void twoChoicesLowerTheMaximumLoad() {
+        // With 1,000 jobs on 1,000 instances, random choice gives a maximum load of about ln n / ln ln n = 3.6 (in
+        // practice 5 or 6). Two choices give at most about ln ln n / ln 2 + 1 = 3.8.
+        assertThat(maximumLoad(LoadBalancer.powerOfTwoChoices(counts, random::nextLong)))
                 .isLessThanOrEqualTo(4);
-        assertThat(fullestAfterJobsOnAll(LoadBalancer.random(random::nextLong))).isGreaterThanOrEqualTo(5);
+        assertThat(maximumLoad(LoadBalancer.random(random::nextLong))).isGreaterThanOrEqualTo(5);
     }
 
-    private int fullestAfterJobsOnAll(LoadBalancer strategy) {
+    private int maximumLoad(LoadBalancer strategy) {
         List<ServiceInstance> instances = Fleet.of(1_000);
         Candidates candidates = Candidates.of(instances);
         Map<String, Integer> chosen = new HashMap<>();

@@ -13,7 +13,7 @@ class WeightedDrawTest {
 
     /** Draws each column at each height once, so that the shares are exact. */
     @Test
-    @DisplayName("of all draws each index has exactly its share")
+    @DisplayName("each index gets exactly its share of all possible draws")
     void exactShares() {
         RandomTrials.run(1_000, random -> {
             int[] weights = Fleet.ints(random.list(1, 20, () -> random.between(1, 60)));
@@ -31,7 +31,7 @@ class WeightedDrawTest {
         });
     }
 
-    /** The smallest of 2^32 numbers that falls into a part, if they are cut into so many. */
+    /** Divides the 32-bit range into equal parts and returns the smallest number in the given part. */
     private static long firstOf(int part, int parts) {
         return (part * RANGE + parts - 1) / parts;
     }

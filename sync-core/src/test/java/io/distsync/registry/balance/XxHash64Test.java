@@ -12,7 +12,7 @@ class XxHash64Test {
     private static final long PRIME_32 = 2654435761L;
     private static final long PRIME_64 = 0x9E3779B185EBCA8DL;
 
-    /** Those of the reference implementation (xsum_sanity_check.c) that have an even number of bytes. */
+    /** Uses the vectors of the reference implementation (xsum_sanity_check.c) that have an even number of bytes. */
     @ParameterizedTest
     @CsvSource({
         "0, 0, ef46db3751d8e999",
@@ -23,7 +23,7 @@ class XxHash64Test {
         "222, 0, b641ae8cb691c174",
         "222, 2654435761, 20cb8ab7ae10c14a"
     })
-    @DisplayName("R25: the hash has the published test vectors of XXH64")
+    @DisplayName("R25: the hash matches the published XXH64 test vectors")
     void publishedVectors(int bytes, long seed, String expected) {
         assertThat(Long.toHexString(XxHash64.hash(sanityText(bytes), seed))).isEqualTo(expected);
     }
@@ -33,7 +33,7 @@ class XxHash64Test {
         assertThat(XxHash64.hash("a", 0)).isNotEqualTo(XxHash64.hash("a\0", 0));
     }
 
-    /** The reference's buffer, each two bytes as a char. */
+    /** Returns the test buffer of the reference implementation, with two bytes in each char. */
     private static String sanityText(int bytes) {
         StringBuilder text = new StringBuilder();
         long generator = PRIME_32;

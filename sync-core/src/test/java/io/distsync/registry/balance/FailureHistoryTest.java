@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
-class StandingTest {
+class FailureHistoryTest {
 
     private static final long BASE = Duration.ofSeconds(10).toNanos();
     private static final OutlierOptions OPTIONS =
@@ -27,7 +27,7 @@ class StandingTest {
     }
 
     @Test
-    void anEjectionIsForgottenForEachBaseTimeSince() {
+    void oneEjectionIsForgottenPerElapsedBaseTime() {
         FailureHistory twice = FailureHistory.GOOD
                 .eject(0, OPTIONS)
                 .returned()
@@ -43,7 +43,7 @@ class StandingTest {
     }
 
     @Test
-    void aSuccessEndsARowOfFailures() {
+    void successResetsConsecutiveFailures() {
         FailureHistory history = FailureHistory.GOOD.failed().failed();
         assertThat(history.failures()).isEqualTo(2);
         assertThat(history.succeeded()).isEqualTo(FailureHistory.GOOD);
