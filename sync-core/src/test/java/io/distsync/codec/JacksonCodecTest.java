@@ -9,7 +9,6 @@ import io.distsync.backend.PayloadFormat;
 import io.distsync.error.UndecodableStateException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
-import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.Type;
 import java.math.BigDecimal;
 import java.math.BigInteger;
@@ -388,32 +387,6 @@ class JacksonCodecTest {
                 throw new IllegalStateException(word);
             }
             return word;
-        }
-    }
-
-    private static final class GenericType implements ParameterizedType {
-
-        private final Class<?> raw;
-        private final Type[] arguments;
-
-        GenericType(Class<?> raw, Type... arguments) {
-            this.raw = raw;
-            this.arguments = arguments;
-        }
-
-        @Override
-        public Type[] getActualTypeArguments() {
-            return arguments.clone();
-        }
-
-        @Override
-        public Type getRawType() {
-            return raw;
-        }
-
-        @Override
-        public @Nullable Type getOwnerType() {
-            return null;
         }
     }
 }

@@ -287,7 +287,7 @@ class ElectionProcessTest {
 
     private Page read(String topic) {
         try (SyncBackend store = servers.openRedis()) {
-            return GuaranteeChecker.get(store.read(topic, Selection.first("", PROCESSES)));
+            return StoreReader.get(store.read(topic, Selection.first("", PROCESSES)));
         }
     }
 }

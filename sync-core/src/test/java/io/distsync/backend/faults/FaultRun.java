@@ -3,26 +3,10 @@ package io.distsync.backend.faults;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.distsync.CasResult;
-import io.distsync.CommitOutcome;
-import io.distsync.Delivery;
-import io.distsync.DistributedSync;
-import io.distsync.MapReplica;
 import io.distsync.NothingLeftBehind;
-import io.distsync.SyncMap;
-import io.distsync.SyncService;
-import io.distsync.Topic;
-import io.distsync.Versioned;
 import io.distsync.backend.SyncBackend;
 import io.distsync.backend.TopicOptions.Retention;
-import io.distsync.backend.faults.LedgerModel.Input;
-import io.distsync.backend.faults.LedgerModel.Output;
-import io.distsync.backend.faults.LedgerModel.Stored;
 import io.distsync.backend.redis.RedisSyncBackend;
-import io.distsync.error.NotAppliedException;
-import io.distsync.error.OutcomeUnknownException;
-import io.distsync.error.SyncException;
-import io.distsync.testsupport.history.Operation;
 import io.distsync.testsupport.net.FaultProxy;
 import io.distsync.testsupport.redis.RedisServer;
 import io.distsync.version.Version;
@@ -34,7 +18,6 @@ import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Random;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
@@ -45,7 +28,6 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -68,7 +50,6 @@ final class FaultRun implements AutoCloseable {
     static final List<String> MIXED = List.of("mixed:0", "mixed:1");
 
     private static final int CALLS_PER_SECOND = 1_000;
-    private static final long SLOW_LISTENER_DELAY_NANOS = Duration.ofMillis(1).toNanos();
 
     /**
      * The configuration of the nodes.
@@ -147,9 +128,25 @@ final class FaultRun implements AutoCloseable {
         this.nothingLeftBehind = nothingLeftBehind;
         this.seed = seed;
         for (int i = 0; i < settings.nodes(); i++) {
-            nodes.add(new Node("node" + i));
+            nodes.add(startNode("node" + i));
         }
         nodes.forEach(Node::registerListeners);
+    }
+
+    private Node startNode(String name) {
+        FaultProxy proxy = FaultProxy.to(server.port());
+        SyncBackend backend = backendFactory.apply(RedisSyncBackend.builder(driver, route.through(proxy))
+                .heartbeat(Duration.ofMillis(250))
+                .connectTimeout(Duration.ofSeconds(1))
+                .waitForReplicas(settings.replicas(), Duration.ofMillis(200)));
+        return new Node(name, proxy, backend, settings, nothingLeftBehind);
+    }
+
+    /** Returns the topics that hold a {@link Ledger}. */
+    static List<String> topics() {
+        List<String> topics = new ArrayList<>(MIXED);
+        topics.add(LEDGER);
+        return topics;
     }
 
     Settings settings() {
@@ -167,7 +164,7 @@ final class FaultRun implements AutoCloseable {
     /** Makes another server the current one and points all proxies at it. */
     void moveTo(RedisServer other) {
         server = other;
-        nodes.forEach(node -> node.proxy.retarget(other.port()));
+        nodes.forEach(node -> node.proxy().retarget(other.port()));
     }
 
     List<Call> calls() {
@@ -195,7 +192,7 @@ final class FaultRun implements AutoCloseable {
         int number = 0;
         for (Node node : nodes) {
             for (int i = 0; i < settings.workers(); i++) {
-                Worker worker = new Worker(node, number, new Random(seed + number));
+                Worker worker = new Worker(this, node, number, new Random(seed + number));
                 workerTasks.add(workers.submit(worker));
                 number++;
             }
@@ -215,16 +212,15 @@ final class FaultRun implements AutoCloseable {
     /** Waits for the given number of further acknowledged writes on every node. */
     void awaitEachNode(int more) {
         Map<Node, Long> target = new LinkedHashMap<>();
-        nodes.forEach(node -> target.put(node, node.acknowledged.get() + more));
+        nodes.forEach(node -> target.put(node, node.acknowledged() + more));
         await().atMost(TIMEOUT).pollInterval(Duration.ofMillis(2)).until(() -> {
             checkWorkers();
-            return target.entrySet().stream()
-                    .allMatch(each -> each.getKey().acknowledged.get() >= each.getValue());
+            return target.entrySet().stream().allMatch(each -> each.getKey().acknowledged() >= each.getValue());
         });
     }
 
     long acknowledged() {
-        return nodes.stream().mapToLong(node -> node.acknowledged.get()).sum();
+        return nodes.stream().mapToLong(node -> node.acknowledged()).sum();
     }
 
     private void checkWorkers() throws InterruptedException, ExecutionException {
@@ -276,17 +272,17 @@ final class FaultRun implements AutoCloseable {
         permits.release(1_000);
         pacer.shutdownNow();
         workers.shutdown();
-        nodes.forEach(node -> node.service.close());
-        nodes.forEach(node -> node.backend.close());
+        nodes.forEach(node -> node.service().close());
+        nodes.forEach(node -> node.backend().close());
         try {
             await().atMost(TIMEOUT)
                     .pollInterval(Duration.ofMillis(5))
                     .untilAsserted(() -> assertThat(nodes)
-                            .allSatisfy(node -> assertThat(node.proxy.connections())
+                            .allSatisfy(node -> assertThat(node.proxy().connections())
                                     .as("connections left by " + node)
                                     .isZero()));
         } finally {
-            nodes.forEach(node -> node.proxy.close());
+            nodes.forEach(node -> node.proxy().close());
         }
     }
 
@@ -299,255 +295,22 @@ final class FaultRun implements AutoCloseable {
                 .toList();
     }
 
-    // --- nodes ------------------------------------------------------------------------------------------------------
+    // --- called by workers -------------------------------------------------------------------------------------------
 
-    /** One node of a {@link FaultRun}: a service with its proxy and its recording listeners. */
-    final class Node {
-
-        private final String name;
-        private final FaultProxy proxy;
-        private final SyncBackend backend;
-        private final SyncService service;
-        private final AtomicLong acknowledged = new AtomicLong();
-        private final Map<String, Topic<Ledger>> topics = new LinkedHashMap<>();
-        private final Map<String, DistributedSync<Ledger>> handles = new LinkedHashMap<>();
-        private final Map<String, List<StateRecorder>> recorders = new LinkedHashMap<>();
-        private final SyncMap<Long> sums;
-        private final MapReplica<Long> sumsReplica;
-        private final SumsRecorder sumsRecorder;
-
-        private Node(String name) {
-            this.name = name;
-            proxy = FaultProxy.to(server.port());
-            backend = backendFactory.apply(RedisSyncBackend.builder(driver, route.through(proxy))
-                    .heartbeat(Duration.ofMillis(250))
-                    .connectTimeout(Duration.ofSeconds(1))
-                    .waitForReplicas(settings.replicas(), Duration.ofMillis(200)));
-            service = SyncService.builder(nothingLeftBehind.watch(backend))
-                    .name(name)
-                    .timeout(settings.timeout())
-                    .defaultRetention(settings.retention())
-                    .listenerBuffer(settings.listenerBuffer())
-                    .build();
-            topics.put(LEDGER, Topic.of(LEDGER, Ledger.class).withInitial(() -> Ledger.EMPTY));
-            MIXED.forEach(
-                    topic -> topics.put(topic, Topic.of(topic, Ledger.class).withInitial(() -> Ledger.EMPTY)));
-            topics.forEach((topic, type) -> handles.put(topic, service.sync(type)));
-            sums = service.map(Topic.of(SUMS, Long.class));
-            sumsReplica = sums.replica();
-            sumsRecorder = new SumsRecorder(name + ", " + SUMS);
-        }
-
-        /** Registers the listeners. Must run before the first write, so that the listeners receive every change. */
-        private void registerListeners() {
-            await().atMost(TIMEOUT).until(this::isCurrent);
-            handles.forEach((topic, handle) -> {
-                List<StateRecorder> listening = List.of(
-                        new StateRecorder(name + ", " + topic, true, () -> {}),
-                        new StateRecorder(
-                                name + ", " + topic + ", slow",
-                                true,
-                                () -> LockSupport.parkNanos(SLOW_LISTENER_DELAY_NANOS)));
-                listening.forEach(recorder -> handle.onChange(Delivery.EVERY, recorder));
-                recorders.put(topic, listening);
-            });
-            sumsReplica.onChange(sumsRecorder);
-        }
-
-        /** Adds a listener that starts at the current state of the topic. */
-        StateRecorder listen(String topic, String kind, Runnable delay) {
-            StateRecorder recorder = new StateRecorder(name + ", " + topic + ", " + kind, false, delay);
-            handle(topic).onChange(Delivery.EVERY, recorder);
-            List<StateRecorder> more = new ArrayList<>(recorders(topic));
-            more.add(recorder);
-            recorders.put(topic, more);
-            return recorder;
-        }
-
-        FaultProxy proxy() {
-            return proxy;
-        }
-
-        SyncBackend backend() {
-            return backend;
-        }
-
-        DistributedSync<Ledger> handle(String topic) {
-            return Objects.requireNonNull(handles.get(topic));
-        }
-
-        List<StateRecorder> recorders(String topic) {
-            return Objects.requireNonNull(recorders.get(topic));
-        }
-
-        SumsRecorder sumsRecorder() {
-            return sumsRecorder;
-        }
-
-        Map<String, Long> sums() {
-            Map<String, Long> held = new LinkedHashMap<>();
-            sumsReplica.entries().forEach((key, versioned) -> held.put(key, versioned.value()));
-            return held;
-        }
-
-        boolean isCurrent() {
-            return handles.values().stream().allMatch(handle -> handle.status().isCurrent())
-                    && sumsReplica.status().isCurrent();
-        }
-
-        /** Returns the number of resets that the listeners received, including those caused by overflow. */
-        int resets() {
-            return recorders.values().stream()
-                            .flatMap(List::stream)
-                            .mapToInt(StateRecorder::resets)
-                            .sum()
-                    + sumsRecorder.resets();
-        }
-
-        @Override
-        public String toString() {
-            return name;
-        }
+    void acquirePermit() {
+        permits.acquireUninterruptibly();
     }
 
-    // --- workers ----------------------------------------------------------------------------------------------------
+    /** Advances the logical clock that orders the starts and ends of all calls. */
+    long nextTimestamp() {
+        return clock.incrementAndGet();
+    }
 
-    /** Makes random calls, one at a time, until the run stops. */
-    private final class Worker implements Runnable {
+    void record(Call call) {
+        calls.add(call);
+    }
 
-        private final Node node;
-        private final int number;
-        private final String name;
-        private final Random random;
-        private final Map<String, Version> seen = new LinkedHashMap<>();
-        private int written;
-
-        Worker(Node node, int number, Random random) {
-            this.node = node;
-            this.number = number;
-            this.name = "w" + number;
-            this.random = random;
-        }
-
-        @Override
-        public void run() {
-            while (!stopping) {
-                permits.acquireUninterruptibly();
-                int roll = random.nextInt(10);
-                if (roll < 3) {
-                    call(LEDGER, new Input.Update(name, nextId()));
-                } else if (roll < 5) {
-                    add();
-                } else {
-                    String topic = MIXED.get(random.nextInt(MIXED.size()));
-                    call(topic, choose(topic));
-                }
-            }
-        }
-
-        private String nextId() {
-            written++;
-            return name + ":" + written;
-        }
-
-        private Input choose(String topic) {
-            int roll = random.nextInt(20);
-            if (roll < 7) {
-                return new Input.Update(name, nextId());
-            }
-            if (roll < 11) {
-                return new Input.Read();
-            }
-            if (roll < 15) {
-                return new Input.CompareAndSet(seen(topic).revision(), nextId());
-            }
-            return roll < 18 ? new Input.Send(nextId()) : new Input.Delete();
-        }
-
-        private Version seen(String topic) {
-            return seen.getOrDefault(topic, Version.ABSENT);
-        }
-
-        private void call(String topic, Input input) {
-            long start = System.nanoTime();
-            long called = clock.incrementAndGet();
-            Output output = null;
-            Version version = null;
-            Throwable failure = null;
-            try {
-                Topic<Ledger> type = Objects.requireNonNull(node.topics.get(topic));
-                if (input instanceof Input.Update update) {
-                    Versioned<Ledger> after =
-                            node.service.optimisticUpdate(type, state -> state.plus(update.worker(), update.id()));
-                    version = after.version();
-                    output = stored(topic, after);
-                } else if (input instanceof Input.Send send) {
-                    Versioned<Ledger> after = node.service.send(type, new Ledger(send.id(), Map.of()));
-                    version = after.version();
-                    output = stored(topic, after);
-                } else if (input instanceof Input.CompareAndSet compare) {
-                    CasResult<Ledger> result =
-                            node.service.compareAndSet(type, seen(topic), new Ledger(compare.id(), Map.of()));
-                    version = result.isCommitted() ? result.current().version() : null;
-                    Stored current = stored(topic, result.current());
-                    output = result.isCommitted() ? current : new LedgerModel.Rejected(current);
-                } else if (input instanceof Input.Delete) {
-                    output = new LedgerModel.Deleted(node.service.delete(type));
-                    seen.put(topic, Version.ABSENT);
-                } else {
-                    output = read(topic, type);
-                }
-            } catch (SyncException e) {
-                failure = e;
-            }
-            Duration elapsed = Duration.ofNanos(System.nanoTime() - start);
-            long returned = clock.incrementAndGet();
-            Operation<Input, Output> operation = output == null
-                    ? Operation.unanswered(number, input, called)
-                    : Operation.answered(number, input, output, called, returned);
-            calls.add(new Call(topic, name, operation, version, elapsed, failure));
-            if (version != null) {
-                node.acknowledged.incrementAndGet();
-            }
-        }
-
-        private Stored read(String topic, Topic<Ledger> type) {
-            if (random.nextBoolean()) {
-                return stored(topic, node.service.optimisticUpdate(type, state -> state));
-            }
-            return node.service
-                    .fetchLatest(type)
-                    .map(state -> stored(topic, state))
-                    .orElse(Stored.ABSENT);
-        }
-
-        private Stored stored(String topic, Versioned<Ledger> state) {
-            if (!state.present()) {
-                seen.put(topic, Version.ABSENT);
-                return Stored.ABSENT;
-            }
-            seen.put(topic, state.version());
-            return new Stored(true, state.version().revision(), state.value());
-        }
-
-        private void add() {
-            long start = System.nanoTime();
-            Long sum = null;
-            Version version = null;
-            Throwable failure = null;
-            try {
-                CommitOutcome<Long> outcome = node.sums.commit(commit -> commit.add(name, 1));
-                Versioned<Long> after = ((CommitOutcome.Committed<Long>) outcome)
-                        .written()
-                        .get(0)
-                        .versioned();
-                sum = after.value();
-                version = after.version();
-                node.acknowledged.incrementAndGet();
-            } catch (NotAppliedException | OutcomeUnknownException e) {
-                failure = e;
-            }
-            additions.add(new Addition(name, sum, version, Duration.ofNanos(System.nanoTime() - start), failure));
-        }
+    void record(Addition addition) {
+        additions.add(addition);
     }
 }

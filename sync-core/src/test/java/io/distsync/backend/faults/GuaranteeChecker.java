@@ -1,18 +1,17 @@
 package io.distsync.backend.faults;
 
+import static io.distsync.backend.faults.Convergence.awaitConvergence;
+import static io.distsync.backend.faults.StoreReader.changes;
+import static io.distsync.backend.faults.StoreReader.get;
+import static io.distsync.backend.faults.StoreReader.sums;
+import static io.distsync.backend.faults.StoreReader.versioned;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
-import io.distsync.Versioned;
-import io.distsync.backend.Change;
 import io.distsync.backend.Entry;
-import io.distsync.backend.History;
-import io.distsync.backend.Page;
 import io.distsync.backend.Selection;
 import io.distsync.backend.SyncBackend;
 import io.distsync.backend.faults.Call.UnknownReason;
 import io.distsync.backend.faults.FaultRun.Addition;
-import io.distsync.backend.faults.FaultRun.Node;
 import io.distsync.backend.faults.LedgerModel.Input;
 import io.distsync.backend.faults.LedgerModel.Output;
 import io.distsync.backend.faults.LedgerModel.Stored;
@@ -26,7 +25,6 @@ import io.distsync.testsupport.history.Verdict;
 import io.distsync.version.Version;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -35,8 +33,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.concurrent.CompletionStage;
-import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -44,48 +40,6 @@ import org.jspecify.annotations.Nullable;
  * a violated guarantee.
  */
 final class GuaranteeChecker {
-
-    /**
-     * The permitted effects of a fault, which determine the guarantees that a run is checked for.
-     *
-     * @param stateKept whether the server keeps every applied write
-     * @param acknowledgedKept whether the server keeps at least the acknowledged writes
-     * @param logKept whether the server keeps the log from its beginning
-     * @param resetsAllowed whether listeners may be reset
-     * @param longOutage whether the server is unreachable for longer than the call timeout
-     * @param unknownReasons the permitted reasons for an unknown outcome, besides a long outage
-     */
-    record FaultImpact(
-            boolean stateKept,
-            boolean acknowledgedKept,
-            boolean logKept,
-            boolean resetsAllowed,
-            boolean longOutage,
-            Set<UnknownReason> unknownReasons) {
-
-        static final FaultImpact NO_LOSS = new FaultImpact(true, true, true, false, false, Set.of());
-
-        FaultImpact withLongOutage() {
-            return new FaultImpact(stateKept, acknowledgedKept, logKept, resetsAllowed, true, unknownReasons);
-        }
-
-        FaultImpact withLogLoss() {
-            return new FaultImpact(stateKept, acknowledgedKept, false, true, longOutage, unknownReasons);
-        }
-
-        FaultImpact withStateLoss() {
-            return new FaultImpact(false, false, false, true, longOutage, unknownReasons);
-        }
-
-        FaultImpact withUnacknowledgedLoss() {
-            return new FaultImpact(false, true, logKept, true, longOutage, unknownReasons);
-        }
-
-        FaultImpact allowing(UnknownReason first, UnknownReason... others) {
-            return new FaultImpact(
-                    stateKept, acknowledgedKept, logKept, resetsAllowed, longOutage, EnumSet.of(first, others));
-        }
-    }
 
     enum Guarantee {
         APPLIED_ONCE,
@@ -100,7 +54,6 @@ final class GuaranteeChecker {
 
     private record LoggedChange(Version version, @Nullable Ledger ledger) {}
 
-    private static final int PAGE_SIZE = 1_000;
     private static final int MAX_REPORTED = 5;
 
     private final FaultRun run;
@@ -129,55 +82,10 @@ final class GuaranteeChecker {
         }
     }
 
-    // --- convergence -------------------------------------------------------------------------------------------------
-
-    /** Waits until every replica and every listener matches the store. */
-    private static void awaitConvergence(FaultRun run, SyncBackend store) {
-        await("listeners converge")
-                .atMost(FaultRun.TIMEOUT)
-                .pollInterval(Duration.ofMillis(20))
-                .untilAsserted(() -> assertThat(diverged(run, store)).isEmpty());
-    }
-
-    private static List<String> diverged(FaultRun run, SyncBackend store) {
-        List<String> diverged = new ArrayList<>();
-        for (String topic : topics()) {
-            Page page = get(store.read(topic, Selection.keys("")));
-            Versioned<Ledger> stored = page.entries().isEmpty()
-                    ? new Versioned<>(Ledger.EMPTY, Version.ABSENT, false)
-                    : versioned(page.entries().get(0));
-            for (Node node : run.nodes()) {
-                if (!node.handle(topic).status().isCurrent()) {
-                    diverged.add(node + ", " + topic + " is not current");
-                }
-                compare(node + ", " + topic, node.handle(topic).versioned(), stored, diverged);
-                for (StateRecorder recorder : node.recorders(topic)) {
-                    compare(recorder.name(), recorder.last(), stored, diverged);
-                }
-            }
-        }
-        Map<String, Long> sums = sums(store);
-        for (Node node : run.nodes()) {
-            if (!node.sums().equals(sums) || !node.sumsRecorder().sums().equals(sums)) {
-                diverged.add(node + ": sums are " + sums + ", but the replica holds " + node.sums()
-                        + ", and its listener received " + node.sumsRecorder().sums());
-            }
-        }
-        return diverged;
-    }
-
-    private static void compare(
-            String subject, Versioned<Ledger> held, Versioned<Ledger> stored, List<String> diverged) {
-        boolean same = held.present() == stored.present() && (!held.present() || held.equals(stored));
-        if (!same) {
-            diverged.add(subject + " holds " + held + ", but the store holds " + stored);
-        }
-    }
-
     // --- checks ------------------------------------------------------------------------------------------------------
 
     private void checkAll(SyncBackend store) {
-        for (String topic : topics()) {
+        for (String topic : FaultRun.topics()) {
             List<LoggedChange> log = log(store, topic);
             checkCalls(topic, log);
             for (Node node : run.nodes()) {
@@ -444,32 +352,6 @@ final class GuaranteeChecker {
 
     // --- the store --------------------------------------------------------------------------------------------------
 
-    static List<String> topics() {
-        List<String> topics = new ArrayList<>(FaultRun.MIXED);
-        topics.add(FaultRun.LEDGER);
-        return topics;
-    }
-
-    /** Returns all changes that the log of a topic retains. */
-    static List<Change> changes(SyncBackend store, String topic) {
-        List<Change> all = new ArrayList<>();
-        Version position = Version.ABSENT;
-        while (true) {
-            History history = get(store.history(topic, position, PAGE_SIZE));
-            if (history instanceof History.Gone gone) {
-                assertThat(all).as("the log was trimmed while it was read").isEmpty();
-                position = gone.oldest();
-                continue;
-            }
-            List<Change> page = ((History.Changes) history).changes();
-            if (page.isEmpty()) {
-                return all;
-            }
-            all.addAll(page);
-            position = page.get(page.size() - 1).version();
-        }
-    }
-
     private static List<LoggedChange> log(SyncBackend store, String topic) {
         return changes(store, topic).stream()
                 .map(change -> new LoggedChange(
@@ -478,23 +360,5 @@ final class GuaranteeChecker {
                                 ? null
                                 : change.payload().value(Codec.json().format(Ledger.class))))
                 .toList();
-    }
-
-    private static Map<String, Long> sums(SyncBackend store) {
-        Map<String, Long> sums = new HashMap<>();
-        get(store.read(FaultRun.SUMS, Selection.first("", PAGE_SIZE)))
-                .entries()
-                .forEach(entry -> sums.put(entry.key(), entry.payload().integer()));
-        return sums;
-    }
-
-    private static Versioned<Ledger> versioned(Entry entry) {
-        return new Versioned<>(entry.payload().value(Codec.json().format(Ledger.class)), entry.version(), true);
-    }
-
-    static <T> T get(CompletionStage<T> stage) {
-        return stage.toCompletableFuture()
-                .orTimeout(FaultRun.TIMEOUT.toSeconds(), TimeUnit.SECONDS)
-                .join();
     }
 }

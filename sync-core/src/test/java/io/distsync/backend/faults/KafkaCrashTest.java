@@ -83,7 +83,7 @@ class KafkaCrashTest {
         killBetweenCommitAndSend();
         List<Change> committed;
         try (SyncBackend store = store().build()) {
-            committed = GuaranteeChecker.changes(store, StalledCommitProcess.TOPIC);
+            committed = StoreReader.changes(store, StalledCommitProcess.TOPIC);
         }
         assertThat(committed).hasSize(2);
         assertThat(inKafka(committed)).as("records sent before the kill").containsExactly(false, false);
@@ -93,7 +93,7 @@ class KafkaCrashTest {
             eventually()
                     .untilAsserted(
                             () -> assertThat(redis.call("ZCARD", "outbox")).isEqualTo(0L));
-            assertThat(GuaranteeChecker.get(later.read(StalledCommitProcess.TOPIC, Selection.first("", 10)))
+            assertThat(StoreReader.get(later.read(StalledCommitProcess.TOPIC, Selection.first("", 10)))
                             .entries())
                     .hasSize(2);
         }

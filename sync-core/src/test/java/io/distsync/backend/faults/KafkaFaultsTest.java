@@ -5,9 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.distsync.backend.BackendInfo.Broadcast;
 import io.distsync.backend.Change;
 import io.distsync.backend.SyncBackend;
-import io.distsync.backend.faults.FaultRun.Node;
 import io.distsync.backend.faults.FaultRun.Settings;
-import io.distsync.backend.faults.GuaranteeChecker.FaultImpact;
 import io.distsync.backend.kafka.KafkaSyncBackend;
 import io.distsync.backend.redis.RedisSyncBackend;
 import io.distsync.testsupport.kafka.EmbeddedKafka;
@@ -95,7 +93,7 @@ class KafkaFaultsTest extends StoreFaultScenarios {
         try (SyncBackend store = run.openDirectBackend()) {
             int changes = 0;
             for (String topic : List.of(FaultRun.LEDGER, FaultRun.SUMS, FaultRun.MIXED.get(0), FaultRun.MIXED.get(1))) {
-                for (Change change : GuaranteeChecker.changes(store, topic)) {
+                for (Change change : StoreReader.changes(store, topic)) {
                     changes++;
                     assertThat(found.of(topic, change))
                             .as("Kafka record of topic '%s' at %s", topic, change.version())

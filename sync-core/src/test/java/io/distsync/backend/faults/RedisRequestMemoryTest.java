@@ -119,7 +119,7 @@ class RedisRequestMemoryTest {
     }
 
     private CommitResult send(Commit commit) {
-        return GuaranteeChecker.get(backend.commit(commit));
+        return StoreReader.get(backend.commit(commit));
     }
 
     private void updateHead(CommitResult result) {
@@ -127,7 +127,7 @@ class RedisRequestMemoryTest {
     }
 
     private long sum() {
-        return GuaranteeChecker.get(backend.read(TOPIC, Selection.keys("sum")))
+        return StoreReader.get(backend.read(TOPIC, Selection.keys("sum")))
                 .entries()
                 .get(0)
                 .payload()

@@ -446,7 +446,7 @@ class RegistryProcessTest {
     /** Returns the causes of the logged changes of an instance's entry. */
     private List<Cause> changes(String id) {
         try (SyncBackend store = servers.openRedis()) {
-            return GuaranteeChecker.changes(store, "registry:" + InstanceProcess.SERVICE).stream()
+            return StoreReader.changes(store, "registry:" + InstanceProcess.SERVICE).stream()
                     .filter(change -> change.key().equals(id))
                     .map(change -> change.cause())
                     .toList();

@@ -68,7 +68,7 @@ public final class Servers implements AutoCloseable {
     /** Returns the values written to a topic, in log order. */
     List<String> written(Topic<String> topic) {
         try (SyncBackend store = openRedis()) {
-            return GuaranteeChecker.changes(store, topic.name()).stream()
+            return StoreReader.changes(store, topic.name()).stream()
                     .<String>map(change -> Objects.requireNonNull(change.payload())
                             .value(Codec.json().format(String.class)))
                     .toList();

@@ -3,40 +3,22 @@ package io.distsync.backend.faults;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.distsync.NothingLeftBehind;
-import io.distsync.backend.SyncBackend;
 import io.distsync.backend.TopicOptions.Retention;
 import io.distsync.backend.faults.Call.UnknownReason;
-import io.distsync.backend.faults.FaultRun.Node;
 import io.distsync.backend.faults.FaultRun.Settings;
-import io.distsync.backend.faults.GuaranteeChecker.FaultImpact;
-import io.distsync.backend.redis.RedisSyncBackend;
 import io.distsync.testsupport.net.FaultProxy;
 import io.distsync.testsupport.redis.RedisSentinels;
 import io.distsync.testsupport.redis.RedisServer;
 import io.distsync.testsupport.redis.RedisServer.Durability;
 import io.distsync.testsupport.tier.FullBuildTest;
-import io.lettuce.core.ClientOptions;
-import io.lettuce.core.RedisClient;
 import io.lettuce.core.RedisURI;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
-import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
-import java.util.stream.LongStream;
-import org.awaitility.core.ConditionFactory;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.RegisterExtension;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Fault scenarios in which three nodes use one Redis server while its connections, its data or the server itself fail.
@@ -49,43 +31,15 @@ import org.slf4j.LoggerFactory;
  *   <li>Every listener receives each change in order, or a reset.
  * </ul>
  *
- * <p>Each scenario runs once, and a failure reports its seed. {@code -Dsync.test.faults.rounds=<n>} runs each scenario
- * n times, each time with a new server and seed. {@code -Dsync.test.faults.seed=<seed>} sets the first seed. A seed
- * determines the calls of the workers and the connections that fail, but not the interleaving of threads and processes.
+ * <p>The class exceeds 400 lines because it is a flat list of independent scenarios that each backend inherits whole.
+ * {@link FaultTestBase} runs them.
  */
-abstract class StoreFaultScenarios {
-
-    private static final Logger log = LoggerFactory.getLogger(StoreFaultScenarios.class);
-
-    private static final int ROUNDS = Integer.getInteger("sync.test.faults.rounds", 1);
-    static final Duration OUTAGE = Duration.ofSeconds(3);
-    private static final Duration SHORTER_THAN_THE_OUTAGE = Duration.ofSeconds(2);
+abstract class StoreFaultScenarios extends FaultTestBase {
 
     /** A Lua script that deletes the request memory of all topics. */
     private static final String DELETE_REQUEST_MEMORY =
             "for _, key in ipairs(redis.call('KEYS', 'req:*')) do redis.call('DEL', key) end "
                     + "for _, key in ipairs(redis.call('KEYS', 'old:*')) do redis.call('DEL', key) end";
-
-    private static RedisClient driver;
-
-    @RegisterExtension
-    final NothingLeftBehind nothingLeftBehind = new NothingLeftBehind();
-
-    @BeforeAll
-    static void startDriver() {
-        driver = RedisClient.create();
-        driver.setOptions(RedisSyncBackend.safe(ClientOptions.create()));
-    }
-
-    @AfterAll
-    static void stopDriver() {
-        driver.shutdown();
-    }
-
-    /** Injects faults while the workers run. */
-    interface Fault {
-        void inject(FaultRun run, Random random) throws Exception;
-    }
 
     // --- connections ------------------------------------------------------------------------------------------------
 
@@ -432,7 +386,7 @@ abstract class StoreFaultScenarios {
     void lostStates() throws Exception {
         runScenario(Settings.DEFAULT, FaultImpact.NO_LOSS.withStateLoss(), (run, random) -> {
             for (int i = 0; i < 5; i++) {
-                for (String topic : GuaranteeChecker.topics()) {
+                for (String topic : FaultRun.topics()) {
                     assertThat(run.server().call("DEL", "kv:{" + topic + "}")).isEqualTo(1L);
                     run.awaitAcknowledged(10);
                 }
@@ -471,7 +425,7 @@ abstract class StoreFaultScenarios {
     void lostLogs() throws Exception {
         runScenario(Settings.DEFAULT, FaultImpact.NO_LOSS.withLogLoss(), (run, random) -> {
             for (int i = 0; i < 10; i++) {
-                for (String topic : GuaranteeChecker.topics()) {
+                for (String topic : FaultRun.topics()) {
                     assertThat(run.server().call("DEL", "stream:{" + topic + "}"))
                             .isEqualTo(1L);
                     run.awaitAcknowledged(10);
@@ -481,139 +435,5 @@ abstract class StoreFaultScenarios {
                 run.awaitEachNode(20);
             }
         });
-    }
-
-    // --- playing ----------------------------------------------------------------------------------------------------
-
-    final void runScenario(Settings settings, FaultImpact impact, Fault fault) throws Exception {
-        runScenario(Durability.ALWAYS, settings, impact, fault);
-    }
-
-    final void runScenario(Durability durability, Settings settings, FaultImpact impact, Fault fault) throws Exception {
-        for (long seed : seeds()) {
-            try (RedisServer server = RedisServer.start(durability, "repl-diskless-sync-delay 0")) {
-                runScenario(server, FaultRun.THROUGH_PROXY, settings, impact, fault, seed);
-            }
-        }
-    }
-
-    final void runScenario(
-            RedisServer server, FaultRun.Route route, Settings settings, FaultImpact impact, Fault fault, long seed)
-            throws Exception {
-        try (FaultRun run = new FaultRun(server, driver, route, this::backend, settings, nothingLeftBehind, seed)) {
-            run.start();
-            fault.inject(run, new Random(seed));
-            finish(run, impact);
-        } catch (AssertionError | RuntimeException e) {
-            throw new AssertionError("seed " + seed + ": " + e.getMessage(), e);
-        }
-    }
-
-    /** Builds the backend of a node. */
-    SyncBackend backend(RedisSyncBackend.Builder store) {
-        return store.build();
-    }
-
-    /** Returns whether a node that is cut off from Redis receives no changes at all. */
-    boolean isRedisTheOnlyFeed() {
-        return true;
-    }
-
-    /** Checks backend-specific guarantees after the workers have stopped. */
-    void checkBackendGuarantees(FaultRun run, FaultImpact impact) {}
-
-    static List<Long> seeds() {
-        long first = Long.getLong("sync.test.faults.seed", new Random().nextLong());
-        return LongStream.range(first, first + ROUNDS).boxed().toList();
-    }
-
-    private static RedisServer replicaOf(int port) {
-        RedisServer replica =
-                RedisServer.start(Durability.ALWAYS, "repl-diskless-sync-delay 0", "replicaof 127.0.0.1 " + port);
-        eventually().until(() -> reply(replica, "INFO", "replication").contains("master_link_status:up"));
-        return replica;
-    }
-
-    /**
-     * Returns the replication offset, which also counts confirmation markers. A Redis replica may lag by markers alone:
-     * if it has every pending commit and only its confirmations are held back, all workers wait and write nothing else.
-     */
-    private static long replicationOffset(RedisServer server) {
-        return number("master_repl_offset:(\\d+)", reply(server, "INFO", "replication"));
-    }
-
-    /** Runs more writes after the fault, checks the guarantees and closes the run. Ignores a closed run. */
-    private void finish(FaultRun run, FaultImpact impact) {
-        if (run.isClosed()) {
-            return;
-        }
-        if (run.isRunning()) {
-            run.awaitEachNode(30);
-        }
-        log.info("{}", GuaranteeChecker.check(run, impact));
-        checkBackendGuarantees(run, impact);
-        run.close();
-        eventually().untilAsserted(() -> assertThat(run.clients()).isEmpty());
-    }
-
-    private static Node randomNode(FaultRun run, Random random) {
-        return run.nodes().get(random.nextInt(run.nodes().size()));
-    }
-
-    private static int faults(FaultRun run) {
-        return run.nodes().stream().mapToInt(node -> node.proxy().faults()).sum();
-    }
-
-    private static void awaitFaults(FaultRun run, int wanted) {
-        eventually().until(() -> faults(run) >= wanted);
-    }
-
-    /** Waits until a listener on every node has been reset. */
-    private static void awaitResets(FaultRun run) {
-        eventually().until(() -> run.nodes().stream().allMatch(node -> node.resets() > 0));
-    }
-
-    static ConditionFactory eventually() {
-        return await().atMost(FaultRun.TIMEOUT).pollInterval(Duration.ofMillis(5));
-    }
-
-    static CompletableFuture<Void> after(Duration delay) {
-        return CompletableFuture.runAsync(
-                () -> {}, CompletableFuture.delayedExecutor(delay.toMillis(), TimeUnit.MILLISECONDS));
-    }
-
-    private static void awaitOpen(CountDownLatch gate) {
-        try {
-            assertThat(gate.await(FaultRun.TIMEOUT.toSeconds(), TimeUnit.SECONDS))
-                    .isTrue();
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        }
-    }
-
-    private static String reply(RedisServer server, String... command) {
-        return String.valueOf(server.call(command));
-    }
-
-    /** Returns the number of error replies with the given prefix. */
-    private static long errorCount(RedisServer server, String reason) {
-        return number("errorstat_" + reason + ":count=(\\d+)", reply(server, "INFO", "errorstats"));
-    }
-
-    private static long commandCount(RedisServer server, String command) {
-        return number("cmdstat_" + command + ":calls=(\\d+)", reply(server, "INFO", "commandstats"));
-    }
-
-    private static long number(String pattern, String text) {
-        Matcher found = Pattern.compile(pattern).matcher(text);
-        return found.find() ? Long.parseLong(found.group(1)) : 0;
-    }
-
-    /** Returns the revision of the oldest change in the log of a topic. */
-    private static long oldestRevision(RedisServer server, String topic) {
-        List<?> first = (List<?>)
-                Objects.requireNonNull(server.call("XRANGE", "stream:{" + topic + "}", "-", "+", "COUNT", "1"));
-        String id = String.valueOf(((List<?>) first.get(0)).get(0));
-        return Long.parseLong(id.substring(id.indexOf('-') + 1));
     }
 }
