@@ -29,7 +29,7 @@ record Call(
         /** The store's request memory no longer reaches back to the request. */
         FORGOTTEN("the store no longer knows whether"),
         /** The commit expects an absent entry, so a delayed attempt could still be applied after a delete. */
-        ABSENCE("where what it expects may come true again");
+        ABSENCE("it may still arrive and pass its checks");
 
         private final String messageFragment;
 

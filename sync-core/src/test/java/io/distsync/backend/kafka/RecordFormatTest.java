@@ -113,14 +113,14 @@ class RecordFormatTest {
         "sync-version, 1--5-aa, not a version",
         "sync-version, 1-1-aa, cannot be at 1/3",
         "sync-previous, nonsense, not a version",
-        "sync-previous-link, zz, headers of a record",
-        "sync-cause, RENAMED, headers of a record",
+        "sync-previous-link, zz, malformed record headers",
+        "sync-cause, RENAMED, malformed record headers",
         "sync-cause, DELETE, has a value",
         "sync-request, -, not a request",
-        "sync-place, 3/3, no place",
-        "sync-place, -1/3, no place",
-        "sync-place, 0/257, no place",
-        "sync-place, 12, headers of a record"
+        "sync-place, 3/3, invalid position",
+        "sync-place, -1/3, invalid position",
+        "sync-place, 0/257, invalid position",
+        "sync-place, 12, malformed record headers"
     })
     void malformedRecordIsRejected(String header, String value, String reason) {
         ProducerRecord<byte[], byte[]> record = RecordFormat.record("t", 0, RecordFormat.key("t"), CHANGE);
