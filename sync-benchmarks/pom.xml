@@ -14,7 +14,7 @@
   <description>JMH benchmarks; target/benchmarks.jar runs them.</description>
 
   <properties>
-    <!-- Not published: it serves this build only, so it may mix versions and is never deployed. -->
+    <!-- This module is never published, so its dependency versions need not converge. -->
     <convergence.skip>true</convergence.skip>
     <maven.deploy.skip>true</maven.deploy.skip>
 
@@ -37,18 +37,18 @@
       <groupId>org.jspecify</groupId>
       <artifactId>jspecify</artifactId>
     </dependency>
-    <!-- The Redis to measure against, in a process of its own. -->
+    <!-- Starts the Redis server in a separate process. -->
     <dependency>
       <groupId>io.distsync</groupId>
       <artifactId>sync-test-support</artifactId>
     </dependency>
-    <!-- Likewise the Kafka. -->
+    <!-- Starts the Kafka broker. -->
     <dependency>
       <groupId>io.distsync</groupId>
       <artifactId>sync-test-kafka</artifactId>
     </dependency>
-    <!-- Contenders: a purely local cache, a client one would write the loop with, and what promises the same on top of
-         one or without Redis. -->
+    <!-- Contenders: a local cache, a Redis client for the hand-written baselines,
+         and libraries with similar features. -->
     <dependency>
       <groupId>com.github.ben-manes.caffeine</groupId>
       <artifactId>caffeine</artifactId>
@@ -71,7 +71,7 @@
       <artifactId>hazelcast</artifactId>
       <version>${hazelcast.version}</version>
     </dependency>
-    <!-- With the ZooKeeper it talks to. -->
+    <!-- Includes the ZooKeeper server. -->
     <dependency>
       <groupId>org.apache.curator</groupId>
       <artifactId>curator-recipes</artifactId>
@@ -83,14 +83,14 @@
         </exclusion>
       </exclusions>
     </dependency>
-    <!-- ZooKeeper's server counts with it, but does not bring it along. -->
+    <!-- The ZooKeeper server needs this library but does not bring it in transitively. -->
     <dependency>
       <groupId>io.dropwizard.metrics</groupId>
       <artifactId>metrics-core</artifactId>
       <version>${zookeeper.metrics.version}</version>
       <scope>runtime</scope>
     </dependency>
-    <!-- Besides logging: the soak takes what is logged as an error for a failure. -->
+    <!-- The soak test uses a Logback appender to fail on logged errors. -->
     <dependency>
       <groupId>ch.qos.logback</groupId>
       <artifactId>logback-classic</artifactId>

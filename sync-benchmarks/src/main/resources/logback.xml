@@ -4,7 +4,7 @@
       <pattern>%d{HH:mm:ss.SSS} %-5level [%thread] %logger{30} - %msg%n</pattern>
     </encoder>
   </appender>
-  <!-- Warns of each member that leaves, as they do when a run is over. -->
+  <!-- Hazelcast warns whenever a member leaves, which happens at the end of every run. -->
   <logger name="com.hazelcast" level="ERROR"/>
   <root level="WARN">
     <appender-ref ref="CONSOLE"/>

@@ -2,7 +2,7 @@ package io.distsync.benchmarks;
 
 import io.distsync.SyncTopic;
 
-/** The state every benchmark keeps: an immutable record, as an application would have it. */
+/** The immutable state that every benchmark updates. */
 @SyncTopic("app_state")
 public record AppState(long counter, String note) {
 
@@ -10,12 +10,12 @@ public record AppState(long counter, String note) {
         this(0, "");
     }
 
-    /** The next state: a new record with the counter one higher. */
+    /** Returns a copy with the counter increased by one. */
     public AppState incremented() {
         return new AppState(counter + 1, note);
     }
 
-    /** The next state, with another note. */
+    /** Returns a copy with the counter increased by one and the given note. */
     AppState incremented(String newNote) {
         return new AppState(counter + 1, newNote);
     }

@@ -8,7 +8,10 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.LongConsumer;
 
-/** What one would write for a single process: a reference, and a thread that tells listeners. It tells of one writer's states only. */
+/**
+ * The in-process baseline: an atomic reference and a thread that notifies listeners. Notifications are in order only
+ * with a single writer.
+ */
 final class AtomicState implements SharedState {
 
     private final AtomicReference<AppState> reference = new AtomicReference<>(new AppState());

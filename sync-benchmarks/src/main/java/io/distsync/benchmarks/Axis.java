@@ -4,8 +4,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * A line on which values have a place. It is logarithmic if the values differ by more than can be told apart otherwise, and
- * begins with zero if not. Its ends are round.
+ * A chart axis that maps values to coordinates and ends at round numbers. The axis is logarithmic for a wide range of
+ * values; otherwise it is linear and starts at zero.
  */
 final class Axis {
 
@@ -26,22 +26,22 @@ final class Axis {
     }
 
     /**
-     * An axis on which all values between these two have a place.
+     * Returns an axis that covers the given range.
      *
-     * @param least above zero
-     * @param from where it begins, in the picture; not necessarily the smaller of the two
-     * @param to where it ends
+     * @param least the smallest value, which must be positive
+     * @param from the coordinate of the first tick, which may be greater than {@code to}
+     * @param to the coordinate of the last tick
      */
     static Axis of(double least, double greatest, double from, double to) {
         if (least <= 0 || greatest < least) {
-            throw new IllegalArgumentException("no axis from " + least + " to " + greatest);
+            throw new IllegalArgumentException("Invalid axis range: " + least + " to " + greatest);
         }
         return greatest / least > FACTOR_OF_POWERS
                 ? logarithmic(least, greatest, from, to)
                 : new Axis(false, multiples(greatest), from, to);
     }
 
-    /** A logarithmic one, with these places marked and nothing beyond. */
+    /** Returns a logarithmic axis with exactly the given ticks. */
     static Axis at(List<Double> ticks, double from, double to) {
         return new Axis(true, ticks, from, to);
     }
@@ -84,12 +84,12 @@ final class Axis {
         return logarithmic;
     }
 
-    /** The values that are marked; the first and the last are the ends. */
+    /** Returns the labelled values, including both ends of the axis. */
     List<Double> ticks() {
         return ticks;
     }
 
-    /** Where a value is in the picture. */
+    /** Returns the coordinate of a value. */
     double place(double value) {
         double low = scaled(ticks.get(0));
         double high = scaled(last(ticks));

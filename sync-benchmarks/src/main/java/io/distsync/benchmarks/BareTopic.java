@@ -3,7 +3,7 @@ package io.distsync.benchmarks;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongConsumer;
 
-/** A Kafka topic and nothing else: states are told, but nobody could compare them. The least that a broadcast can take. */
+/** The lower bound for a broadcast: sends states to a Kafka topic without a store or a compare-and-set. */
 final class BareTopic implements SharedState {
 
     private final StateTopic topic;

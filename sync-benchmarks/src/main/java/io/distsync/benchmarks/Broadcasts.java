@@ -12,8 +12,8 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.StringDeserializer;
 
 /**
- * The states that came to a Kafka topic since this was made, as any reader finds them there. One call at a time. It is
- * another process that reads them: what that allocates is not the contender's.
+ * Verifies the states that reach a Kafka topic after this object is created. A separate process reads the records, so
+ * that its allocations are not charged to the contender. Not thread-safe.
  */
 final class Broadcasts implements AutoCloseable {
 
@@ -24,7 +24,7 @@ final class Broadcasts implements AutoCloseable {
     private final Consumer<String, String> consumer;
     private final long begin;
 
-    /** @param topic exists, and has one partition */
+    /** @param topic an existing topic with one partition */
     Broadcasts(String broker, String topic) {
         this.broker = broker;
         place = new TopicPartition(topic, 0);
@@ -45,18 +45,18 @@ final class Broadcasts implements AutoCloseable {
         return Objects.requireNonNull(consumer.endOffsets(List.of(place)).get(place));
     }
 
-    /** Returns when there are so many. */
+    /** Waits until the topic has received the given number of records. */
     void await(long states) {
         Checks.eventually(states + " states are broadcast", () -> end(consumer, place) - begin >= states);
     }
 
-    /** Ends the run with an error unless there are the states that so many updates make. More than once is no error. */
+    /** Fails the run unless the topic contains exactly the counters 1 to {@code states}. Duplicates are allowed. */
     void check(long states) {
         Peer.start(Broadcasts.class, broker, place.topic(), Long.toString(begin), Long.toString(states))
                 .close();
     }
 
-    /** Arguments: broker, topic, where to begin, how many states there are. */
+    /** Arguments: broker, topic, start offset, expected number of states. */
     public static void main(String[] arguments) {
         TopicPartition place = new TopicPartition(arguments[1], 0);
         long states = Long.parseLong(arguments[3]);

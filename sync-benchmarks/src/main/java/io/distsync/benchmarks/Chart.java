@@ -11,7 +11,7 @@ import java.util.NavigableMap;
 import java.util.function.IntFunction;
 import java.util.stream.Collectors;
 
-/** Pictures of medians, each with a line from the smallest to the greatest value. */
+/** Draws charts of medians, with error bars from minimum to maximum. */
 final class Chart {
 
     private static final int WIDTH = 880;
@@ -19,18 +19,16 @@ final class Chart {
     private static final int BOTTOM = 400;
     private static final int ROW = 26;
 
-    /** What a line or a row shows: values by their place on the other axis. */
+    /** The data of one line or row, keyed by the value of the varied parameter. */
     record Series(String label, Family family, NavigableMap<Integer, Spread> values) {}
 
     private Chart() {}
 
-    // --- rows --------------------------------------------------------------------------------------------------------
-
     /**
-     * One value for each series, in a row of its own, the best first.
+     * Draws one row per series, with the best result first.
      *
-     * @param subtitle what the values are, and how they were taken
-     * @param best which of two spreads is better, the better one first
+     * @param subtitle describes the values and the method
+     * @param best sorts better results first
      */
     static String rows(String title, String subtitle, Unit unit, Comparator<Spread> best, List<Series> series) {
         int left = 300;
@@ -59,13 +57,11 @@ final class Chart {
         return drawing.svg();
     }
 
-    // --- lines -------------------------------------------------------------------------------------------------------
-
     /**
-     * A line for each series, over what grows.
+     * Draws one line per series.
      *
-     * @param across what grows
-     * @param point what is written at a place of it
+     * @param across the name of the parameter on the x-axis
+     * @param point formats a value of the parameter
      */
     static String lines(
             String title, String subtitle, Unit unit, String across, IntFunction<String> point, List<Series> series) {
@@ -114,7 +110,7 @@ final class Chart {
         }
     }
 
-    /** Beside the ends of the lines, in their order, and no two in the same place. */
+    /** Places each label next to the end of its line and moves overlapping labels apart. */
     private static void legend(Drawing drawing, List<Series> series, Axis upright, double x) {
         List<Series> sorted = new ArrayList<>(series);
         sorted.sort(Comparator.comparing(each -> end(each, upright)));
@@ -140,8 +136,6 @@ final class Chart {
     private static double end(Series series, Axis upright) {
         return upright.place(series.values().lastEntry().getValue().median());
     }
-
-    // --- both --------------------------------------------------------------------------------------------------------
 
     private static Axis axis(List<Series> series, double from, double to) {
         List<Double> values = series.stream()

@@ -5,14 +5,14 @@ import java.time.Duration;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 
-/** What several benchmarks ask when their run is over. */
+/** Assertions that verify the outcome of a benchmark. */
 final class Checks {
 
     private static final Duration PATIENCE = Duration.ofSeconds(30);
 
     private Checks() {}
 
-    /** The counter in the store; 0 if nothing is stored. */
+    /** Returns the stored counter, or 0 if the state is absent. */
     static long stored(SyncService service) {
         return service.fetchLatest(AppState.class)
                 .map(state -> state.value().counter())
@@ -21,12 +21,12 @@ final class Checks {
 
     static void require(String what, boolean holds) {
         if (!holds) {
-            throw new IllegalStateException("does not hold: " + what);
+            throw new IllegalStateException("Check failed: " + what);
         }
     }
 
     static void same(String what, long found, long expected) {
-        require(what + " " + found + " = " + expected, found == expected);
+        require(what + " is " + found + ", expected " + expected, found == expected);
     }
 
     static void eventually(String what, BooleanSupplier condition) {

@@ -20,15 +20,15 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /**
- * The scripts of the Redis backend, called without the backend but with the arguments it would send: the least its updates
- * can take. For one thread.
+ * The lower bound for an update in Redis mode: calls the backend's scripts directly, with the arguments that the
+ * backend would send. Not thread-safe.
  */
 final class CommitScript implements SharedState {
 
-    /** MessagePack in strings: a character is a byte. The states themselves are ASCII. */
+    /** Maps each character to one byte, so that strings can carry MessagePack. The states are ASCII. */
     static final StringCodec CODEC = new StringCodec(StandardCharsets.ISO_8859_1);
 
-    /** What the scripts publish the changes of a topic on, before the topic in braces. */
+    /** The prefix of a topic's Pub/Sub channel. The topic name follows in braces. */
     static final String CHANNEL = "watch:";
 
     private static final String TOPIC = "app_state";
@@ -47,27 +47,26 @@ final class CommitScript implements SharedState {
         commit = redis.scriptLoad(commit());
     }
 
-    /** With a subscription to what the script publishes, of which nothing is done. */
+    /** Returns a client that also subscribes to the changes and discards the messages. */
     static CommitScript following(String uri) {
         CommitScript script = new CommitScript(uri);
         script.subscribe(message -> {});
         return script;
     }
 
-    /** The script for the common case. */
+    /** Returns the fast-path script. */
     static String put() {
         return text(resource("put.lua"));
     }
 
-    /** The script for what that one leaves alone. */
+    /** Returns the general script, which handles the commits that the fast path declines. */
     static String commit() {
         return text(resource("topic.lua") + resource("commit.lua"));
     }
 
     private static String text(String script) {
         String hex = IntStream.range(0, 256).mapToObj("%02x"::formatted).collect(Collectors.joining());
-        return script.replaceAll(
-                        "(?m)^.* -- @broadcast\n", "") // lines for a store whose changes another system carries
+        return script.replaceAll("(?m)^.* -- @broadcast\n", "") // only Kafka mode needs these lines
                 .replace("@incarnation@", "benchmark")
                 .replace("@former@", "")
                 .replace("@pattern@", "benchmark")
@@ -112,7 +111,7 @@ final class CommitScript implements SharedState {
         subscriber.sync().subscribe(CHANNEL + "{" + TOPIC + "}");
     }
 
-    /** The counter of the state in a message of the scripts, which ends with it in JSON. */
+    /** Extracts the counter from a Pub/Sub message, which ends with the state as JSON. */
     static long counterIn(String message) {
         return SharedState.counter(message.substring(message.lastIndexOf("{\"counter")));
     }
@@ -128,7 +127,7 @@ final class CommitScript implements SharedState {
         client.shutdown();
     }
 
-    /** The state of one topic, of which nobody else writes anything. */
+    /** The state of a topic that has a single writer. */
     static final class Entry {
 
         private static final String NOTHING = "0-0-0000000000000000";
@@ -160,7 +159,9 @@ final class CommitScript implements SharedState {
             return putKeys;
         }
 
-        /** Makes the next state, to be written with either script; to be followed by {@link #committed}. */
+        /**
+         * Computes the next state. The caller writes the state with either script and then calls {@link #committed}.
+         */
         void advance() {
             state = state.incremented();
         }
@@ -171,7 +172,7 @@ final class CommitScript implements SharedState {
                     "1000", // changes retained
                     "W", // one put, logged with its payload, in two pieces
                     "2",
-                    "1", // of the entry without a name, by the first change, with the last argument
+                    "1", // the entry with the empty key: first change, payload in the last argument
                     "",
                     "1",
                     "17",
@@ -188,16 +189,16 @@ final class CommitScript implements SharedState {
 
         String[] commitArguments() {
             return arguments(
-                    "1000", // changes retained, whatever their age, with payloads; never idle; no headers
+                    "1000", // changes retained; no age limit; with payloads; no idle expiry; no headers
                     "0",
                     "1",
                     "0",
                     "",
-                    "1", // check: the version of the entry without a name
+                    "1", // check: the version of the entry with the empty key
                     "v",
                     "",
                     version,
-                    "1", // mutation: a put that keeps its lease, of which there is none
+                    "1", // mutation: a put that leaves the lease unchanged
                     "pk",
                     "",
                     JSON.writeValueAsString(state),
@@ -213,7 +214,7 @@ final class CommitScript implements SharedState {
             return all;
         }
 
-        /** Whether the script for the common case leaves it to the other one. */
+        /** Returns whether the fast-path script declined the commit. */
         static boolean isLeft(List<Object> reply) {
             return reply.get(0).equals("G");
         }

@@ -18,12 +18,12 @@ import org.openjdk.jmh.runner.options.CommandLineOptions;
 import org.openjdk.jmh.runner.options.OptionsBuilder;
 
 /**
- * Measures suites round by round: in each round every benchmark of the suite runs once, in a JVM of its own, so that a
- * contender and its baseline are neighbours in time. JMH alone would finish one before it begins the other, and compare
- * two moods of the machine.
+ * Runs JMH suites in rounds. Each round runs every benchmark of a suite once in a new JVM, so a contender and its
+ * baseline see similar machine load. Plain JMH finishes all forks of one benchmark first, so a change in load would
+ * distort the ratio.
  *
- * <p>Arguments: names of suites (all, if there is none), {@code --pairs n} (7), {@code --to directory}, and options of
- * JMH, which override what the benchmarks say of themselves.
+ * <p>Arguments: suite names (default: all), {@code --pairs n} (default: 7), {@code --to directory}, and JMH options,
+ * which override the annotations of the benchmarks.
  */
 public final class Comparison {
 
@@ -73,7 +73,7 @@ public final class Comparison {
         List<Suite> all = Suite.all();
         List<String> known = all.stream().map(Suite::name).toList();
         if (!known.containsAll(names)) {
-            throw new IllegalArgumentException("suites are " + known + ", but asked for " + names);
+            throw new IllegalArgumentException("Unknown suite. Available: " + known + "; requested: " + names);
         }
         return all.stream()
                 .filter(suite -> names.isEmpty() || names.contains(suite.name()))
@@ -85,7 +85,7 @@ public final class Comparison {
         for (int round = 0; round < pairs; round++) {
             List<Suite.Case> order = new ArrayList<>(suite.cases());
             if (round % 2 == 1) {
-                Collections.reverse(order); // so that a drift of the machine favours nobody
+                Collections.reverse(order); // cancels out drift in machine speed
             }
             for (Suite.Case each : order) {
                 report.add(each, measure(each));

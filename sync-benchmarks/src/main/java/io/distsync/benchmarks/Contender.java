@@ -14,12 +14,12 @@ import org.openjdk.jmh.annotations.Setup;
 import org.openjdk.jmh.annotations.State;
 import org.openjdk.jmh.annotations.TearDown;
 
-/** The way that is measured, and a Redis server that nobody else uses; a Kafka broker, too, for those who need one. */
+/** The JMH state that holds the measured client, a dedicated Redis server and, if needed, a Kafka broker. */
 @State(Scope.Benchmark)
 @SuppressWarnings("NullAway.Init") // JMH sets the parameters and calls start
 public class Contender {
 
-    /** A broker of the tests is given up soon, so that it can be restarted: too soon for one that waits for a processor. */
+    /** Overrides the short session timeout of test brokers, which can expire while the broker waits for a CPU. */
     static final String PATIENT = "broker.session.timeout.ms=9000";
 
     @Param
@@ -28,7 +28,7 @@ public class Contender {
     @Param("NONE")
     public Durability durability;
 
-    /** A Kafka broker that is there already, to be taken instead of one that nobody else uses. */
+    /** The address of a running Kafka broker. If empty, the benchmark starts a dedicated broker. */
     @Param("")
     public String broker;
 
@@ -45,7 +45,7 @@ public class Contender {
         state = open();
     }
 
-    /** Another client of the same state; closed when the run is over. */
+    /** Opens another client of the same state. The client is closed after the run. */
     SharedState open() {
         SharedState opened = way.open(new Servers(uri(), kafka == null ? broker : kafka.bootstrapServers(), null));
         clients.add(opened);
@@ -60,12 +60,12 @@ public class Contender {
         state.increment();
     }
 
-    /** Returns when everything that was counted has come to wherever others are told from. */
+    /** Waits until all counted updates are published. */
     void settle() {
         state.settle(updates.sum());
     }
 
-    /** To be told of all that happened; compared with what is stored when the run is over. */
+    /** Records completed updates. The total is compared with the stored counter after the run. */
     void count(long done) {
         updates.add(done);
     }

@@ -8,7 +8,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 
-/** Threads that do the same work at the same time. */
+/** A fixed group of threads that run the same task concurrently. */
 final class Crew implements AutoCloseable {
 
     private final int threads;
@@ -19,7 +19,7 @@ final class Crew implements AutoCloseable {
         this.pool = Executors.newFixedThreadPool(threads);
     }
 
-    /** Returns when each of the threads has done the work that many times. */
+    /** Runs the task the given number of times on every thread and waits for completion. */
     void each(int times, Runnable work) {
         Callable<Void> shift = () -> {
             for (int i = 0; i < times; i++) {

@@ -17,8 +17,8 @@ import org.apache.zookeeper.data.Stat;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A node of ZooKeeper with the state, replaced if it still has the version that was read; told by a cache of that node. An
- * update that comes too late is tried again at once.
+ * Keeps the state in a znode, updates it with a version check and observes it through a {@code CuratorCache}. Conflicts
+ * are retried without back-off.
  */
 final class CuratorState implements SharedState {
 
@@ -39,7 +39,7 @@ final class CuratorState implements SharedState {
         try {
             curator.create().forPath(NODE, new byte[0]);
         } catch (KeeperException.NodeExistsException e) {
-            // by another client
+            // Another client created the znode.
         } catch (Exception e) {
             throw new IllegalStateException(e);
         }
@@ -91,9 +91,7 @@ final class CuratorState implements SharedState {
         return new String(data, StandardCharsets.UTF_8);
     }
 
-    // --- the cache ---------------------------------------------------------------------------------------------------
-
-    /** Opens the cache, to be shown what it has. */
+    /** Opens the cache, which serves local reads. */
     CuratorState caching() {
         listen(counter -> {});
         return this;
@@ -119,14 +117,14 @@ final class CuratorState implements SharedState {
     }
 
     private static void tell(ChildData now, LongConsumer listener) {
-        if (now.getData().length > 0) { // else nobody has written anything yet
+        if (now.getData().length > 0) { // the data is empty before the first update
             listener.accept(SharedState.counter(text(now.getData())));
         }
     }
 
     @Override
     public long shown() {
-        CuratorCache opened = Objects.requireNonNull(cache, "no cache");
+        CuratorCache opened = Objects.requireNonNull(cache, "The cache is not open");
         return SharedState.counter(text(opened.get(NODE).orElseThrow().getData()));
     }
 

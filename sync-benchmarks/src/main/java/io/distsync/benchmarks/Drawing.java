@@ -2,7 +2,7 @@ package io.distsync.benchmarks;
 
 import java.util.Locale;
 
-/** An SVG picture with a ground of its own, which is dark where the reader's pages are. */
+/** Builds an SVG image that follows the reader's light or dark colour scheme. */
 final class Drawing {
 
     enum Anchor {
@@ -51,20 +51,20 @@ final class Drawing {
         line("<line class=\"%s\" x1=\"%.1f\" y1=\"%.1f\" x2=\"%.1f\" y2=\"%.1f\"/>", kind, x1, y1, x2, y2);
     }
 
-    /** A line in a contender's colour: whole and bold for this library, dashed for others. */
+    /** Draws a line in the family's colour: solid and bold for distsync, dashed for other contenders. */
     void path(Family family, String points) {
         String style = family.isOurs() ? "stroke-width=\"2.6\"" : "stroke-width=\"1.6\" stroke-dasharray=\"6 3\"";
         line("<polyline class=\"line %s\" %s points=\"%s\"/>", family.name(), style, points);
     }
 
-    /** From the smallest to the greatest value of a measurement. */
+    /** Draws an error bar from minimum to maximum. */
     void spread(Family family, double x1, double y1, double x2, double y2) {
         line(
                 "<line class=\"%s\" stroke-width=\"%s\" x1=\"%.1f\" y1=\"%.1f\" x2=\"%.1f\" y2=\"%.1f\"/>",
                 family.name(), "1.6", x1, y1, x2, y2);
     }
 
-    /** A median: full for this library, hollow for others. */
+    /** Draws a median: filled for distsync, hollow for other contenders. */
     void point(Family family, double x, double y, double radius) {
         line(
                 "<circle class=\"%s %s\" stroke-width=\"1.6\" cx=\"%.1f\" cy=\"%.1f\" r=\"%.1f\"/>",
@@ -77,14 +77,14 @@ final class Drawing {
                 x, y, anchor.name().toLowerCase(Locale.ROOT), escaped(label));
     }
 
-    /** Of less weight than a label. */
+    /** Draws secondary text, smaller and lighter than a label. */
     void note(String note, double x, double y, Anchor anchor) {
         line(
                 "<text class=\"quiet\" font-size=\"12\" x=\"%.1f\" y=\"%.1f\" text-anchor=\"%s\">%s</text>",
                 x, y, anchor.name().toLowerCase(Locale.ROOT), escaped(note));
     }
 
-    /** From the bottom to the top. */
+    /** Draws secondary text that reads from bottom to top. */
     void uprightNote(String note, double x, double y) {
         line(
                 "<text class=\"quiet\" font-size=\"12\" text-anchor=\"middle\" transform=\"translate(%.1f %.1f) rotate(-90)\">%s</text>",

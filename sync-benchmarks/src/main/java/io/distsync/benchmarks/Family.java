@@ -1,6 +1,6 @@
 package io.distsync.benchmarks;
 
-/** Whose a contender is; it has the same colour in all charts. */
+/** The product or mode that a contender belongs to. A family has the same colour in all charts. */
 enum Family {
     LOCAL_MODE("#0b7a75", "#3fd0c9"),
     REDIS_MODE("#c2410c", "#ff8a50"),
@@ -20,7 +20,6 @@ enum Family {
         this.onDark = onDark;
     }
 
-    /** Whether it is this library. */
     boolean isOurs() {
         return this == LOCAL_MODE || this == REDIS_MODE || this == KAFKA_MODE;
     }

@@ -10,7 +10,7 @@ import java.util.Objects;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 
-/** What was measured for one {@link Question}, as a table and as pictures. */
+/** Collects the measurements of one {@link Question} and renders them as Markdown, SVG and CSV. */
 final class Findings {
 
     private final Question question;
@@ -29,9 +29,7 @@ final class Findings {
         return Objects.requireNonNull(values.get(side), side::label);
     }
 
-    // --- table -------------------------------------------------------------------------------------------------------
-
-    /** Heading, pictures and table. */
+    /** Returns the heading, the chart links and the table. */
     String markdown(String folder) {
         StringBuilder text = new StringBuilder("### " + question.title() + "\n");
         for (String name : pictures().keySet()) {
@@ -67,9 +65,7 @@ final class Findings {
                 .toList();
     }
 
-    // --- pictures ----------------------------------------------------------------------------------------------------
-
-    /** Pictures by the names of their files. */
+    /** Returns the SVG charts by file name. */
     Map<String, String> pictures() {
         Map<String, String> pictures = new LinkedHashMap<>();
         List<Integer> points = measuredPoints();
@@ -124,21 +120,18 @@ final class Findings {
     }
 
     private String subtitle() {
-        String better = question.unit() == Unit.PER_SECOND ? "More is better" : "Less is better";
+        String better = question.unit() == Unit.PER_SECOND ? "Higher is better" : "Lower is better";
         int rounds = values.values().stream()
                 .flatMap(each -> each.values().stream())
                 .mapToInt(List::size)
                 .max()
                 .orElse(0);
-        return better + ". Median of " + rounds + (rounds == 1 ? " round" : " rounds")
-                + ", with the smallest and the greatest value.";
+        return better + ". Median of " + rounds + (rounds == 1 ? " round" : " rounds") + ", with minimum and maximum.";
     }
-
-    // --- raw ---------------------------------------------------------------------------------------------------------
 
     static final String CSV_HEADING = "question;contender;point;unit;round;value\n";
 
-    /** A line for each measurement. */
+    /** Returns one line per measurement. */
     String csv() {
         return values.entrySet().stream()
                 .flatMap(side -> side.getValue().entrySet().stream()

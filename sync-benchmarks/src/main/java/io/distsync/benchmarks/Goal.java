@@ -2,7 +2,7 @@ package io.distsync.benchmarks;
 
 import java.util.Locale;
 
-/** What a number has to reach. */
+/** The target for a measured value. */
 record Goal(Bound bound, double limit) {
 
     enum Bound {
@@ -19,14 +19,14 @@ record Goal(Bound bound, double limit) {
         return new Goal(Bound.AT_MOST, limit);
     }
 
-    /** What must not happen in any pair. */
+    /** Returns the goal that a counter is zero in every round. */
     static Goal never() {
         return new Goal(Bound.NEVER, 0);
     }
 
     /**
-     * Judges the median, or the worst pair of what must never happen; a miss that not every pair shares is still a miss,
-     * but is told apart.
+     * Judges the median, or the worst round for {@link #never()}. If the goal is missed but at least one round meets
+     * it, the verdict is "missed within the spread".
      */
     String verdict(Spread spread) {
         if (isMetBy(bound == Bound.NEVER ? spread.max() : spread.median())) {

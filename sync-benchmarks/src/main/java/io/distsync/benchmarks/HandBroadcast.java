@@ -3,8 +3,8 @@ package io.distsync.benchmarks;
 import java.util.function.LongConsumer;
 
 /**
- * What one would write by hand with Redis and Kafka: the value in Redis, replaced by a script if it is the expected one, and
- * a topic of all it ever was. The states of several threads may come to the topic in another order.
+ * The hand-written baseline for Kafka mode: a compare-and-set script in Redis, followed by a send to Kafka. Concurrent
+ * updates may reach Kafka out of order.
  */
 final class HandBroadcast implements SharedState {
 

@@ -10,16 +10,16 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What one would write by hand: a value, a stream of all it ever was, and a script that replaces it if it is the expected
- * one. All threads share a connection; an update that comes too late is tried again at once.
+ * The hand-written baseline for Redis mode: a compare-and-set script that also appends each state to a stream. All
+ * threads share one connection. Conflicts are retried without back-off.
  */
 final class HandWritten implements SharedState {
 
-    /** What an update begins with. */
+    /** The source of the expected state for a compare-and-set. */
     enum Beginning {
-        /** Reading: a trip of its own. */
+        /** A {@code GET}, which costs an extra round trip. */
         READ,
-        /** What this client wrote or met last; the script answers with the present state if that is out of date. */
+        /** The last state that this client saw. On a conflict, the script returns the current state. */
         LAST_SEEN
     }
 
@@ -56,12 +56,12 @@ final class HandWritten implements SharedState {
         return new HandWritten(uri, beginning, COMPARE_AND_SET + ADD);
     }
 
-    /** Keeps the value only; what becomes of the others is somebody else's business. */
+    /** Returns a client that stores only the current state. */
     static HandWritten withoutStream(Beginning beginning, String uri) {
         return new HandWritten(uri, beginning, COMPARE_AND_SET);
     }
 
-    /** The script also publishes what it stores: that is one trip less than a command of its own. */
+    /** Returns a client whose script also publishes the state, which saves a round trip. */
     static HandWritten publishing(String uri) {
         return new HandWritten(uri, Beginning.LAST_SEEN, COMPARE_AND_SET + ADD + PUBLISH);
     }
@@ -81,12 +81,12 @@ final class HandWritten implements SharedState {
         return counter();
     }
 
-    /** Stores the next state, and says which that was. */
+    /** Increments the counter and returns the new state. */
     String incremented() {
         return updated(AppState::incremented);
     }
 
-    /** Stores what the change makes of the state, and says what that was. */
+    /** Applies the change and returns the new state. */
     String updated(UnaryOperator<AppState> change) {
         String held = beginning == Beginning.READ ? stored() : lastSeen;
         while (true) {
@@ -100,7 +100,7 @@ final class HandWritten implements SharedState {
         }
     }
 
-    /** What is there instead of the expected state, or {@code null} if that was replaced. */
+    /** Returns {@code null} on success, or the current state on a conflict. */
     private @Nullable String replace(String expected, String next) {
         return redis.evalsha(script, ScriptOutputType.VALUE, KEYS, expected, next);
     }
@@ -110,7 +110,7 @@ final class HandWritten implements SharedState {
         return held == null ? "" : held;
     }
 
-    /** The counter that is stored. */
+    /** Returns the stored counter. */
     long counter() {
         return SharedState.counter(stored());
     }

@@ -16,9 +16,8 @@ import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Two members in this process that talk over loopback. The state has its synchronous backup, Hazelcast's default; one half
- * of the updates enters at the member that holds it, the other at the member that holds the backup, unless all of them are to
- * enter at the one and be told at the other.
+ * Two Hazelcast members in this process, connected over loopback. One member owns the state and the other keeps the
+ * default synchronous backup.
  */
 final class Hazelcast implements SharedState {
 
@@ -38,7 +37,7 @@ final class Hazelcast implements SharedState {
                 .map(port -> com.hazelcast.core.Hazelcast.newHazelcastInstance(config(port, addresses)))
                 .toList();
         Checks.eventually(
-                "two members",
+                "the cluster has two members",
                 () -> members.stream()
                         .allMatch(member -> member.getCluster().getMembers().size() == 2));
         maps = members.stream()
@@ -46,12 +45,12 @@ final class Hazelcast implements SharedState {
                 .toList();
     }
 
-    /** Updates enter at either member. */
+    /** Returns a cluster that sends each update through a random member. */
     static Hazelcast enteredAnywhere() {
         return new Hazelcast(2);
     }
 
-    /** Updates enter at one member; it is the other that tells and is asked. */
+    /** Returns a cluster that writes through one member, and reads and listens through the other. */
     static Hazelcast toldElsewhere() {
         return new Hazelcast(1);
     }
@@ -112,13 +111,13 @@ final class Hazelcast implements SharedState {
 
     @Override
     public void close() {
-        members.forEach(member -> member.getLifecycleService().terminate()); // without moving the state away first
+        members.forEach(member -> member.getLifecycleService().terminate()); // skips partition migration
     }
 
     /**
-     * Runs where the state is, and again where its backup is.
+     * Runs on the member that owns the state and again on the backup.
      *
-     * @param note what to leave, or {@code null}
+     * @param note the new note, or {@code null} to keep the current note
      */
     private record Increment(@Nullable String note) implements EntryProcessor<String, AppState, Void> {
 

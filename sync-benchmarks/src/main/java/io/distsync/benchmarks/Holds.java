@@ -8,11 +8,10 @@ import java.util.stream.LongStream;
 import java.util.stream.Stream;
 
 /**
- * What threads had of locks in a round.
+ * The lock acquisitions of one round.
  *
- * @param end when the last lock was given back, by {@link System#nanoTime}, which counts alike in all processes of a Linux
- *     machine
- * @param waits of each thread, for each time it held a lock: the nanoseconds it waited before
+ * @param end the {@link System#nanoTime} of the last release; all processes of a Linux host share this clock
+ * @param waits per thread, the wait before each acquisition in nanoseconds
  */
 record Holds(long end, List<long[]> waits) {
 
@@ -26,7 +25,7 @@ record Holds(long end, List<long[]> waits) {
         return new Holds(Long.parseLong(threads[0]), waits);
     }
 
-    /** The same of those and others. */
+    /** Merges the acquisitions of two processes. */
     Holds and(Holds others) {
         List<long[]> all = new ArrayList<>(waits);
         all.addAll(others.waits);
@@ -37,13 +36,13 @@ record Holds(long end, List<long[]> waits) {
         return waits.stream().mapToLong(each -> each.length).sum();
     }
 
-    /** How often the thread held a lock that did so least, by the mean of all. */
+    /** Returns the lowest number of acquisitions by one thread, divided by the mean of all threads. */
     double leastShare() {
         long least = waits.stream().mapToLong(each -> each.length).min().orElse(0);
         return (double) least * waits.size() / count();
     }
 
-    /** All waits, the shortest first. */
+    /** Returns all waits in ascending order. */
     double[] sortedMicros() {
         return waits.stream()
                 .flatMapToLong(Arrays::stream)
@@ -52,7 +51,7 @@ record Holds(long end, List<long[]> waits) {
                 .toArray();
     }
 
-    /** In one line, for {@link #parse}. */
+    /** Returns the single line that {@link #parse} reads. */
     @Override
     public String toString() {
         return end

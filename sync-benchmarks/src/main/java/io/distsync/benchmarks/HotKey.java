@@ -22,7 +22,7 @@ import org.openjdk.jmh.annotations.TearDown;
 import org.openjdk.jmh.annotations.Threads;
 import org.openjdk.jmh.annotations.Warmup;
 
-/** Many threads update one state without a pause. */
+/** Measures the throughput of many threads that update one state. */
 @BenchmarkMode(Mode.Throughput)
 @OutputTimeUnit(TimeUnit.MICROSECONDS)
 @Fork(
@@ -91,7 +91,7 @@ public class HotKey {
         }
     }
 
-    /** The listener may fall behind and be reset, but has to arrive at the final state. */
+    /** The listener may fall behind and be reset, but must receive the final state. */
     @State(Scope.Benchmark)
     public static class Listened {
 
@@ -106,7 +106,7 @@ public class HotKey {
         public void check(Tally tally) {
             long stored = Checks.stored(service);
             tally.check(stored);
-            Checks.eventually("the listener arrives at " + stored, () -> lastTold.counter == stored);
+            Checks.eventually("the listener receives counter " + stored, () -> lastTold.counter == stored);
             service.close();
         }
     }

@@ -22,8 +22,8 @@ import org.openjdk.jmh.annotations.State;
 import org.openjdk.jmh.annotations.Warmup;
 
 /**
- * A hundred thousand topics that nobody uses any more: what each of them keeps on the heap of the process, the caller's
- * name of it included, and whether any of them keeps a thread. One iteration only: JMH adds up the counters of several.
+ * Measures the heap per idle topic, including the topic name, and verifies that idle topics need no threads. Runs one
+ * iteration, because JMH sums counters across iterations.
  */
 @BenchmarkMode(Mode.SingleShotTime)
 @OutputTimeUnit(TimeUnit.MILLISECONDS)
@@ -67,7 +67,7 @@ public class IdleTopics {
         ConcurrentHashMap<String, AtomicReference<AppState>> references = new ConcurrentHashMap<>(2 * TOPICS);
         footprint.measure(
                 index -> references.put("topic-" + index, new AtomicReference<>(new AppState().incremented())));
-        Checks.require("every reference is there", references.size() == TOPICS + 1);
+        Checks.require("the map contains every reference", references.size() == TOPICS + 1);
     }
 
     private static void update(SyncService service, Topic<AppState> topic) {
@@ -78,7 +78,7 @@ public class IdleTopics {
         return Topic.of("topic-" + index, AppState.class).withInitial(AppState::new);
     }
 
-    /** What the topics added to the process. */
+    /** The heap and the threads that the topics added to the process. */
     @State(Scope.Thread)
     @AuxCounters(AuxCounters.Type.EVENTS)
     public static class Footprint {
@@ -87,7 +87,7 @@ public class IdleTopics {
         public long addedThreads;
 
         void measure(IntConsumer create) {
-            create.accept(TOPICS); // one more, for what the first one loads and starts
+            create.accept(TOPICS); // an extra topic absorbs class loading and thread start-up
             long heapBefore = usedHeap();
             long threadsBefore = ManagementFactory.getThreadMXBean().getThreadCount();
             for (int i = 0; i < TOPICS; i++) {
@@ -95,12 +95,12 @@ public class IdleTopics {
             }
             bytesPerTopic = (usedHeap() - heapBefore) / TOPICS;
             addedThreads = ManagementFactory.getThreadMXBean().getThreadCount() - threadsBefore;
-            Checks.require("the number of threads does not depend on that of topics", addedThreads < 10);
+            Checks.require("the thread count is independent of the topic count", addedThreads < 10);
         }
 
         private static long usedHeap() {
             System.gc();
-            System.gc(); // the first one may leave behind what only became unreachable by references it cleared
+            System.gc(); // collects objects that became unreachable when the first collection cleared references
             return ManagementFactory.getMemoryMXBean().getHeapMemoryUsage().getUsed();
         }
     }

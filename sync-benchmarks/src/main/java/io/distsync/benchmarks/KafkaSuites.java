@@ -17,7 +17,7 @@ final class KafkaSuites {
     private static Suite kafkaHotKey() {
         return new Suite(
                 "kafka-hot-key",
-                "One state in Redis, broadcast by Kafka, 50 threads × 500 updates, time of the whole run",
+                "One state in Redis, broadcast by Kafka, 50 threads × 500 updates, total time",
                 null,
                 List.of(new Figure("untilToldMillis", null)),
                 Case.allOf(
@@ -27,7 +27,7 @@ final class KafkaSuites {
                         Way.KAFKA_TWO_TRIPS_AND_SEND_AWAITED,
                         Way.KAFKA_SEND_AWAITED),
                 List.of(
-                        // The time of a given number of updates: the inverse of the bounds on their rate.
+                        // The scores are times, so the goals are the inverse of the throughput goals.
                         new Ratio(Way.KAFKA_UPDATE, Way.KAFKA_TWO_TRIPS_AND_SEND_AWAITED, Goal.atMost(1 / 30.0)),
                         new Ratio(Way.KAFKA_UPDATE, Way.KAFKA_SEND_AWAITED, null),
                         new Ratio(Way.KAFKA_UPDATE_FOLLOWED, Way.KAFKA_TWO_TRIPS_AND_SEND_AWAITED, null)));
@@ -36,7 +36,7 @@ final class KafkaSuites {
     private static Suite kafkaPropagation() {
         return new Suite(
                 "kafka-propagation",
-                "One state in Redis, broadcast by Kafka, 200 updates a second, median time until the listener of another"
+                "One state in Redis, broadcast by Kafka, 200 updates per second, median time until the listener of another"
                         + " client is told",
                 "p50Micros",
                 List.of(new Figure("p99Micros", null)),

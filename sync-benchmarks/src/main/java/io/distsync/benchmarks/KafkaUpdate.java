@@ -11,7 +11,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.function.LongConsumer;
 
-/** What is measured: the service on a backend that broadcasts by Kafka, with a Kafka topic for this state alone. */
+/** The distsync contender in Kafka mode, with a dedicated Kafka topic for the state. */
 final class KafkaUpdate implements SharedState {
 
     private static final String TOPIC = "app_state";
@@ -45,7 +45,7 @@ final class KafkaUpdate implements SharedState {
     static void awaitTopics(KafkaSyncBackend backend) {
         try {
             String refusal = backend.awaitTopics(PATIENCE);
-            Checks.require("topics can be used: " + refusal, refusal == null);
+            Checks.require("the Kafka topics are usable: " + refusal, refusal == null);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new IllegalStateException(e);
@@ -75,8 +75,8 @@ final class KafkaUpdate implements SharedState {
     @Override
     public void check(long updates) {
         update.check(updates);
-        Checks.eventually("nothing waits for its broadcast", () -> broadcast().pending() == 0);
-        Checks.require("broadcasting does well", broadcast().isWell());
+        Checks.eventually("no broadcast is pending", () -> broadcast().pending() == 0);
+        Checks.require("the broadcast is healthy", broadcast().isWell());
         broadcasts.check(updates);
     }
 

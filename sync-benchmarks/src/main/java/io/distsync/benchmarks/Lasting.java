@@ -1,7 +1,7 @@
 package io.distsync.benchmarks;
 
 /**
- * The servers that take long to start, and stay for all measurements of an {@link Overview}.
+ * The servers that all measurements of an {@link Overview} share because they start slowly.
  *
  * @param kafka {@code host:port}
  * @param zooKeeper {@code host:port}

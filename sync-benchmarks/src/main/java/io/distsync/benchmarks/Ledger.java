@@ -9,8 +9,8 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 
 /**
- * Counters in memory that several processes of this machine share, one for each lock. Nothing guards them: if two hold the
- * same lock at a time, a count gets lost sooner or later.
+ * One counter per lock, in a memory-mapped file that several processes share. The counters are deliberately
+ * unsynchronized, so a violation of mutual exclusion eventually loses an increment.
  */
 final class Ledger implements AutoCloseable {
 
@@ -25,7 +25,7 @@ final class Ledger implements AutoCloseable {
         }
     }
 
-    /** All counters are zero. */
+    /** Creates a file with all counters at zero. */
     static Ledger create(int counters) {
         try {
             return new Ledger(Files.createTempFile("ledger-", null), counters);
@@ -34,7 +34,7 @@ final class Ledger implements AutoCloseable {
         }
     }
 
-    /** The ledger of another process, which deletes it. */
+    /** Maps the file of another process, which remains responsible for deleting the file. */
     static Ledger open(Path file, int counters) {
         try {
             return new Ledger(file, counters);
@@ -47,11 +47,11 @@ final class Ledger implements AutoCloseable {
         return file;
     }
 
-    /** For the holder of that lock. */
+    /** Increments a counter. The caller must hold the corresponding lock. */
     void increment(int counter) {
         int at = counter * Long.BYTES;
         long read = counters.getLong(at);
-        Thread.onSpinWait(); // so that others, if there were any, had the time to read the same
+        Thread.onSpinWait(); // widens the race window for a second holder
         counters.putLong(at, read + 1);
     }
 

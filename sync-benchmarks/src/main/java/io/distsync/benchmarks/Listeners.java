@@ -29,8 +29,8 @@ import org.openjdk.jmh.annotations.TearDown;
 import org.openjdk.jmh.annotations.Warmup;
 
 /**
- * One writer, a thousand listeners of every change. The writer sends a burst that fits every buffer, then waits until
- * the last listener has it: so nothing is skipped, and each delivery counts. Allocation includes the writer's.
+ * Measures deliveries from one writer to 1,000 {@code EVERY} listeners. The writer sends a burst that fits every buffer
+ * and then waits for all listeners, so no change is skipped. The allocation figure includes the writer.
  */
 @BenchmarkMode(Mode.Throughput)
 @OutputTimeUnit(TimeUnit.MICROSECONDS)
@@ -63,7 +63,7 @@ public class Listeners {
         state.subscribers.awaitBurst();
     }
 
-    /** Knows when every listener has the whole burst. */
+    /** Opens when every listener has received the whole burst. */
     private static final class SubscriberIndex {
 
         private volatile CountDownLatch waiting = new CountDownLatch(0);
@@ -86,7 +86,7 @@ public class Listeners {
         }
     }
 
-    /** Counts states, which must come one after another with none left out. */
+    /** Counts states and verifies that they arrive in order and without gaps. */
     private static final class Count implements SyncListenerCallbacks<AppState> {
 
         private final SubscriberIndex subscribers;
@@ -108,7 +108,8 @@ public class Listeners {
         }
 
         void check(long expected) {
-            Checks.require("told " + told + " of " + expected + ", faults " + faults, told == expected && faults == 0);
+            Checks.require(
+                    "received " + told + " of " + expected + ", faults " + faults, told == expected && faults == 0);
         }
 
         @Override
@@ -143,7 +144,7 @@ public class Listeners {
         }
     }
 
-    /** What one would write by hand: a bounded queue for each listener, on as many threads as the service uses. */
+    /** The hand-written baseline: a bounded queue per listener, with as many threads as the service uses. */
     @State(Scope.Benchmark)
     public static class Queued {
 
@@ -169,7 +170,7 @@ public class Listeners {
         }
     }
 
-    /** A listener's queue, emptied by one thread at a time. */
+    /** A listener's queue, drained by one thread at a time. */
     private static final class Mailbox implements Runnable {
 
         private final Count count;

@@ -19,7 +19,7 @@ import org.openjdk.jmh.annotations.State;
 import org.openjdk.jmh.annotations.TearDown;
 import org.openjdk.jmh.annotations.Warmup;
 
-/** Reading a state that is already in this process. */
+/** Measures reads of a local copy of the state. */
 @State(Scope.Benchmark)
 @BenchmarkMode(Mode.AverageTime)
 @OutputTimeUnit(TimeUnit.NANOSECONDS)
@@ -64,7 +64,7 @@ public class LocalRead {
 
     @TearDown
     public void check() {
-        Checks.require("the handle holds what was written", handle.get().equals(written));
+        Checks.require("the handle returns the written state", handle.get().equals(written));
         service.close();
     }
 }

@@ -46,13 +46,13 @@ final class LocalSuites {
     private static Suite hotKeyBatch() {
         return new Suite(
                 "hot-key-batch",
-                "One state, 50 threads × 20,000 updates, time of the whole run",
+                "One state, 50 threads × 20,000 updates, total time",
                 null,
                 List.of(
                         new Case(UPDATE, HotKeyBatch.class, "optimisticUpdate", 1),
                         new Case(ATOMIC, HotKeyBatch.class, "atomicReference", 1),
                         new Case(COMPUTE, HotKeyBatch.class, "concurrentHashMap", 1)),
-                // The time of a given number of updates: the inverse of the bounds on their rate.
+                // The scores are times, so the goals are the inverse of the throughput goals.
                 List.of(new Ratio(UPDATE, ATOMIC, Goal.atMost(4)), new Ratio(UPDATE, COMPUTE, Goal.atMost(2))));
     }
 
@@ -71,7 +71,7 @@ final class LocalSuites {
     private static Suite hotMap() {
         return new Suite(
                 "hot-map",
-                "50 entries of one topic, 50 threads, each with an entry of its own",
+                "50 entries of one topic, 50 threads, one entry per thread",
                 null,
                 List.of(
                         new Case("SyncMap.update", HotMap.class, "syncMap", HotKey.THREADS),
@@ -135,7 +135,7 @@ final class LocalSuites {
         String bare = "AtomicReference in a ConcurrentHashMap";
         return new Suite(
                 "idle-topics",
-                "100,000 idle topics, bytes of heap for each",
+                "100,000 idle topics, heap bytes per topic",
                 "bytesPerTopic",
                 List.of(
                         new Case(updated, IdleTopics.class, "updated", 1, kilobyte),
@@ -147,7 +147,7 @@ final class LocalSuites {
     private static Suite spi() {
         return new Suite(
                 "spi",
-                "The layers below the service, one thread, by mutation",
+                "The layers below the service, one thread, time per mutation",
                 null,
                 List.of(
                         new Case("TopicStore.commit, 1 put", Spi.class, "storeCommit", 1),

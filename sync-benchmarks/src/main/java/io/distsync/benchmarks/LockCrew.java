@@ -10,7 +10,10 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 
-/** Threads that take a lock, note it, and give it back, for some time; each always the same of several locks. */
+/**
+ * Threads that repeatedly acquire a lock, increment its counter and release the lock. Each thread always uses the same
+ * lock.
+ */
 final class LockCrew implements AutoCloseable {
 
     private static final String PREFIX = "lock-";
@@ -29,12 +32,11 @@ final class LockCrew implements AutoCloseable {
         this.pool = Executors.newFixedThreadPool(threads);
     }
 
-    /** What a lock is called. */
     static String name(int lock) {
         return PREFIX + lock;
     }
 
-    /** Returns when each thread has given back the lock that it held or waited for when the time was over. */
+    /** Runs for the given time, then waits until every thread has completed its last acquisition and release. */
     Holds run(long millis) {
         long end = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(millis);
         List<Future<long[]>> shifts = IntStream.range(0, threads)

@@ -8,8 +8,8 @@ import java.nio.file.Path;
 import java.util.List;
 
 /**
- * One of several processes whose threads want the same locks. The JVM has the first compiler only: several that compile with
- * both on a few processors do so for longer than a benchmark can wait.
+ * A child process that contends for locks. The JVM uses only the C1 compiler, because several JVMs on few CPUs take too
+ * long to finish C2 compilation.
  */
 final class LockPeer {
 
@@ -17,7 +17,10 @@ final class LockPeer {
 
     private LockPeer() {}
 
-    /** A process that is connected and waits. Each round is a number of milliseconds, and answered with {@link Holds}. */
+    /**
+     * Starts a process and waits until it is connected. The process reads the length of each round in milliseconds and
+     * replies with {@link Holds}.
+     */
     static Peer start(LocksWay way, String uri, Ledger ledger, int threads, int names) {
         return Peer.start(
                 OPTIONS,
@@ -29,7 +32,7 @@ final class LockPeer {
                 Integer.toString(names));
     }
 
-    /** Arguments: way, URI, file of the ledger, threads, names. */
+    /** Arguments: way, Redis URI, counter file, number of threads, number of locks. */
     public static void main(String[] arguments) throws IOException {
         int threads = Integer.parseInt(arguments[3]);
         int names = Integer.parseInt(arguments[4]);

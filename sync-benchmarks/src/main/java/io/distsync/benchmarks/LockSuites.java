@@ -18,21 +18,21 @@ final class LockSuites {
     }
 
     private static Suite redisLock() {
-        return uncontended("redis-lock", "One lock in Redis, one thread, how often it is taken and given back", 1);
+        return uncontended("redis-lock", "One lock in Redis, one thread, acquisitions per second", 1);
     }
 
     private static Suite redisLockNames() {
-        return uncontended("redis-lock-names", "8 locks in Redis, a thread for each, how often they are taken", 8);
+        return uncontended("redis-lock-names", "8 locks in Redis, one thread per lock, acquisitions per second", 8);
     }
 
-    /** Each thread has a lock of its own. */
+    /** Returns a suite in which each thread uses a separate lock. */
     private static Suite uncontended(String name, String title, int threads) {
         return new Suite(
                 name,
                 title,
                 HOLDS,
                 List.of(
-                        // A little for what is asked in the background.
+                        // The margin allows for background requests.
                         new Figure("readsPerHold", Goal.atMost(2.05)),
                         new Figure("scriptsPerHold", null),
                         new Figure("commandsPerHold", null),
@@ -50,12 +50,12 @@ final class LockSuites {
 
     private static Suite redisLockContended() {
         return contended(
-                "redis-lock-contended", "One lock in Redis, 50 threads of one process, how often it is taken", 1);
+                "redis-lock-contended", "One lock in Redis, 50 threads of one process, acquisitions per second", 1);
     }
 
     private static Suite redisLockProcesses() {
         return contended(
-                "redis-lock-processes", "One lock in Redis, 5 processes × 10 threads, how often it is taken", 5);
+                "redis-lock-processes", "One lock in Redis, 5 processes × 10 threads, acquisitions per second", 5);
     }
 
     private static Suite contended(String name, String title, int processes) {
@@ -86,7 +86,7 @@ final class LockSuites {
         LocksWay redisson = LocksWay.REDISSON_LOCK;
         return new Suite(
                 "redis-lock-renewal",
-                "10,000 locks held in Redis by one process, processor time of the server for a round of renewals",
+                "10,000 locks held in Redis by one process, server CPU time per renewal round",
                 "serverMillisPerRound",
                 List.of(
                         new Figure("clientMillisPerRound", null),

@@ -2,7 +2,7 @@ package io.distsync.benchmarks;
 
 import java.time.Duration;
 
-/** How an application may lock across its processes. */
+/** The distributed lock implementations that the benchmarks compare. */
 public enum LocksWay {
     SYNC_LOCKS("SyncLocks"),
     REDISSON_LOCK("Redisson RLock"),
@@ -15,16 +15,16 @@ public enum LocksWay {
         this.label = label;
     }
 
-    /** What the tables call it. */
+    /** Returns the name used in reports. */
     String label() {
         return label;
     }
 
     /**
-     * One more client.
+     * Opens a new client.
      *
-     * @param uri of the Redis server: {@code redis://host:port}
-     * @param lease how long the lock of a holder who is not heard of stays taken
+     * @param uri the Redis server, as {@code redis://host:port}
+     * @param lease the time after which a lock expires unless it is renewed
      */
     NamedLocks open(String uri, Duration lease) {
         return switch (this) {

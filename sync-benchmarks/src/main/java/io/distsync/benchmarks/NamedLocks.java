@@ -1,22 +1,22 @@
 package io.distsync.benchmarks;
 
-/** Locks that all processes share, as one process sees them. */
+/** A client for distributed locks. */
 interface NamedLocks extends AutoCloseable {
 
-    /** A lock that is held. */
+    /** An acquired lock. Only the acquiring thread may call its methods. */
     interface Hold {
 
-        /** Whether it is still held, as far as its holder can tell. By the thread that took it. */
+        /** Returns whether the holder still considers the lock held. */
         boolean isHeld();
 
-        /** Gives it back, and ends the run with an error if it was not held any more. By the thread that took it. */
+        /** Releases the lock. Fails the run if the lock was already lost. */
         void release();
     }
 
     /** Waits until this thread holds the lock. */
     Hold take(String name);
 
-    /** Whether the server knows of nobody who holds the lock or waits for it. */
+    /** Returns whether the server has neither a holder nor a waiter for the lock. */
     boolean isFree(String name);
 
     @Override

@@ -4,20 +4,20 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
-/** Processes that update one state, with a few threads each: how often in a second they do together. */
+/** Measures the combined throughput of several processes that update one state. */
 final class NodesRate {
 
     static final int THREADS = 4;
 
-    /** Of each thread in a round: enough for telling the processes to begin not to show, few for the slowest. */
+    /** Updates per thread and round: enough to amortize the start signal, yet few enough for the slowest contender. */
     private static final int UPDATES = 50;
 
-    /** Several processes that compile with both compilers on few processors do so for minutes. */
+    /** Uses only the C1 compiler, because several JVMs on few CPUs need minutes to finish C2 compilation. */
     private static final List<String> OPTIONS = List.of("-Xmx256m", "-XX:TieredStopAtLevel=1");
 
     private NodesRate() {}
 
-    /** Updates a second, until the last of them can be told to others. A wrong outcome ends the run. */
+    /** Returns the updates per second, timed until the last update is published. A wrong outcome fails the run. */
     static double measure(Stage stage, Way way, Way observing, int nodes, Span span) {
         List<Peer> peers = Stream.generate(() -> stage.start(OPTIONS, way, THREADS, UPDATES))
                 .limit(nodes)
@@ -33,7 +33,7 @@ final class NodesRate {
         return updates / seconds;
     }
 
-    /** Returns how many updates that were. */
+    /** Runs rounds for the given time and returns the number of updates. */
     private static long run(List<Peer> peers, long millis) {
         long end = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(millis);
         long updates = 0;

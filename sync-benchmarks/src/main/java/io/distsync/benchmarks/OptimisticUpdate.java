@@ -16,7 +16,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
-/** What is measured: the service on a backend. */
+/** The distsync contender: a service on the given backend. */
 final class OptimisticUpdate implements SharedState {
 
     private final SyncBackend backend;
@@ -28,7 +28,6 @@ final class OptimisticUpdate implements SharedState {
         this.service = SyncService.using(backend);
     }
 
-    /** A state of this process alone. */
     static OptimisticUpdate local() {
         return new OptimisticUpdate(LocalSyncBackend.create());
     }
@@ -60,7 +59,7 @@ final class OptimisticUpdate implements SharedState {
 
     @Override
     public long shown() {
-        return Objects.requireNonNull(handle, "no handle").get().counter();
+        return Objects.requireNonNull(handle, "No handle is open").get().counter();
     }
 
     @Override
@@ -95,7 +94,7 @@ final class OptimisticUpdate implements SharedState {
 
             @Override
             public void onReset(Version from, Version to, Versioned<AppState> current) {
-                listener.accept(-1); // states were left out
+                listener.accept(-1); // reports a gap
             }
         };
     }

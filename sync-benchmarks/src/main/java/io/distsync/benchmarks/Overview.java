@@ -16,24 +16,22 @@ import java.util.Locale;
 import org.slf4j.LoggerFactory;
 
 /**
- * Puts this library beside what one would take instead, on the same work, and shows what becomes of each as the work grows:
- * tables and pictures for a document. In each round of a question all sides are measured in turn, each in a JVM of its own, in
- * the opposite order each second round.
+ * Compares distsync with alternatives under growing workloads and writes tables and charts. Each round measures all
+ * contenders of a question in turn, each in a new JVM. Every second round reverses the order.
  *
- * <p>Arguments: names of questions (all, if there is none), {@code --rounds n} (3), {@code --to directory}, where
- * {@code benchmarks.md} is, and {@code --quick} for a look that says nothing of speed: a moment each, at few points, in this
- * JVM.
+ * <p>Arguments: question names (default: all), {@code --rounds n} (default: 3), {@code --to directory} (the location of
+ * {@code benchmarks.md}), and {@code --quick} for a smoke run in this JVM, whose figures are meaningless.
  */
 public final class Overview {
 
-    /** What the document calls the part that is written here. */
+    /** The generated section of the document. */
     static final Section SECTION = new Section("overview");
 
     private static final Path DEFAULT_DIRECTORY = Path.of("sync-benchmarks", "target", "overview");
     private static final String DOCUMENT = "benchmarks.md";
     private static final String FOLDER = "benchmarks";
 
-    /** Once for each process: that is what has to be compiled. */
+    /** The first point of each process needs a longer warm-up for JIT compilation. */
     private static final Span FIRST = new Span(4_000, 1_000);
 
     private static final Span NEXT = new Span(500, 1_000);
@@ -60,9 +58,9 @@ public final class Overview {
             run(arguments);
             status = 0;
         } catch (Exception | Error e) {
-            LoggerFactory.getLogger(Overview.class).error("the run is over", e);
+            LoggerFactory.getLogger(Overview.class).error("The benchmark run failed", e);
         }
-        System.exit(status); // whatever threads a contender has left
+        System.exit(status); // a contender may have left non-daemon threads
     }
 
     private static void run(String[] arguments) throws Exception {
@@ -91,7 +89,7 @@ public final class Overview {
         List<Question> all = Question.all();
         List<String> known = all.stream().map(Question::name).toList();
         if (!known.containsAll(names)) {
-            throw new IllegalArgumentException("questions are " + known + ", but asked for " + names);
+            throw new IllegalArgumentException("Unknown question. Available: " + known + "; requested: " + names);
         }
         return all.stream()
                 .filter(question -> names.isEmpty() || names.contains(question.name()))
@@ -117,7 +115,7 @@ public final class Overview {
     private static <T> List<T> inTurn(List<T> all, int round) {
         List<T> order = new ArrayList<>(all);
         if (round % 2 == 1) {
-            Collections.reverse(order); // so that a drift of the machine favours nobody
+            Collections.reverse(order); // cancels out drift in machine speed
         }
         return order;
     }
@@ -151,7 +149,7 @@ public final class Overview {
 
     // --- writing -----------------------------------------------------------------------------------------------------
 
-    /** Into the document's part, if there is a document, and the folder beside it. */
+    /** Writes the charts and the CSV file, and replaces the generated section. Creates the document if necessary. */
     void write(Path directory, List<Findings> all) throws IOException {
         Path folder = Files.createDirectories(directory.resolve(FOLDER));
         StringBuilder text = new StringBuilder(conditions());
@@ -170,21 +168,21 @@ public final class Overview {
                 Files.exists(document)
                         ? SECTION.replacedIn(Files.readString(document), text.toString())
                         : SECTION.alone(text.toString()));
-        System.out.println("written: " + document);
+        System.out.println("Wrote " + document);
     }
 
     private String conditions() {
         String spans = quick
-                ? "A quick look in one JVM, which says that everything works and nothing of speed."
+                ? "Smoke run in one JVM; the figures do not indicate performance."
                 : String.format(
                         Locale.ROOT,
-                        "Each side in a JVM of its own, warmed up for %d ms before its first point and %d ms before each further one, measured for %d ms.",
+                        "Each contender runs in a separate JVM, with a warm-up of %d ms before its first point and %d ms before each later point. Each measurement lasts %d ms.",
                         FIRST.warmUpMillis(),
                         NEXT.warmUpMillis(),
                         NEXT.millis());
         return String.format(
                 Locale.ROOT,
-                "%s; %s %s, JDK %s, %d processors, load at the start %.1f; rounds: %d. %s Every value of every round: [overview.csv](%s/overview.csv).",
+                "%s; %s %s, JDK %s, %d processors, load at the start %.1f; rounds: %d. %s Raw data: [overview.csv](%s/overview.csv).",
                 LocalDate.now(ZoneOffset.UTC),
                 System.getProperty("os.name"),
                 System.getProperty("os.arch"),

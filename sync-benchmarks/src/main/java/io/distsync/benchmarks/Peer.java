@@ -10,7 +10,10 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Another process that updates the state: a round each time it is told to. Ends with its input, so with this process. */
+/**
+ * A child process that runs one round per line of input. The child exits when its input closes, so it does not outlive
+ * this process.
+ */
 final class Peer implements AutoCloseable {
 
     static final String DONE = "done";
@@ -26,12 +29,12 @@ final class Peer implements AutoCloseable {
         this.said = process.inputReader(StandardCharsets.UTF_8);
     }
 
-    /** A process that is connected and waits. */
+    /** Starts a process that updates a state in Redis, and waits until it is connected. */
     static Peer start(Way way, String uri, int threads, int updates) {
         return start(HEAP, way, new Servers(uri, null, null), threads, updates);
     }
 
-    /** The same, with these options of the JVM, and whatever servers the way takes. */
+    /** Starts an updating process with the given JVM options and servers. */
     static Peer start(List<String> options, Way way, Servers servers, int threads, int updates) {
         return start(
                 options,
@@ -45,15 +48,16 @@ final class Peer implements AutoCloseable {
     }
 
     /**
-     * A process that is ready and waits.
+     * Starts a main class and waits until it is ready.
      *
-     * @param main says {@link #DONE} when it is ready and after each round, with whatever is to be told of it in the same line, and ends with its input
+     * @param main a class that prints {@link #DONE} when ready and after each round, with any result on the same line,
+     *     and exits when its input closes
      */
     static Peer start(Class<?> main, String... arguments) {
         return start(HEAP, main, arguments);
     }
 
-    /** The same, with these options of the JVM. */
+    /** Starts a main class with the given JVM options and waits until it is ready. */
     static Peer start(List<String> options, Class<?> main, String... arguments) {
         List<String> command = new ArrayList<>();
         command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
@@ -71,12 +75,12 @@ final class Peer implements AutoCloseable {
         }
     }
 
-    /** Lets it begin its next round. */
+    /** Starts the next round. */
     void begin() {
         begin("");
     }
 
-    /** Lets it begin its next round, and tells it in one line what that is. */
+    /** Starts the next round with a line of parameters. */
     void begin(String round) {
         try {
             process.getOutputStream().write((round + '\n').getBytes(StandardCharsets.UTF_8));
@@ -86,7 +90,7 @@ final class Peer implements AutoCloseable {
         }
     }
 
-    /** Returns when it has nothing left to do, with what it says of the round. */
+    /** Waits for the end of the round and returns its result. */
     String awaitDone() {
         try {
             String line = said.readLine();
@@ -95,7 +99,8 @@ final class Peer implements AutoCloseable {
                 line = said.readLine();
             }
             if (line == null) {
-                throw new IllegalStateException("the other process did not say that it is done");
+                throw new IllegalStateException(
+                        "The child process exited without reporting completion; see its output");
             }
             return line.substring(DONE.length());
         } catch (IOException e) {
@@ -112,7 +117,7 @@ final class Peer implements AutoCloseable {
         process.destroy();
     }
 
-    /** Arguments: way, URI of Redis, broker, ZooKeeper, threads, updates of each. */
+    /** Arguments: way, Redis URI, broker, ZooKeeper, number of threads, updates per thread. */
     public static void main(String[] arguments) throws IOException {
         int updates = Integer.parseInt(arguments[5]);
         Servers servers = new Servers(arguments[1], orNull(arguments[2]), orNull(arguments[3]));

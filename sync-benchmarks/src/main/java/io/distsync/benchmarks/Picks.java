@@ -26,7 +26,7 @@ import org.openjdk.jmh.annotations.State;
 import org.openjdk.jmh.annotations.TearDown;
 import org.openjdk.jmh.annotations.Warmup;
 
-/** Choosing one of a thousand instances of different weights, from the look at the present list to the instance. */
+/** Measures the choice of one of 1,000 weighted instances, including the lookup of the current instance list. */
 @State(Scope.Benchmark)
 @BenchmarkMode(Mode.AverageTime)
 @OutputTimeUnit(TimeUnit.NANOSECONDS)
@@ -40,7 +40,7 @@ public class Picks {
     private static final OutlierOptions ALL_THE_TIME =
             OutlierOptions.defaults().withEjection(Duration.ofHours(1), Duration.ofHours(1));
 
-    /** What is measured. */
+    /** The load-balancing strategy under test. */
     public enum Strategy {
         ROUND_ROBIN,
         WEIGHTED_ROUND_ROBIN,
@@ -66,11 +66,11 @@ public class Picks {
     @Param
     private Strategy strategy = Strategy.ROUND_ROBIN;
 
-    /** How many jobs each instance has at least; every second has one more. With 0 half of them are idle. */
+    /** The minimum number of jobs per instance. Every second instance has one more, so 0 leaves half of them idle. */
     @Param("1")
     private int jobs;
 
-    /** How many instances are ejected while it is measured. */
+    /** The number of instances that are ejected during the measurement. */
     @Param("0")
     private int ejected;
 
@@ -109,7 +109,9 @@ public class Picks {
     @TearDown
     public void check() {
         Balancer opened = Objects.requireNonNull(balancer);
-        Checks.require("so many are ejected", opened.ejections().size() == ejected);
-        Checks.require("one of them is chosen", present.contains(Objects.requireNonNull(opened.choose())));
+        Checks.require(
+                "the number of ejected instances is unchanged",
+                opened.ejections().size() == ejected);
+        Checks.require("a known instance is chosen", present.contains(Objects.requireNonNull(opened.choose())));
     }
 }

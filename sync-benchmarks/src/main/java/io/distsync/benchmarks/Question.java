@@ -7,13 +7,13 @@ import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What is asked of all contenders on the same work.
+ * A workload of the {@link Overview} and the contenders that run it.
  *
- * @param name what it is asked for by; also in the names of its pictures
- * @param across what the points are a number of; {@code null} if there is only one point
- * @param point how a point is written
- * @param compared points at which all sides are put beside each other
- * @param quick points that are enough for a quick look
+ * @param name the name on the command line and in chart file names
+ * @param across the name of the varied parameter, or {@code null} if there is only one point
+ * @param point formats a value of the parameter
+ * @param compared the points that get a separate chart of all contenders
+ * @param quick the points that a smoke run measures
  */
 record Question(
         String name,
@@ -27,11 +27,11 @@ record Question(
 
     private static final IntFunction<String> NUMBER = Integer::toString;
 
-    private static final String ATOMIC = "by hand: AtomicReference";
+    private static final String ATOMIC = "hand-written: AtomicReference";
     private static final String LOCAL_MODE = "distsync, local mode";
-    private static final String REDIS_MODE = "distsync, redis mode";
-    private static final String KAFKA_MODE = "distsync, kafka mode";
-    private static final String PUBLISHING = "by hand: script that publishes";
+    private static final String REDIS_MODE = "distsync, Redis mode";
+    private static final String KAFKA_MODE = "distsync, Kafka mode";
+    private static final String PUBLISHING = "hand-written: publishing script";
 
     Question {
         compared = List.copyOf(compared);
@@ -43,7 +43,7 @@ record Question(
         return List.of(threads(), nodes(), told(), toldNodes(), listeners(), topics(), payload(), read());
     }
 
-    /** Which of two results is better: the better one comes first. */
+    /** Returns a comparator that sorts better results first. */
     Comparator<Spread> best() {
         Comparator<Spread> ascending = Comparator.comparingDouble(Spread::median);
         return unit == Unit.PER_SECOND ? ascending.reversed() : ascending;
@@ -57,7 +57,7 @@ record Question(
         List<Integer> ends = List.of(1, 50);
         return new Question(
                 "threads",
-                "Updates of one state by threads of one process, in a second",
+                "Update throughput for one state in one process",
                 Unit.PER_SECOND,
                 "threads",
                 NUMBER,
@@ -67,20 +67,20 @@ record Question(
                         updating(LOCAL_MODE, Family.LOCAL_MODE, Way.LOCAL, all),
                         updating(ATOMIC, Family.ATOMIC_REFERENCE, Way.ATOMIC_REFERENCE, all),
                         updating(REDIS_MODE, Family.REDIS_MODE, Way.OPTIMISTIC_UPDATE_FOLLOWED, all),
-                        updating("distsync, redis mode, no handle", Family.REDIS_MODE, Way.OPTIMISTIC_UPDATE, ends),
+                        updating("distsync, Redis mode, no handle", Family.REDIS_MODE, Way.OPTIMISTIC_UPDATE, ends),
                         updating(
-                                "distsync, redis mode, " + UpdatesUnderWay.OF_A_THREAD + " under way by each",
+                                "distsync, Redis mode, " + UpdatesUnderWay.OF_A_THREAD + " in flight/thread",
                                 Family.REDIS_MODE,
                                 Way.OPTIMISTIC_UPDATE_ASYNC,
                                 ends),
-                        updating("by hand: GET, compare script", Family.BY_HAND, Way.TWO_TRIPS, all),
+                        updating("hand-written: GET, CAS script", Family.BY_HAND, Way.TWO_TRIPS, all),
                         updating("Redisson: RLock, get, set", Family.REDISSON, Way.REDISSON_LOCK, some),
                         updating("Redisson: RMap.compute", Family.REDISSON, Way.REDISSON_COMPUTE, ends),
                         updating("Hazelcast: executeOnKey", Family.HAZELCAST, Way.HAZELCAST, some),
-                        updating("Curator: setData of a version", Family.CURATOR, Way.CURATOR, some),
+                        updating("Curator: versioned setData", Family.CURATOR, Way.CURATOR, some),
                         updating(KAFKA_MODE, Family.KAFKA_MODE, Way.KAFKA_UPDATE_FOLLOWED, all),
                         updating(
-                                "by hand: script, send().get()",
+                                "hand-written: script, send().get()",
                                 Family.KAFKA,
                                 Way.KAFKA_TWO_TRIPS_AND_SEND_AWAITED,
                                 ends),
@@ -99,7 +99,7 @@ record Question(
         List<Integer> all = List.of(1, 2, 4, 8);
         return new Question(
                 "nodes",
-                "Updates of one state by several processes with 4 threads each, in a second",
+                "Update throughput for one state by number of processes (4 threads each)",
                 Unit.PER_SECOND,
                 "processes",
                 NUMBER,
@@ -113,7 +113,7 @@ record Question(
                                 Way.OPTIMISTIC_UPDATE,
                                 all),
                         updatingNodes(
-                                "by hand: GET, compare script", Family.BY_HAND, Way.TWO_TRIPS, Way.TWO_TRIPS, all),
+                                "hand-written: GET, CAS script", Family.BY_HAND, Way.TWO_TRIPS, Way.TWO_TRIPS, all),
                         updatingNodes(
                                 "Redisson: RLock, get, set",
                                 Family.REDISSON,
@@ -124,7 +124,7 @@ record Question(
                                 KAFKA_MODE, Family.KAFKA_MODE, Way.KAFKA_UPDATE_FOLLOWED, Way.KAFKA_UPDATE, all)));
     }
 
-    /** @param observing how the outcome is looked at, by a client that is told of nothing meanwhile */
+    /** @param observing the client that verifies the outcome; it has no subscription during the run */
     private static Side updatingNodes(String label, Family family, Way way, Way observing, List<Integer> nodes) {
         return new Side(label, family, nodes, true, (lasting, point, span) -> {
             try (Stage stage = new Stage(lasting)) {
@@ -133,9 +133,9 @@ record Question(
         });
     }
 
-    // --- being told --------------------------------------------------------------------------------------------------
+    // --- propagation -------------------------------------------------------------------------------------------------
 
-    /** How much there is to be told, and to how many. */
+    /** The number of receiving nodes, the listeners per node and the length of the state's note. */
     private record SubscriberIndex(int nodes, int listeners, int note) {}
 
     private static Question told() {
@@ -143,20 +143,15 @@ record Question(
         IntFunction<SubscriberIndex> subscribers = point -> new SubscriberIndex(1, 1, 0);
         return new Question(
                 "told",
-                "Time from an update until another node is told",
+                "Propagation latency to another node",
                 Unit.NANOS,
                 null,
                 NUMBER,
                 once,
                 once,
                 List.of(
-                        telling(LOCAL_MODE + ", another thread", Family.LOCAL_MODE, Way.LOCAL, once, subscribers),
-                        telling(
-                                ATOMIC + ", another thread",
-                                Family.ATOMIC_REFERENCE,
-                                Way.ATOMIC_REFERENCE,
-                                once,
-                                subscribers),
+                        telling(LOCAL_MODE, Family.LOCAL_MODE, Way.LOCAL, once, subscribers),
+                        telling(ATOMIC, Family.ATOMIC_REFERENCE, Way.ATOMIC_REFERENCE, once, subscribers),
                         telling(REDIS_MODE, Family.REDIS_MODE, Way.OPTIMISTIC_UPDATE_FOLLOWED, once, subscribers),
                         telling(PUBLISHING, Family.BY_HAND, Way.ONE_TRIP_PUBLISHED, once, subscribers),
                         telling(
@@ -174,12 +169,17 @@ record Question(
                         telling("Curator: CuratorCache", Family.CURATOR, Way.CURATOR, once, subscribers),
                         telling(KAFKA_MODE, Family.KAFKA_MODE, Way.KAFKA_UPDATE_FOLLOWED, once, subscribers),
                         telling(
-                                "by hand: script, then send()",
+                                "hand-written: script, then send()",
                                 Family.KAFKA,
                                 Way.KAFKA_ONE_TRIP_AND_SEND,
                                 once,
                                 subscribers),
-                        telling("Kafka: producer and consumer alone", Family.KAFKA, Way.KAFKA_SEND, once, subscribers)));
+                        telling(
+                                "Kafka: producer and consumer alone",
+                                Family.KAFKA,
+                                Way.KAFKA_SEND,
+                                once,
+                                subscribers)));
     }
 
     private static Question toldNodes() {
@@ -187,7 +187,7 @@ record Question(
         IntFunction<SubscriberIndex> subscribers = nodes -> new SubscriberIndex(nodes, 1, 0);
         return new Question(
                 "told-nodes",
-                "Time from an update until the last of several nodes is told",
+                "Propagation latency to the last of several nodes",
                 Unit.NANOS,
                 "nodes, all in one process",
                 NUMBER,
@@ -211,7 +211,7 @@ record Question(
         IntFunction<SubscriberIndex> subscribers = listeners -> new SubscriberIndex(1, listeners, 0);
         return new Question(
                 "listeners",
-                "Time from an update until the last listener of another node is told",
+                "Propagation latency to the last listener of another node",
                 Unit.NANOS,
                 "listeners of one state",
                 NUMBER,
@@ -232,9 +232,9 @@ record Question(
         IntFunction<SubscriberIndex> subscribers = bytes -> new SubscriberIndex(1, 1, bytes - bare);
         return new Question(
                 "payload",
-                "Time from an update until another node is told, by the size of the state",
+                "Propagation latency by state size",
                 Unit.NANOS,
-                "size of the state in JSON",
+                "state size as JSON",
                 Question::bytes,
                 List.of(),
                 List.of(100, 1_000_000),
@@ -251,7 +251,7 @@ record Question(
                         telling("Curator: CuratorCache", Family.CURATOR, Way.CURATOR, some, subscribers),
                         telling(KAFKA_MODE, Family.KAFKA_MODE, Way.KAFKA_UPDATE_FOLLOWED, all, subscribers),
                         telling(
-                                "by hand: script, then send()",
+                                "hand-written: script, then send()",
                                 Family.KAFKA,
                                 Way.KAFKA_ONE_TRIP_AND_SEND,
                                 some,
@@ -278,16 +278,16 @@ record Question(
         List<Integer> all = List.of(1, 10, 100, 1_000, 10_000);
         return new Question(
                 "topics",
-                "Time from an update of one of many topics until another node is told",
+                "Propagation latency by number of topics",
                 Unit.NANOS,
-                "topics, all of them followed",
+                "subscribed topics",
                 NUMBER,
                 List.of(),
                 List.of(1, 100),
                 List.of(
                         tellingTopics(LOCAL_MODE, Family.LOCAL_MODE, TopicsWay.LOCAL, all),
                         tellingTopics(REDIS_MODE, Family.REDIS_MODE, TopicsWay.SERVICE, all),
-                        tellingTopics("by hand: the commit script", Family.BY_HAND, TopicsWay.BY_HAND, all),
+                        tellingTopics("commit script alone", Family.BY_HAND, TopicsWay.BY_HAND, all),
                         tellingTopics("Redisson: compareAndSet, RTopic", Family.REDISSON, TopicsWay.REDISSON, all),
                         tellingTopics(KAFKA_MODE, Family.KAFKA_MODE, TopicsWay.KAFKA, all)));
     }
@@ -310,7 +310,7 @@ record Question(
         ToLongFunction<SharedState> fetched = SharedState::fetched;
         return new Question(
                 "read",
-                "Time to read the state",
+                "Read latency",
                 Unit.NANOS,
                 null,
                 NUMBER,
@@ -320,17 +320,17 @@ record Question(
                         reading("distsync, local mode: handle", Family.LOCAL_MODE, Way.LOCAL, shown),
                         reading(ATOMIC, Family.ATOMIC_REFERENCE, Way.ATOMIC_REFERENCE, shown),
                         reading(
-                                "distsync, redis mode: handle",
+                                "distsync, Redis mode: handle",
                                 Family.REDIS_MODE,
                                 Way.OPTIMISTIC_UPDATE_FOLLOWED,
                                 shown),
-                        reading("distsync, redis mode: fetchLatest", Family.REDIS_MODE, Way.OPTIMISTIC_UPDATE, fetched),
-                        reading("by hand: GET", Family.BY_HAND, Way.TWO_TRIPS, fetched),
+                        reading("distsync, Redis mode: fetchLatest", Family.REDIS_MODE, Way.OPTIMISTIC_UPDATE, fetched),
+                        reading("hand-written: GET", Family.BY_HAND, Way.TWO_TRIPS, fetched),
                         reading("Redisson: RBucket.get", Family.REDISSON, Way.REDISSON_LOCK, fetched),
                         reading("Hazelcast: IMap.get", Family.HAZELCAST, Way.HAZELCAST_TOLD_ELSEWHERE, fetched),
                         reading("Curator: CuratorCache.get", Family.CURATOR, Way.CURATOR_CACHE, shown),
                         reading("Curator: getData", Family.CURATOR, Way.CURATOR, fetched),
-                        reading("distsync, kafka mode: handle", Family.KAFKA_MODE, Way.KAFKA_UPDATE_FOLLOWED, shown)));
+                        reading("distsync, Kafka mode: handle", Family.KAFKA_MODE, Way.KAFKA_UPDATE_FOLLOWED, shown)));
     }
 
     private static Side reading(String label, Family family, Way way, ToLongFunction<SharedState> read) {

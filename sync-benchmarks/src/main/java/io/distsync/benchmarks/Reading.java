@@ -3,23 +3,23 @@ package io.distsync.benchmarks;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
-/** Reading a state that nobody changes, by one thread: how long it takes. */
+/** Measures the time that one thread needs to read an unchanging state. */
 final class Reading {
 
     private static final int UPDATES = 3;
 
-    /** Of a number of reads, for the clock not to show in them. */
+    /** The minimum duration of a timed loop, which makes the cost of reading the clock negligible. */
     private static final long LONG_ENOUGH_NANOS = TimeUnit.MICROSECONDS.toNanos(200);
 
     private Reading() {}
 
-    /** Nanoseconds for each read. Whatever is not the state ends the run. */
+    /** Returns the nanoseconds per read. A wrong value fails the run. */
     static double measure(SharedState writer, LongSupplier read, Span span) {
         for (int i = 0; i < UPDATES; i++) {
             writer.increment();
         }
         writer.check(UPDATES);
-        Checks.eventually("the state comes here", () -> read.getAsLong() == UPDATES);
+        Checks.eventually("the reader sees the latest state", () -> read.getAsLong() == UPDATES);
         run(read, span.warmUpMillis());
         return run(read, span.millis());
     }

@@ -17,7 +17,7 @@ import org.openjdk.jmh.annotations.TearDown;
 import org.openjdk.jmh.annotations.Warmup;
 import org.openjdk.jmh.infra.BenchmarkParams;
 
-/** 50 threads of one process update one state, each as often: the time until the last of them is done. */
+/** Measures the total time for 50 threads of one process to make a fixed number of updates to one state. */
 @State(Scope.Benchmark)
 @BenchmarkMode(Mode.SingleShotTime)
 @OutputTimeUnit(TimeUnit.MILLISECONDS)
@@ -26,7 +26,7 @@ import org.openjdk.jmh.infra.BenchmarkParams;
         jvmArgsAppend = {
             "-Xms2g",
             "-Xmx2g",
-            // What Hazelcast asks for.
+            // Hazelcast needs these options.
             "--add-modules=java.se",
             "--add-exports=java.base/jdk.internal.ref=ALL-UNNAMED",
             "--add-opens=java.base/java.lang=ALL-UNNAMED",
@@ -66,7 +66,9 @@ public class RedisHotKey {
         crew.close();
     }
 
-    /** Until all of it was told to others, from the beginning of the run; what that takes longer is not in its time. */
+    /**
+     * The time from the start of the run until all updates are published. The primary score excludes this final wait.
+     */
     @State(Scope.Thread)
     @AuxCounters(AuxCounters.Type.EVENTS)
     public static class Telling {
@@ -84,7 +86,7 @@ public class RedisHotKey {
         public void end(Contender contender, BenchmarkParams params) {
             contender.settle();
             double millis = (System.nanoTime() - begun) / 1e6;
-            untilToldMillis = millis / params.getMeasurement().getCount(); // JMH adds up those of several iterations
+            untilToldMillis = millis / params.getMeasurement().getCount(); // JMH sums counters across iterations
         }
     }
 }

@@ -24,8 +24,8 @@ import org.openjdk.jmh.annotations.TearDown;
 import org.openjdk.jmh.annotations.Warmup;
 
 /**
- * One process holds 10,000 locks and does nothing else: what their renewal costs it and the server. All contenders renew
- * when a third of the lease has passed, so that is a round. One iteration only: JMH adds up the counters of several.
+ * Measures the client and server cost of renewing 10,000 locks. All contenders renew after a third of the lease, which
+ * defines one round. Runs one iteration, because JMH sums counters across iterations.
  */
 @State(Scope.Benchmark)
 @BenchmarkMode(Mode.SingleShotTime)
@@ -38,7 +38,7 @@ import org.openjdk.jmh.annotations.Warmup;
 @SuppressWarnings("NullAway.Init") // JMH sets the parameters and calls start
 public class RedisLockRenewal {
 
-    /** More than what asks for the figures, and the housekeeping of a client, have a server do between two looks. */
+    /** An upper bound for the commands that polling and client housekeeping cause between two polls. */
     private static final long AT_REST = 50;
 
     private static final long LOOK_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
@@ -55,17 +55,17 @@ public class RedisLockRenewal {
     @Param("6000")
     public int leaseMillis;
 
-    /** More than three, so that each lease would be over in the meantime. */
+    /** More than three rounds, so that any lease that is not renewed expires. */
     @Param("4")
     public int rounds;
 
-    private final Crew holder = new Crew(1); // a thread may have to give back what it took
+    private final Crew holder = new Crew(1); // a lock must be released by the acquiring thread
     private final List<NamedLocks.Hold> holds = new ArrayList<>();
     private RedisServer server;
     private NamedLocks client;
     private RespClient look;
 
-    /** Takes all locks, and lets a lease go by. */
+    /** Acquires all locks and waits for one lease period. */
     @Setup
     public void start() throws IOException {
         server = RedisServer.start(durability);
@@ -87,7 +87,7 @@ public class RedisLockRenewal {
         figures.of(ServerWork.of(server).since(before), processor().minus(processorBefore), rounds);
     }
 
-    /** Looks in short turns what the server is doing, and notes how long it takes to get an answer. */
+    /** Polls the server's command count and records the busy time and the longest response time. */
     private void watch(Figures figures, long end) throws IOException {
         long looked = System.nanoTime();
         long commands = ServerWork.commands(look);
@@ -130,7 +130,7 @@ public class RedisLockRenewal {
                     }));
             Checks.same("locks held", holds.size(), locks);
             for (int lock = 0; lock < locks; lock++) {
-                Checks.require("lock " + lock + " is free in the end", client.isFree(LockCrew.name(lock)));
+                Checks.require("lock " + lock + " is free after the run", client.isFree(LockCrew.name(lock)));
             }
         } finally {
             look.close();
@@ -140,7 +140,7 @@ public class RedisLockRenewal {
         }
     }
 
-    /** Times of the processors; but for how long the server was busy with renewals, by looks 5 ms apart. */
+    /** Server and client times are CPU times. The busy time is elapsed time, sampled every 5 ms. */
     @State(Scope.Thread)
     @AuxCounters(AuxCounters.Type.EVENTS)
     public static class Figures {

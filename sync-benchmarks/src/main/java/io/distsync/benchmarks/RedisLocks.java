@@ -22,8 +22,8 @@ import org.openjdk.jmh.annotations.TearDown;
 import org.openjdk.jmh.annotations.Warmup;
 
 /**
- * Threads of one or several processes take locks and give them back, as often as they can in a given time: how often, how
- * long they wait, and what that costs the server and the processes. One iteration only: JMH adds up the counters of several.
+ * Measures throughput, wait time and CPU cost while threads of one or more processes acquire and release locks for a
+ * fixed time. Runs one iteration, because JMH sums counters across iterations.
  */
 @State(Scope.Benchmark)
 @BenchmarkMode(Mode.SingleShotTime)
@@ -31,12 +31,12 @@ import org.openjdk.jmh.annotations.Warmup;
 @Fork(
         value = 1,
         jvmArgsAppend = {"-Xms1g", "-Xmx1g"})
-@Warmup(iterations = 0) // WarmUp does it
+@Warmup(iterations = 0) // see WarmUp
 @Measurement(iterations = 1)
 @SuppressWarnings("NullAway.Init") // JMH sets the parameters and calls start
 public class RedisLocks {
 
-    /** Longer than a run: nothing is renewed here. */
+    /** Longer than a run, so that no lease is renewed. */
     static final Duration LEASE = Duration.ofSeconds(30);
 
     private static final long WARM_UP_MILLIS = 500;
@@ -47,14 +47,14 @@ public class RedisLocks {
     @Param("NONE")
     public Durability durability;
 
-    /** In each process. */
+    /** The number of threads per process. */
     @Param("1")
     public int threads;
 
     @Param("1")
     public int names;
 
-    /** If it is one, it is this; if there are several, this one only tells them what to do. */
+    /** With 1, this process acquires the locks. With more, it only coordinates that many child processes. */
     @Param("1")
     public int processes;
 
@@ -100,7 +100,7 @@ public class RedisLocks {
         return all;
     }
 
-    /** What those who hold locks have used of the processors. */
+    /** Returns the CPU time of the processes that acquire locks. */
     private Duration processor() {
         return (peers.isEmpty()
                         ? Stream.of(ProcessHandle.current())
@@ -112,9 +112,9 @@ public class RedisLocks {
     @TearDown
     public void check() {
         try {
-            Checks.same("holds noted", ledger.sum(), held);
+            Checks.same("counted acquisitions", ledger.sum(), held);
             for (int lock = 0; lock < names; lock++) {
-                Checks.require("lock " + lock + " is free in the end", locks.isFree(LockCrew.name(lock)));
+                Checks.require("lock " + lock + " is free after the run", locks.isFree(LockCrew.name(lock)));
             }
         } finally {
             crew.close();
@@ -125,7 +125,7 @@ public class RedisLocks {
         }
     }
 
-    /** Of the work of the server: that of all scripts and all clients. */
+    /** The server figures include all scripts and all clients. */
     @State(Scope.Thread)
     @AuxCounters(AuxCounters.Type.EVENTS)
     public static class Figures {

@@ -19,8 +19,8 @@ import org.openjdk.jmh.annotations.State;
 import org.openjdk.jmh.annotations.Warmup;
 
 /**
- * One client updates a state 200 times a second, another client in the same process listens: the time from before the call
- * of the update until the listener is called. One iteration only: JMH adds up the counters of several.
+ * Measures the time from the start of an update to the listener call on a second client in the same process, at 200
+ * updates per second. Runs one iteration, because JMH sums counters across iterations.
  */
 @State(Scope.Benchmark)
 @BenchmarkMode(Mode.SingleShotTime)
@@ -43,7 +43,7 @@ public class RedisPropagation {
     @Setup
     public void start(Contender contender, WarmUp warmUp) {
         contender.open().listen(counter -> round.told(counter));
-        warmUp.repeat(() -> run(contender, updates, 0)); // without a pause: at the pace nothing gets compiled
+        warmUp.repeat(() -> run(contender, updates, 0)); // unpaced, to trigger JIT compilation
     }
 
     @Benchmark
@@ -73,7 +73,7 @@ public class RedisPropagation {
         }
     }
 
-    /** Updates that follow each other, and when the listener was told of each. */
+    /** A sequence of updates and their delivery latencies. */
     private static final class Round {
 
         private final long before;
@@ -104,8 +104,8 @@ public class RedisPropagation {
 
         void await() {
             try {
-                Checks.require("all states are told", untold.await(30, TimeUnit.SECONDS));
-                Checks.require("each state is told once and in order", !disorder);
+                Checks.require("all states are delivered", untold.await(30, TimeUnit.SECONDS));
+                Checks.require("each state is delivered once and in order", !disorder);
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
                 throw new IllegalStateException(e);

@@ -25,11 +25,11 @@ final class RedisSuites {
     private static Suite redisHotKey() {
         return new Suite(
                 "redis-hot-key",
-                "One state in Redis, 50 threads × 500 updates, time of the whole run",
+                "One state in Redis, 50 threads × 500 updates, total time",
                 null,
                 redisHotKeyCases(),
                 List.of(
-                        // The time of a given number of updates: the inverse of the bounds on their rate.
+                        // The scores are times, so the goals are the inverse of the throughput goals.
                         new Ratio(Way.OPTIMISTIC_UPDATE, Way.TWO_TRIPS, Goal.atMost(1 / 50.0)),
                         new Ratio(Way.OPTIMISTIC_UPDATE, Way.REDISSON_LOCK, null),
                         new Ratio(Way.OPTIMISTIC_UPDATE, Way.REDISSON_COMPUTE, null),
@@ -41,7 +41,7 @@ final class RedisSuites {
     private static Suite redisHotKeySmall() {
         return new Suite(
                 "redis-hot-key-small",
-                "One state in Redis, 50 threads × 50 updates, time of the whole run",
+                "One state in Redis, 50 threads × 50 updates, total time",
                 null,
                 redisHotKeyCases().stream()
                         .map(each -> each.with("updates", "50"))
@@ -67,7 +67,7 @@ final class RedisSuites {
     private static Suite redisTwoProcesses() {
         return new Suite(
                 "redis-two-processes",
-                "One state in Redis, two processes × 25 threads × 500 updates, time of the whole run",
+                "One state in Redis, two processes × 25 threads × 500 updates, total time",
                 null,
                 Case.allOf(
                         RedisTwoProcesses.class, Way.OPTIMISTIC_UPDATE, Way.OPTIMISTIC_UPDATE_FOLLOWED, Way.TWO_TRIPS),
@@ -100,7 +100,7 @@ final class RedisSuites {
     private static Suite redisPropagation() {
         return new Suite(
                 "redis-propagation",
-                "One state in Redis, 200 updates a second, median time until the listener of another client is told",
+                "One state in Redis, 200 updates per second, median propagation latency",
                 "p50Micros",
                 Case.allOf(
                         RedisPropagation.class,
@@ -120,7 +120,7 @@ final class RedisSuites {
         TopicsWay service = TopicsWay.SERVICE;
         return new Suite(
                 "redis-topics",
-                "10,000 topics in Redis, 1,000 updates a second, 99th percentile of the time until a listener is told",
+                "10,000 topics in Redis, 1,000 updates per second, 99th percentile of propagation latency",
                 "p99Micros",
                 List.of(
                         new Figure("p50Micros", null),

@@ -22,9 +22,9 @@ import org.openjdk.jmh.annotations.TearDown;
 import org.openjdk.jmh.annotations.Warmup;
 
 /**
- * Another process updates 10,000 topics in turn, 1,000 times a second and on time whatever the answers; one client here
- * follows all of them: the time from when an update was due until the listener of its topic is called, and what the server
- * says of its work. One iteration only: JMH adds up the counters of several.
+ * Measures delivery latency and server load with 10,000 subscribed topics. A child process updates the topics
+ * round-robin, 1,000 times per second, without waiting for replies. Latency counts from the scheduled time of an update
+ * to the listener call. Runs one iteration, because JMH sums counters across iterations.
  */
 @State(Scope.Benchmark)
 @BenchmarkMode(Mode.SingleShotTime)
@@ -32,7 +32,7 @@ import org.openjdk.jmh.annotations.Warmup;
 @Fork(
         value = 1,
         jvmArgsAppend = {"-Xms1g", "-Xmx1g"})
-@Warmup(iterations = 0) // WarmUp does it
+@Warmup(iterations = 0) // see WarmUp
 @Measurement(iterations = 1)
 @SuppressWarnings("NullAway.Init") // JMH sets the parameters and calls start
 public class RedisTopics {
@@ -65,7 +65,7 @@ public class RedisTopics {
     private double scriptsToOpen;
     private int slowWhileOpening;
 
-    /** Each topic has its first state before anybody follows it. */
+    /** Stores a first state in each topic, subscribes to all topics and warms up. */
     @Setup
     public void start(WarmUp warmUp) {
         server = RedisServer.start(durability, ServerWork.OPTIONS);
@@ -73,7 +73,7 @@ public class RedisTopics {
         client = way.open(new Servers(server.uri(), null, null), topics);
         heard = new AtomicLongArray(topics);
         write(topics, 0);
-        ServerWork.slowCalls(server, "the first states were stored");
+        ServerWork.slowCalls(server, "storing the first states");
         open();
         warmUp.repeat(() -> write(updates, 0).await());
         ServerWork.slowCalls(server, "warming up");
@@ -107,7 +107,7 @@ public class RedisTopics {
         figures.slowCalls = ServerWork.slowCalls(server, "measuring");
     }
 
-    /** Returns when the other process has the answers to all of them. */
+    /** Runs a round in the writer process and waits until all its updates have completed. */
     private Hearing write(int count, long paceNanos) {
         TopicWriter.Round round = new TopicWriter.Round(sent, count, System.nanoTime(), paceNanos);
         Hearing expected = new Hearing(round);
@@ -118,7 +118,9 @@ public class RedisTopics {
         return expected;
     }
 
-    /** Which update it was shows by topic and counter, so also whether it is told once, in order, and in its round. */
+    /**
+     * Records a delivery. Topic and counter identify the update, which exposes duplicates, gaps and late deliveries.
+     */
     private void told(int topic, long counter) {
         long now = System.nanoTime();
         Hearing current = hearing;
@@ -130,7 +132,6 @@ public class RedisTopics {
         }
     }
 
-    /** How often a topic was updated. */
     private long updatesOf(int topic) {
         return (sent - topic + topics - 1) / topics;
     }
@@ -148,7 +149,7 @@ public class RedisTopics {
                         .join();
             }
             for (int topic = 0; topic < topics; topic++) {
-                Checks.same("last told of topic " + topic, heard.get(topic), updatesOf(topic));
+                Checks.same("last delivered counter of topic " + topic, heard.get(topic), updatesOf(topic));
             }
         } finally {
             writer.close();
@@ -157,7 +158,7 @@ public class RedisTopics {
         }
     }
 
-    /** When the listeners were told of the updates of a round. */
+    /** The delivery latencies of one round. */
     private static final class Hearing {
 
         private final TopicWriter.Round round;
@@ -188,8 +189,8 @@ public class RedisTopics {
         void await() {
             try {
                 boolean all = untold.await(PATIENCE_SECONDS, TimeUnit.SECONDS);
-                Checks.require("each state is told once, in order, and not before its time", !disorder);
-                Checks.require("all states are told, but for " + untold.getCount(), all);
+                Checks.require("each state is delivered once, in order and not before it is due", !disorder);
+                Checks.require("all states are delivered; missing: " + untold.getCount(), all);
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
                 throw new IllegalStateException(e);
@@ -204,7 +205,7 @@ public class RedisTopics {
         }
     }
 
-    /** Of the server's work: that of all scripts and all clients. */
+    /** The server figures include all scripts and all clients. */
     @State(Scope.Thread)
     @AuxCounters(AuxCounters.Type.EVENTS)
     public static class Figures {

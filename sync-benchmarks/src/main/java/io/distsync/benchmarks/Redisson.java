@@ -11,7 +11,7 @@ import org.redisson.api.RedissonClient;
 import org.redisson.client.codec.StringCodec;
 import org.redisson.config.Config;
 
-/** What Redisson offers; its defaults, but for the encoding, which is everybody's. */
+/** The Redisson contenders. They use default settings, except that they store the same JSON as all contenders. */
 abstract class Redisson implements SharedState {
 
     final RedissonClient client;
@@ -23,7 +23,7 @@ abstract class Redisson implements SharedState {
         this.client = org.redisson.Redisson.create(config);
     }
 
-    /** The counter stored. */
+    /** Returns the stored counter. */
     abstract long counter();
 
     @Override
@@ -71,7 +71,7 @@ abstract class Redisson implements SharedState {
         }
     }
 
-    /** Leaves the locking to the map. */
+    /** Uses {@code RMap.compute}, which locks internally. */
     static final class Computed extends Redisson {
 
         private static final String KEY = "app_state";
@@ -93,7 +93,7 @@ abstract class Redisson implements SharedState {
         }
     }
 
-    /** Only a number, which the server adds to: the least that can be done. */
+    /** Increments a number on the server, which is the cheapest possible update. */
     static final class Counted extends Redisson {
 
         private final RAtomicLong number = client.getAtomicLong("number:{app_state}");
@@ -113,7 +113,7 @@ abstract class Redisson implements SharedState {
         }
     }
 
-    /** Compares with what it wrote last, then publishes; for one writer. */
+    /** Runs a compare-and-set against the last written state and then publishes. Supports one writer. */
     static final class Compared extends Redisson {
 
         private final RBucket<String> bucket = client.getBucket("state:{app_state}");

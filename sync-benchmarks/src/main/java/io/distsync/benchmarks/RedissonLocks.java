@@ -6,7 +6,7 @@ import org.redisson.api.RLock;
 import org.redisson.api.RedissonClient;
 import org.redisson.config.Config;
 
-/** What Redisson offers; its defaults, but for the lease. Its watchdog renews what is held. */
+/** Redisson locks with default settings, except for the lease. Redisson's watchdog renews the leases. */
 final class RedissonLocks implements NamedLocks {
 
     private final RedissonClient client;
@@ -20,12 +20,12 @@ final class RedissonLocks implements NamedLocks {
         this.kind = kind;
     }
 
-    /** Whoever asks first after a release has it. */
+    /** Returns unfair locks: the first request after a release wins. */
     static RedissonLocks plain(String uri, Duration lease) {
         return new RedissonLocks(uri, lease, RedissonClient::getLock);
     }
 
-    /** First come, first served. */
+    /** Returns locks that serve waiters in arrival order. */
     static RedissonLocks fair(String uri, Duration lease) {
         return new RedissonLocks(uri, lease, RedissonClient::getFairLock);
     }
@@ -47,7 +47,7 @@ final class RedissonLocks implements NamedLocks {
         };
     }
 
-    /** A fair lock has a queue besides. */
+    /** Also checks the waiter queue of a fair lock. */
     @Override
     public boolean isFree(String name) {
         return client.getKeys().countExists(name, "redisson_lock_queue:{" + name + "}") == 0;

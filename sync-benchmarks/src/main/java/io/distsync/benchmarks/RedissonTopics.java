@@ -12,15 +12,15 @@ import org.redisson.client.codec.StringCodec;
 import org.redisson.config.Config;
 
 /**
- * What Redisson offers. Its defaults, but for the encoding, which is everybody's, and for the channels: with the defaults it
- * has room for 250.
+ * The Redisson contender for many topics. It uses default settings, except for the codec and the subscription limit,
+ * which is 250 by default.
  */
 final class RedissonTopics implements SharedTopics {
 
     private final RedissonClient client;
     private final List<Entry> topics;
 
-    /** A topic; what was written last is what the next update replaces. */
+    /** A topic and its last written state, which the next update expects. */
     private static final class Entry {
 
         final RBucket<String> bucket;

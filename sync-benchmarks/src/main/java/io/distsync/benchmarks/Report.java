@@ -22,7 +22,7 @@ import org.openjdk.jmh.results.format.ResultFormatFactory;
 import org.openjdk.jmh.results.format.ResultFormatType;
 import org.openjdk.jmh.runner.options.TimeValue;
 
-/** The results of one suite, round by round, and what they say. */
+/** Collects the results of one suite and renders them as Markdown and JSON. */
 final class Report {
 
     private static final String ALLOCATION = "gc.alloc.rate.norm";
@@ -97,7 +97,7 @@ final class Report {
                 .append('\n');
     }
 
-    /** Contender by baseline of the same round. */
+    /** Divides each contender score by the baseline score of the same round. */
     static List<Double> paired(List<Double> contender, List<Double> baseline) {
         return IntStream.range(0, contender.size())
                 .mapToObj(round -> contender.get(round) / baseline.get(round))
@@ -123,7 +123,7 @@ final class Report {
     }
 
     private List<RunResult> results(String label) {
-        return Objects.requireNonNull(rounds.get(label), () -> "no case is called " + label);
+        return Objects.requireNonNull(rounds.get(label), () -> "Unknown case: " + label);
     }
 
     private List<Double> scores(String label) {
@@ -154,7 +154,10 @@ final class Report {
         return unit.equals(COUNTED) ? secondary : secondary + ", " + unit;
     }
 
-    /** Bytes allocated for each operation, by all threads of the process; empty if that is not what the suite is about. */
+    /**
+     * Returns the bytes that all threads allocate per operation, or an empty string if the suite compares a secondary
+     * result.
+     */
     private String allocation(String label) {
         if (suite.secondary() != null) {
             return "";
@@ -170,7 +173,7 @@ final class Report {
         ByteArrayOutputStream written = new ByteArrayOutputStream();
         PrintStream stream = new PrintStream(written, true, StandardCharsets.UTF_8);
         ResultFormatFactory.getInstance(ResultFormatType.JSON, stream).writeOut(raw);
-        // Where the JVM is installed says nothing of the result.
+        // The installation path of the JVM is irrelevant to the result.
         return written.toString(StandardCharsets.UTF_8).replaceAll("(\"jvm\" : )\"[^\"]*\"", "$1\"java\"");
     }
 }

@@ -9,8 +9,8 @@ import java.time.Duration;
 import java.util.UUID;
 
 /**
- * The least that can be done: a key with a name of one's own in it, and a script that deletes it only if that is still
- * there. Nothing is renewed, and nobody is waited for.
+ * The minimal Redis lock: {@code SET NX} with a random token, and a script that deletes the key if the token matches.
+ * Supports neither renewal nor waiting.
  */
 final class ScriptLocks implements NamedLocks {
 
@@ -35,7 +35,7 @@ final class ScriptLocks implements NamedLocks {
     public Hold take(String name) {
         String own = UUID.randomUUID().toString();
         boolean taken = "OK".equals(commands.set(name, own, SetArgs.Builder.nx().px(lease)));
-        Checks.require("nobody else wants " + name, taken);
+        Checks.require("the lock is uncontended: " + name, taken);
         return new Hold() {
             @Override
             public boolean isHeld() {

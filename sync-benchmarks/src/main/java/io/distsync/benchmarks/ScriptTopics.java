@@ -12,8 +12,8 @@ import java.util.concurrent.atomic.AtomicReferenceArray;
 import java.util.stream.IntStream;
 
 /**
- * The scripts of the Redis backend and the channels they publish on, used without the backend: the least that updates and
- * their messages can take. A message that is lost stays lost.
+ * The lower bound for many topics: uses the Redis backend's scripts and channels directly. Lost messages are not
+ * recovered.
  */
 final class ScriptTopics implements SharedTopics {
 
@@ -27,7 +27,7 @@ final class ScriptTopics implements SharedTopics {
     private final List<Writing> topics;
     private final AtomicReferenceArray<Listener> listeners;
 
-    /** The last update of a topic: the next one needs its version, and waits for it. */
+    /** Chains the updates of a topic, because each update needs the version of its predecessor. */
     private static final class Writing {
 
         final CommitScript.Entry entry;

@@ -1,6 +1,6 @@
 package io.distsync.benchmarks;
 
-/** The part of a document that a program writes: what is between two marks, each in a line of its own. */
+/** A generated section of a Markdown document, delimited by two marker lines. */
 final class Section {
 
     private final String begin;
@@ -11,17 +11,17 @@ final class Section {
         this.end = "<!-- " + name + ":end -->";
     }
 
-    /** A document of this part alone. */
+    /** Returns a document that contains only this section. */
     String alone(String content) {
         return begin + "\n" + content.strip() + "\n" + end + "\n";
     }
 
-    /** The document with this content between the marks, and everything else as it was. */
+    /** Returns the document with the text between the markers replaced. */
     String replacedIn(String document, String content) {
         int from = only(document, begin);
         int to = only(document, end);
         if (to < from) {
-            throw new IllegalArgumentException(end + " stands before " + begin);
+            throw new IllegalArgumentException(end + " must not precede " + begin);
         }
         return document.substring(0, from) + alone(content).strip() + document.substring(to + end.length());
     }
@@ -29,7 +29,7 @@ final class Section {
     private static int only(String document, String mark) {
         int found = document.indexOf(mark);
         if (found < 0 || document.indexOf(mark, found + 1) >= 0) {
-            throw new IllegalArgumentException("the document has to have " + mark + " once");
+            throw new IllegalArgumentException("The document must contain " + mark + " once");
         }
         return found;
     }

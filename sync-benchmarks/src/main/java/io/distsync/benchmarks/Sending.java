@@ -1,15 +1,15 @@
 package io.distsync.benchmarks;
 
-/** What is done about a state that others are to be told of. */
+/** Determines whether a send to Kafka blocks. */
 enum Sending {
-    /** The brokers have it before anything else is done. */
+    /** Waits for the broker's acknowledgement. */
     AWAITED {
         @Override
         void send(StateTopic topic, String json) {
             topic.sendAndWait(json);
         }
     },
-    /** The producer has it. */
+    /** Returns as soon as the producer has buffered the record. */
     UNAWAITED {
         @Override
         void send(StateTopic topic, String json) {

@@ -12,21 +12,21 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * What a Redis server says of its own work, up to a moment. Times are by the clock on the wall: a server that has to wait
- * for a processor in the middle of a call counts that, too; only the processor time does not.
+ * Cumulative statistics of a Redis server. Call durations are elapsed times and include waits for a CPU; only {@code
+ * processorMicros} is CPU time.
  *
- * @param commands calls of any command, those within scripts included
- * @param reads how often something was there to be read on a connection: each may be several requests that came together
+ * @param commands the number of commands, including commands within scripts
+ * @param reads the number of socket reads; one read may contain several requests
  */
 record ServerWork(long scriptCalls, long scriptMicros, long commands, long reads, double processorMicros) {
 
-    /** Calls that take longer are slow. */
+    /** The threshold of the slow log. */
     static final long SLOW_MICROS = 2_000;
 
-    /** To be given to a server when it is started: it then remembers slow calls. */
+    /** The server options that configure the slow log. */
     static final String[] OPTIONS = {"slowlog-log-slower-than " + SLOW_MICROS, "slowlog-max-len 100000"};
 
-    /** What the server remembers instead of the last arguments of a call that has many. */
+    /** Matches the slow log's placeholder for truncated arguments. */
     private static final Pattern MORE = Pattern.compile("\\.\\.\\. \\((\\d+) more arguments\\)");
 
     static ServerWork of(RedisServer server) {
@@ -63,7 +63,7 @@ record ServerWork(long scriptCalls, long scriptMicros, long commands, long reads
                 processorMicros - before.processorMicros);
     }
 
-    /** Calls of any command so far, for those who look often. */
+    /** Returns the command count over an existing connection, for frequent polling. */
     static long commands(RespClient client) throws IOException {
         return calls(String.valueOf(client.call("INFO", "commandstats")).lines().toList());
     }
@@ -79,7 +79,7 @@ record ServerWork(long scriptCalls, long scriptMicros, long commands, long reads
         return (double) scriptMicros / scriptCalls;
     }
 
-    /** Connections of others than the one who asks. */
+    /** Returns the number of client connections, excluding the connection of this query. */
     static long connections(RedisServer server) {
         return String.valueOf(server.call("CLIENT", "LIST", "TYPE", "normal"))
                         .lines()
@@ -90,7 +90,7 @@ record ServerWork(long scriptCalls, long scriptMicros, long commands, long reads
                 - 1;
     }
 
-    /** How many slow calls there were since this was last asked, and says on the console which. */
+    /** Prints and resets the slow log, and returns the number of its entries. */
     static int slowCalls(RedisServer server, String when) {
         List<?> entries = (List<?>) Objects.requireNonNull(server.call("SLOWLOG", "GET", "100000"));
         server.call("SLOWLOG", "RESET");
@@ -107,7 +107,7 @@ record ServerWork(long scriptCalls, long scriptMicros, long commands, long reads
         return entries.size();
     }
 
-    /** What kind of call it was: one of a script shows by the number of its keys and arguments which script it was. */
+    /** Describes a call. The numbers of keys and arguments identify a script. */
     private static String described(List<?> words) {
         String command = String.valueOf(words.get(0)).toUpperCase(Locale.ROOT);
         int arguments = words.size() - 1;
@@ -126,7 +126,7 @@ record ServerWork(long scriptCalls, long scriptMicros, long commands, long reads
         return String.valueOf(server.call("INFO", section)).lines().toList();
     }
 
-    /** The number behind a word of a line. */
+    /** Parses the number that follows {@code word} in the line. */
     private static double number(String line, String word) {
         int from = line.indexOf(word) + word.length();
         int to = line.indexOf(',', from);

@@ -4,22 +4,22 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where clients find what they share.
+ * The server addresses for a measurement.
  *
  * @param redis {@code redis://host:port}
- * @param kafka {@code host:port} of a broker, or {@code null} if there is none
- * @param zooKeeper {@code host:port/name} of a server and what everything there is kept under, or {@code null} if there is none
+ * @param kafka {@code host:port}, or {@code null} without a broker
+ * @param zooKeeper {@code host:port/namespace}, or {@code null} without ZooKeeper
  */
 record Servers(
         String redis, @Nullable String kafka, @Nullable String zooKeeper) {
 
-    /** The broker, for those who need one. */
+    /** Returns the Kafka address, which must be present. */
     String broker() {
-        return Objects.requireNonNull(kafka, "no broker");
+        return Objects.requireNonNull(kafka, "Kafka is not available");
     }
 
-    /** The ZooKeeper, likewise. */
+    /** Returns the ZooKeeper address, which must be present. */
     String ensemble() {
-        return Objects.requireNonNull(zooKeeper, "no ZooKeeper");
+        return Objects.requireNonNull(zooKeeper, "ZooKeeper is not available");
     }
 }

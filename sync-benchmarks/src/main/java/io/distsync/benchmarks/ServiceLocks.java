@@ -10,7 +10,7 @@ import io.distsync.lock.SyncLocks;
 import io.lettuce.core.RedisURI;
 import java.time.Duration;
 
-/** What is measured: the locks of one service on one Redis backend. */
+/** The distsync contender for locks: one service on a Redis backend. */
 final class ServiceLocks implements NamedLocks {
 
     private static final String PREFIX = "lock:";
@@ -40,12 +40,12 @@ final class ServiceLocks implements NamedLocks {
 
             @Override
             public void release() {
-                Checks.require("held until it is given back: " + name, grant.release() == Release.RELEASED);
+                Checks.require("the lock is held until its release: " + name, grant.release() == Release.RELEASED);
             }
         };
     }
 
-    /** The queue has holder and waiters. */
+    /** Reads the lock's queue, which contains the holder and the waiters. */
     @Override
     public boolean isFree(String name) {
         return backend.read(PREFIX + name, Selection.first("", 1))

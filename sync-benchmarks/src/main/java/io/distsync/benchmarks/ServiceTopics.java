@@ -13,7 +13,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicReferenceArray;
 import java.util.stream.IntStream;
 
-/** What is measured: one service on one backend for all topics. */
+/** The distsync contender for many topics: one service on one backend. */
 final class ServiceTopics implements SharedTopics {
 
     private final SyncBackend backend;
@@ -62,7 +62,7 @@ final class ServiceTopics implements SharedTopics {
             DistributedSync<AppState> handle = handles.get(topic);
             if (handle != null) {
                 Checks.require(
-                        "the handle shows what is stored", handle.versioned().equals(stored));
+                        "the handle matches the store", handle.versioned().equals(stored));
             }
             return stored.value().counter();
         });

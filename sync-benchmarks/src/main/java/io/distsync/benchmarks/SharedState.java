@@ -5,64 +5,64 @@ import java.util.function.LongConsumer;
 import java.util.function.UnaryOperator;
 import tools.jackson.databind.json.JsonMapper;
 
-/** One client's view of an {@link AppState} that all clients share. Absent at first, which counts as zero. */
+/** A client of a shared {@link AppState}. The state is initially absent, which counts as zero. */
 interface SharedState extends AutoCloseable {
 
     JsonMapper JSON = JsonMapper.builder().build();
 
-    /** Stores the next state; on return every other client can read it. */
+    /** Increments the counter. Every other client can read the new state when this method returns. */
     void increment();
 
     /**
-     * Returns when that many updates by all clients have come to wherever they are told from; nothing has to be waited for
-     * if they had when {@link #increment} returned.
+     * Waits until the given total of updates by all clients is published. The default suits clients that publish before
+     * {@link #increment} returns.
      */
     default void settle(long updates) {}
 
-    /** Ends the run with an error if what is stored is not the outcome of that many increments by all clients. */
+    /** Fails the run unless the store reflects exactly the given total of updates by all clients. */
     void check(long updates);
 
-    /** From now on tells the counter of each new state, whoever stored it. */
+    /** Registers a listener for the counter of each new state, from any writer. */
     default void listen(LongConsumer listener) {
-        throw new UnsupportedOperationException(getClass().getSimpleName() + " tells nobody");
+        throw new UnsupportedOperationException(getClass().getSimpleName() + " does not support listeners");
     }
 
-    /** The same for several; those who know of one listener only have it call the others, one after another. */
+    /** Registers several listeners. By default, a single listener calls them in sequence. */
     default void listen(List<LongConsumer> listeners) {
         listen(counter -> listeners.forEach(each -> each.accept(counter)));
     }
 
-    /** An {@link #increment} that also leaves a note in the state, which all states after it have, too. */
+    /** Increments the counter and sets a note, which later states keep. */
     default void annotate(String note) {
-        throw new UnsupportedOperationException(getClass().getSimpleName() + " keeps no note");
+        throw new UnsupportedOperationException(getClass().getSimpleName() + " does not support notes");
     }
 
-    /** The counter of the state this client would show without asking anybody. */
+    /** Returns the counter of this client's local copy. */
     default long shown() {
-        throw new UnsupportedOperationException(getClass().getSimpleName() + " shows nothing");
+        throw new UnsupportedOperationException(getClass().getSimpleName() + " does not support local reads");
     }
 
-    /** The counter of the state in the store, which is asked. */
+    /** Reads the counter from the store. */
     default long fetched() {
-        throw new UnsupportedOperationException(getClass().getSimpleName() + " fetches nothing");
+        throw new UnsupportedOperationException(getClass().getSimpleName() + " does not support reads from the store");
     }
 
     @Override
     void close();
 
-    // --- what is stored, for those who encode it themselves ----------------------------------------------------------
+    // --- JSON encoding -----------------------------------------------------------------------------------------------
 
-    /** The state after this one. */
+    /** Returns the encoded state with its counter incremented. */
     static String next(String json) {
         return next(json, AppState::incremented);
     }
 
-    /** The state that a change makes of this one. */
+    /** Applies a change to an encoded state. */
     static String next(String json, UnaryOperator<AppState> change) {
         return JSON.writeValueAsString(change.apply(decode(json)));
     }
 
-    /** The counter in a state; an empty text is the initial state. */
+    /** Returns the counter of an encoded state. An empty string stands for the initial state. */
     static long counter(String json) {
         return decode(json).counter();
     }

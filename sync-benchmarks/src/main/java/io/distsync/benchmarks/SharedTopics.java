@@ -2,35 +2,34 @@ package io.distsync.benchmarks;
 
 import java.util.concurrent.CompletionStage;
 
-/** One client's view of many topics, numbered from 0, each with an {@link AppState} of its own. */
+/** A client of many topics, numbered from 0, that each hold an {@link AppState}. */
 interface SharedTopics extends AutoCloseable {
 
-    /** Told of the states of all topics; of those of one topic by one thread at a time. */
+    /** Receives the states of all topics. Calls for the same topic never overlap. */
     @FunctionalInterface
     interface Listener {
 
         /**
-         * A topic has a state.
+         * Receives a state.
          *
-         * @param counter of the state, or -1 if states were left out
+         * @param counter the state's counter, or -1 after a gap
          */
         void told(int topic, long counter);
     }
 
     String PREFIX = "topic-";
 
-    /** What a topic is called. */
     static String name(int topic) {
         return PREFIX + topic;
     }
 
-    /** Stores the next state of a topic; by one client only. */
+    /** Increments the counter of a topic. Only one client may write. */
     CompletionStage<?> increment(int topic);
 
-    /** Tells the present state of the topic and then each new one; completes when nothing can be missed any more. */
+    /** Delivers the current state of the topic and each later state. Completes when the subscription is active. */
     CompletionStage<?> follow(int topic, Listener listener);
 
-    /** The counter that is stored; if the topic is followed, compares it with what this client would show. */
+    /** Reads the stored counter and verifies the client's local copy, if there is one. */
     CompletionStage<Long> counter(int topic);
 
     @Override

@@ -5,19 +5,19 @@ import java.util.List;
 /**
  * A contender in a {@link Question}.
  *
- * @param points at which it is measured, in ascending order
- * @param isNewEachTime whether each point is measured in processes of its own, which have to be warmed up as at the first one
+ * @param points the parameter values to measure, in ascending order
+ * @param isNewEachTime whether each point starts new processes, which need the full warm-up
  */
 record Side(String label, Family family, List<Integer> points, boolean isNewEachTime, Gauge gauge) {
 
-    /** How it is measured. */
+    /** Measures a contender. */
     @FunctionalInterface
     interface Gauge {
 
         /**
-         * What it takes at one point, in the question's unit. A wrong outcome ends the run.
+         * Returns the result for one point, in the question's unit. A wrong outcome fails the run.
          *
-         * @param lasting servers to be used besides those that are started for this alone
+         * @param lasting the servers that outlive this measurement
          */
         double measure(Lasting lasting, int point, Span span);
     }

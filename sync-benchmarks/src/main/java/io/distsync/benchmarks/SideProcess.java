@@ -9,7 +9,7 @@ import java.util.concurrent.TimeUnit;
 import org.openjdk.jmh.annotations.Fork;
 import org.slf4j.LoggerFactory;
 
-/** The JVM in which one {@link Side} is measured, one round of all its points. */
+/** The child JVM that measures all points of one {@link Side} for one round. */
 final class SideProcess implements AutoCloseable {
 
     private static final long PATIENCE_SECONDS = 180;
@@ -20,16 +20,16 @@ final class SideProcess implements AutoCloseable {
         this.process = process;
     }
 
-    /** A process that is ready. */
+    /** Starts the process and waits until it is ready. */
     static SideProcess start(Question question, Side side, Lasting lasting) {
-        // What Hazelcast asks for; everybody has it.
+        // Hazelcast needs these options. All contenders get them, so that conditions are equal.
         List<String> options =
                 List.of(RedisHotKey.class.getAnnotation(Fork.class).jvmArgsAppend());
         return new SideProcess(Peer.start(
                 options, SideProcess.class, question.name(), side.label(), lasting.kafka(), lasting.zooKeeper()));
     }
 
-    /** What {@link Side.Gauge#measure} says there. A contender that stands still ends the run, too. */
+    /** Calls {@link Side.Gauge#measure} in the child process. A timeout fails the run. */
     double measure(int point, Span span) {
         process.begin(point + " " + span.warmUpMillis() + " " + span.millis());
         return Double.parseDouble(CompletableFuture.supplyAsync(process::awaitDone)
@@ -42,7 +42,7 @@ final class SideProcess implements AutoCloseable {
         process.close();
     }
 
-    /** Arguments: question, label of the side, broker, ZooKeeper. Each line of the input is a point and a {@link Span}. */
+    /** Arguments: question, contender label, broker, ZooKeeper. Each input line holds a point and a {@link Span}. */
     public static void main(String[] arguments) {
         int status = 1;
         try {
@@ -61,8 +61,8 @@ final class SideProcess implements AutoCloseable {
             }
             status = 0;
         } catch (Exception | Error e) {
-            LoggerFactory.getLogger(SideProcess.class).error("the run is over", e);
+            LoggerFactory.getLogger(SideProcess.class).error("The benchmark run failed", e);
         }
-        System.exit(status); // whatever threads a contender has left
+        System.exit(status); // a contender may have left non-daemon threads
     }
 }

@@ -1,8 +1,4 @@
 package io.distsync.benchmarks;
 
-/**
- * How long something is measured.
- *
- * @param warmUpMillis before that, of the same work
- */
+/** The durations of a warm-up and of the measurement that follows. */
 record Span(long warmUpMillis, long millis) {}

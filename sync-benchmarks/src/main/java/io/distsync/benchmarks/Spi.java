@@ -28,7 +28,7 @@ import org.openjdk.jmh.annotations.State;
 import org.openjdk.jmh.annotations.TearDown;
 import org.openjdk.jmh.annotations.Warmup;
 
-/** The layers below the service, one thread: where the time of an update goes. Making the commit is part of it. */
+/** Measures the layers below the service on one thread. The time includes building the commit. */
 @BenchmarkMode(Mode.AverageTime)
 @OutputTimeUnit(TimeUnit.NANOSECONDS)
 @Fork(
@@ -67,7 +67,7 @@ public class Spi {
         return state.read();
     }
 
-    /** Makes the commits a single writer would send: each one checks the version the one before it left. */
+    /** Builds the commits of a single writer. Each commit checks the version of its predecessor. */
     private static final class Writer {
 
         private static final String TOPIC = "app_state";
@@ -93,7 +93,7 @@ public class Spi {
         }
 
         CommitResult accept(CommitResult result) {
-            Checks.require("a single writer meets no conflict", result instanceof CommitResult.Committed);
+            Checks.require("a single writer has no conflicts", result instanceof CommitResult.Committed);
             head = result.head();
             return result;
         }

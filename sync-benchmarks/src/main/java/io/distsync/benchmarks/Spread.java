@@ -5,13 +5,13 @@ import java.math.MathContext;
 import java.math.RoundingMode;
 import java.util.List;
 
-/** The middle and the ends of several measurements of the same thing. */
+/** The median, minimum and maximum of repeated measurements. */
 record Spread(double median, double min, double max) {
 
-    /** The spread of at least one value. */
+    /** Returns the spread of a non-empty list. */
     static Spread of(List<Double> values) {
         if (values.isEmpty()) {
-            throw new IllegalArgumentException("no values");
+            throw new IllegalArgumentException("A spread needs at least one value");
         }
         double[] sorted =
                 values.stream().mapToDouble(Double::doubleValue).sorted().toArray();
@@ -20,7 +20,9 @@ record Spread(double median, double min, double max) {
         return new Spread(median, sorted[0], sorted[sorted.length - 1]);
     }
 
-    /** Three significant digits, and whole numbers in full; nothing a measurement could show is below 1/1000. */
+    /**
+     * Formats values from 100 as integers, and smaller values with three significant digits and at most three decimals.
+     */
     static String format(double value) {
         if (!Double.isFinite(value)) {
             return Double.toString(value);
@@ -32,7 +34,7 @@ record Spread(double median, double min, double max) {
         return shown.signum() == 0 ? "0" : shown.stripTrailingZeros().toPlainString();
     }
 
-    /** {@code median (min … max)}. */
+    /** Returns {@code median (min … max)}. */
     @Override
     public String toString() {
         return format(median) + " (" + format(min) + " … " + format(max) + ")";

@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.UUID;
 import java.util.stream.Stream;
 
-/** What one measurement needs and nobody else has: a Redis server with nothing in it, and clients. */
+/** Owns the resources of one measurement: an empty Redis server and its clients. */
 final class Stage implements AutoCloseable {
 
     private final RedisServer redis = RedisServer.start(Durability.NONE);
@@ -19,28 +19,28 @@ final class Stage implements AutoCloseable {
         servers = new Servers(redis.uri(), lasting.kafka(), lasting.zooKeeper() + "/" + UUID.randomUUID());
     }
 
-    /** One more client. */
+    /** Opens a client of one state. */
     SharedState open(Way way) {
         SharedState opened = way.open(servers);
         closings.add(opened::close);
         return opened;
     }
 
-    /** The same for topics. */
+    /** Opens a client of many topics. */
     SharedTopics open(TopicsWay way, int topics) {
         SharedTopics opened = way.open(servers, topics);
         closings.add(opened::close);
         return opened;
     }
 
-    /** Clients on so many other nodes; the one there is, if it has all the nodes. */
+    /** Opens one client per receiving node. Returns only {@code first} if that client is self-contained. */
     List<SharedState> others(Way way, SharedState first, int nodes) {
         return way.isAllNodes()
                 ? List.of(first)
                 : Stream.generate(() -> open(way)).limit(nodes).toList();
     }
 
-    /** One more client in a process of its own; see {@link Peer#start(List, Way, Servers, int, int)}. */
+    /** Starts a client in a child process; see {@link Peer#start(List, Way, Servers, int, int)}. */
     Peer start(List<String> options, Way way, int threads, int updates) {
         Peer started = Peer.start(options, way, servers, threads, updates);
         closings.add(started::close);

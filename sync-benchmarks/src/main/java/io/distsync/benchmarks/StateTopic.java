@@ -24,8 +24,8 @@ import org.apache.kafka.common.serialization.StringSerializer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One client's view of a Kafka topic with all states in its one partition: a producer that waits for nothing but the
- * brokers, and, if somebody listens, a thread that polls.
+ * A client of a single-partition Kafka topic of states. It has a producer with {@code linger.ms=0} and, once a listener
+ * is registered, a polling thread.
  */
 final class StateTopic implements AutoCloseable {
 
@@ -64,12 +64,12 @@ final class StateTopic implements AutoCloseable {
         }
     }
 
-    /** Completes when the brokers have the state. */
+    /** Sends a state. The future completes on the broker's acknowledgement. */
     Future<RecordMetadata> send(String json) {
         return producer.send(new ProducerRecord<>(NAME, KEY, json));
     }
 
-    /** Returns when the brokers have the state. */
+    /** Sends a state and waits for the broker's acknowledgement. */
     void sendAndWait(String json) {
         try {
             send(json).get();
@@ -85,7 +85,7 @@ final class StateTopic implements AutoCloseable {
         return new IllegalStateException(e);
     }
 
-    /** Tells the counter of each state that comes from now on. Once only. */
+    /** Delivers the counter of each later state. Must be called at most once. */
     void listen(LongConsumer listener) {
         Consumer<String, String> opened = new KafkaConsumer<>(
                 Map.of("bootstrap.servers", broker, "enable.auto.commit", false),
@@ -93,7 +93,7 @@ final class StateTopic implements AutoCloseable {
                 new StringDeserializer());
         opened.assign(List.of(PLACE));
         opened.seekToEnd(List.of(PLACE));
-        opened.position(PLACE); // looks for the end now
+        opened.position(PLACE); // forces the lazy seek
         Thread started = new Thread(() -> poll(opened, listener), "states");
         consumer = opened;
         thread = started;
@@ -108,7 +108,7 @@ final class StateTopic implements AutoCloseable {
                 }
             }
         } catch (WakeupException e) {
-            // closed
+            // close() ends the loop with a wake-up.
         }
     }
 

@@ -8,11 +8,11 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Benchmarks that are measured together, in turns, so that what disturbs one of them disturbs the others too.
+ * A group of benchmarks that run in alternation, so that background load affects them equally.
  *
- * @param name what the suite is asked for by; also the name of its files
- * @param secondary the counter that is compared instead of the benchmarks' own scores, or {@code null}
- * @param besides what else is reported of each case
+ * @param name the name on the command line and of the report files
+ * @param secondary the JMH secondary result to compare, or {@code null} for the primary score
+ * @param besides further counters to report for each case
  */
 record Suite(
         String name,
@@ -33,10 +33,10 @@ record Suite(
     }
 
     /**
-     * One benchmark.
+     * One benchmark with its parameters.
      *
-     * @param params values of the benchmark's parameters; the others have their defaults
-     * @param goal what its score has to reach, or {@code null}
+     * @param params the JMH parameters that override the defaults
+     * @param goal the target for the score, or {@code null}
      */
     record Case(
             String label,
@@ -58,12 +58,12 @@ record Suite(
             this(label, type, method, threads, Map.of(), goal);
         }
 
-        /** A way to keep a state in Redis, or in what one would take instead. */
+        /** Returns the case that updates a state with the given implementation. */
         static Case of(Way way, Class<?> type) {
             return new Case(way.label(), type, "update", 1, Map.of("way", way.name()), null);
         }
 
-        /** A way to lock, by so many threads of each process. */
+        /** Returns the case for a lock implementation, with the given number of threads per process. */
         static Case of(LocksWay way, int threads) {
             Map<String, String> params = Map.of("way", way.name(), "threads", Integer.toString(threads));
             return new Case(way.label(), RedisLocks.class, "hold", 1, params, null);
@@ -79,23 +79,23 @@ record Suite(
             return new Case(label, type, method, threads, more, goal);
         }
 
-        /** The name JMH knows the benchmark by. */
+        /** Returns the benchmark's JMH name. */
         String benchmark() {
             return type.getName() + "." + method;
         }
     }
 
     /**
-     * A counter that is reported besides the score.
+     * A counter that is reported in addition to the score.
      *
-     * @param goal what it has to reach, or {@code null}
+     * @param goal the target for the counter, or {@code null}
      */
     record Figure(String counter, @Nullable Goal goal) {}
 
     /**
-     * A comparison of two scores of the same round.
+     * The ratio of two scores from the same round.
      *
-     * @param goal what contender / baseline has to reach, or {@code null}
+     * @param goal the target for contender / baseline, or {@code null}
      */
     record Ratio(
             String contender, String baseline, @Nullable Goal goal) {

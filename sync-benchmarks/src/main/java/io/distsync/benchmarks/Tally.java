@@ -6,7 +6,7 @@ import org.openjdk.jmh.annotations.Scope;
 import org.openjdk.jmh.annotations.Setup;
 import org.openjdk.jmh.annotations.State;
 
-/** Adds up what the threads of a run say they did; compared with what is stored when the run is over. */
+/** Sums the updates of all benchmark threads for comparison with the stored counter. */
 @State(Scope.Benchmark)
 public class Tally {
 
@@ -16,15 +16,15 @@ public class Tally {
         callers.add(caller);
     }
 
-    /** All updates so far; asked after the threads of the run have stopped. */
+    /** Returns the total. Call only after the benchmark threads have stopped. */
     synchronized long updates() {
         return callers.stream().mapToLong(caller -> caller.updates).sum();
     }
 
-    /** Ends the run with an error if the stored counter is not the number of updates. */
+    /** Fails the run if the stored counter differs from the number of updates. */
     void check(long counter) {
         if (counter != updates()) {
-            throw new IllegalStateException("counter is " + counter + " after " + updates() + " updates");
+            throw new IllegalStateException("The counter is " + counter + " after " + updates() + " updates");
         }
     }
 

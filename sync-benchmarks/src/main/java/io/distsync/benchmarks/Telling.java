@@ -15,14 +15,14 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Updates, one at a time: how long it takes from before the call until the last who is to be told of it was called. The next
- * one is made when that is over, 200 times a second at most.
+ * Measures the time from the start of an update to the last listener call. Updates run one at a time, at most 200 per
+ * second.
  */
 final class Telling {
 
     /*
-     * Threads. One updates and waits; listeners are called by the contender's threads, each listener by one at a time.
-     * They share the moment, the latch and the fault, all of which are safe to be shared.
+     * Threads. One thread updates and waits. The contender's threads call the listeners, and calls to one listener
+     * never overlap. The shared timestamp, latch and fault are thread-safe.
      */
 
     private static final long PACE_NANOS = TimeUnit.SECONDS.toNanos(1) / 200;
@@ -35,10 +35,10 @@ final class Telling {
     private volatile CountDownLatch untold = new CountDownLatch(0);
 
     /**
-     * Median nanoseconds until all listeners of all the others were told. A wrong outcome ends the run.
+     * Returns the median nanoseconds until all listeners have received an update. A wrong outcome fails the run.
      *
-     * @param listeners of each of the others
-     * @param note of the state, in characters
+     * @param listeners the number of listeners per receiving client
+     * @param note the length of the state's note in characters
      */
     static double ofState(SharedState writer, List<SharedState> others, int listeners, int note, Span span) {
         Telling telling = new Telling();
@@ -60,7 +60,7 @@ final class Telling {
         return nanos;
     }
 
-    /** The same for many topics, each with one listener, which are updated in turn. */
+    /** Returns the median latency in nanoseconds for topics that have one listener each and are updated round-robin. */
     static double ofTopics(SharedTopics writer, SharedTopics other, int topics, Span span) {
         Telling telling = new Telling();
         telling.follow(writer, other, topics);
@@ -85,7 +85,7 @@ final class Telling {
         return nanos;
     }
 
-    /** Each topic has a state before it is followed; that is the first its listener is told. */
+    /** Stores a first state in each topic, subscribes, and waits until each listener has received that state. */
     private void follow(SharedTopics writer, SharedTopics other, int topics) {
         List<LongConsumer> listeners =
                 Stream.generate(this::listener).limit(topics).toList();
@@ -105,7 +105,7 @@ final class Telling {
         }
     }
 
-    /** Wants to be told of the state after the last it was told of, beginning with the first. */
+    /** Returns a listener that expects consecutive counters, starting at 1. */
     private LongConsumer listener() {
         return new LongConsumer() {
             private long heard;
@@ -114,7 +114,7 @@ final class Telling {
             public void accept(long counter) {
                 lastTold.accumulate(System.nanoTime());
                 if (counter != heard + 1) {
-                    fault.compareAndSet(null, "told " + counter + " after " + heard);
+                    fault.compareAndSet(null, "received " + counter + " after " + heard);
                 }
                 heard = counter;
                 untold.countDown();
@@ -123,7 +123,7 @@ final class Telling {
     }
 
     private double medianNanos(Runnable update, int listeners, Span span) {
-        run(update, listeners, span.warmUpMillis(), 0); // without a pause: at the pace nothing gets compiled
+        run(update, listeners, span.warmUpMillis(), 0); // unpaced, to trigger JIT compilation
         return Spread.of(run(update, listeners, span.millis(), PACE_NANOS)).median();
     }
 
@@ -154,7 +154,7 @@ final class Telling {
         try {
             boolean all = untold.await(PATIENCE_SECONDS, TimeUnit.SECONDS);
             check();
-            Checks.require("everybody is told, but for " + untold.getCount(), all);
+            Checks.require("all listeners are notified; missing: " + untold.getCount(), all);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new IllegalStateException(e);
@@ -163,6 +163,6 @@ final class Telling {
 
     private void check() {
         String found = fault.get();
-        Checks.require("each state is told once and in order, but " + found, found == null);
+        Checks.require("each state is delivered once and in order, but " + found, found == null);
     }
 }

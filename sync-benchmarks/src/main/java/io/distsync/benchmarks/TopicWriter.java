@@ -11,17 +11,18 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * The process that updates many topics, one after the other and again from the first. Updates are numbered through all
- * rounds, so that anybody can tell from a topic and its counter which update it was, and when that was due.
+ * The child process that updates many topics round-robin. Updates are numbered across rounds, so a topic and its
+ * counter identify an update and its scheduled time.
  */
 final class TopicWriter {
 
     /**
-     * Updates that follow each other.
+     * A sequence of updates.
      *
-     * @param first number of the first of them
-     * @param start when it is due, by {@link System#nanoTime}, which counts alike in all processes of a Linux machine
-     * @param pace nanoseconds from each to the next; 0 for no pause
+     * @param first the number of the first update
+     * @param start the {@link System#nanoTime} at which the first update is due; all processes of a Linux host share
+     *     this clock
+     * @param pace the nanoseconds between updates, or 0 for no pause
      */
     record Round(long first, int count, long start, long pace) {
 
@@ -34,7 +35,7 @@ final class TopicWriter {
                     Long.parseLong(words[3]));
         }
 
-        /** When an update of this round is due. */
+        /** Returns the scheduled time of an update. */
         long due(int index) {
             return start + index * pace;
         }
@@ -45,7 +46,7 @@ final class TopicWriter {
         }
     }
 
-    /** Without a pace it is what limits them; at a pace it is not reached unless the server stands still for so many. */
+    /** A paced round reaches this limit only if the server stalls. */
     private static final int UNDER_WAY = 2_048;
 
     private static final int UNDER_WAY_WITHOUT_PACE = 64;
@@ -61,7 +62,7 @@ final class TopicWriter {
     }
 
     private void write(Round round) throws InterruptedException {
-        Checks.require("the processes have one clock", Math.abs(System.nanoTime() - round.start()) < ONE_CLOCK_NANOS);
+        Checks.require("the processes share a clock", Math.abs(System.nanoTime() - round.start()) < ONE_CLOCK_NANOS);
         int most = round.pace() == 0 ? UNDER_WAY_WITHOUT_PACE : UNDER_WAY;
         Semaphore room = new Semaphore(most);
         for (int i = 0; i < round.count(); i++) {
@@ -77,7 +78,7 @@ final class TopicWriter {
         room.acquire(most);
         Throwable problem = failure.get();
         if (problem != null) {
-            throw new IllegalStateException("an update failed", problem);
+            throw new IllegalStateException("An update failed", problem);
         }
     }
 
@@ -87,7 +88,7 @@ final class TopicWriter {
         }
     }
 
-    /** Arguments: way, URI, topics. Each line of the input is a {@link Round}. */
+    /** Arguments: way, Redis URI, number of topics. Each input line is a {@link Round}. */
     public static void main(String[] arguments) throws IOException, InterruptedException {
         int topics = Integer.parseInt(arguments[2]);
         try (SharedTopics client =

@@ -7,7 +7,7 @@ import io.distsync.backend.redis.RedisSyncBackend;
 import io.lettuce.core.RedisURI;
 import java.util.Map;
 
-/** How an application may share many states between processes that follow all of them. */
+/** The implementations that the benchmarks compare for many subscribed topics. */
 public enum TopicsWay {
     SERVICE("optimisticUpdate, a handle on each topic"),
     LOCAL("optimisticUpdate in local mode, a handle on each topic"),
@@ -21,21 +21,17 @@ public enum TopicsWay {
         this.label = label;
     }
 
-    /** What the tables call it. */
+    /** Returns the name used in reports. */
     String label() {
         return label;
     }
 
-    /** Whether one client has all the nodes there are: another one would know of other topics. */
+    /** Returns whether one client contains the whole system, so that a second client would not share its topics. */
     boolean isAllNodes() {
         return this == LOCAL;
     }
 
-    /**
-     * One more client.
-     *
-     * @param servers those that the way takes
-     */
+    /** Opens a new client. */
     SharedTopics open(Servers servers, int topics) {
         String uri = servers.redis();
         return switch (this) {
@@ -51,7 +47,7 @@ public enum TopicsWay {
         return RedisSyncBackend.builder(RedisURI.create(uri));
     }
 
-    /** All topics in the Kafka topic that is there for everything: one for each would be a matter of Kafka's. */
+    /** Uses the shared Kafka topic, because one Kafka topic per state would mainly measure Kafka. */
     private static SyncBackend kafka(Servers servers) {
         KafkaSyncBackend backend = KafkaSyncBackend.builder(
                         redis(servers.redis()), Map.of("bootstrap.servers", servers.broker()))

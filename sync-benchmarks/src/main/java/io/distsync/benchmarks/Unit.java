@@ -1,8 +1,8 @@
 package io.distsync.benchmarks;
 
-/** What a measured value is a number of. */
+/** The unit of a measured value. */
 enum Unit {
-    PER_SECOND("updates in a second", "", " k", " M", " G"),
+    PER_SECOND("updates per second", "", " k", " M", " G"),
     NANOS("time", " ns", " µs", " ms", " s");
 
     private final String quantity;
@@ -19,12 +19,12 @@ enum Unit {
         this.billion = billion;
     }
 
-    /** What is measured, for an axis. */
+    /** Returns the axis label. */
     String quantity() {
         return quantity;
     }
 
-    /** For people: {@code 12.3 k}, {@code 367 µs}. */
+    /** Formats a value with a scale suffix, such as {@code 12.3 k} or {@code 367 µs}. */
     String format(double value) {
         if (value >= 1e9) {
             return Spread.format(value / 1e9) + billion;
@@ -35,7 +35,7 @@ enum Unit {
         return value >= 1e3 ? Spread.format(value / 1e3) + thousand : Spread.format(value) + one;
     }
 
-    /** The median, and the smallest and the greatest in brackets. */
+    /** Formats a spread as {@code median (min … max)}. */
     String format(Spread spread) {
         return format(spread.median()) + " (" + format(spread.min()) + " … " + format(spread.max()) + ")";
     }

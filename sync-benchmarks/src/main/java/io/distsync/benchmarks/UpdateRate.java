@@ -4,7 +4,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.concurrent.locks.LockSupport;
 
-/** Threads that update one state without a pause: how often in a second. */
+/** Measures the throughput of threads that continuously update one state. */
 final class UpdateRate {
 
     private final SharedState state;
@@ -17,7 +17,7 @@ final class UpdateRate {
         this.crew = crew;
     }
 
-    /** Updates a second, until the last of them can be told to others. A wrong outcome ends the run. */
+    /** Returns the updates per second, timed until the last update is published. A wrong outcome fails the run. */
     static double measure(SharedState state, int threads, Span span) {
         try (Crew crew = new Crew(threads)) {
             UpdateRate rate = new UpdateRate(state, crew);

@@ -5,11 +5,14 @@ import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 
-/** Updates that nobody waits for one by one: each thread has some under way, and waits for its oldest before the next. */
+/**
+ * Updates asynchronously. Each thread keeps a window of updates in flight and waits for the oldest when the window is
+ * full.
+ */
 final class UpdatesUnderWay implements SharedState {
 
     /*
-     * Threads. A window is its thread's while updates are made; settle() is called when no thread makes any.
+     * Threads. Each window is confined to its thread during the run. settle() is called only while no thread updates.
      */
 
     static final int OF_A_THREAD = 10;
@@ -26,7 +29,7 @@ final class UpdatesUnderWay implements SharedState {
         this.state = state;
     }
 
-    /** Begins to store the next state; {@link #settle} waits until it is. */
+    /** Starts an update. {@link #settle} waits for its completion. */
     @Override
     public void increment() {
         Queue<CompletableFuture<?>> window = own.get();

@@ -5,10 +5,7 @@ import org.openjdk.jmh.annotations.Param;
 import org.openjdk.jmh.annotations.Scope;
 import org.openjdk.jmh.annotations.State;
 
-/**
- * Rounds before those that are measured. As much time for each contender: a number of rounds that a slow one can be given
- * is over for a fast one before it is compiled.
- */
+/** Warms up for a fixed time. With a fixed number of rounds, a fast contender would finish before JIT compilation. */
 @State(Scope.Benchmark)
 public class WarmUp {
 

@@ -4,32 +4,32 @@ import io.distsync.benchmarks.HandWritten.Beginning;
 import java.util.EnumSet;
 import java.util.Set;
 
-/** How an application may keep one state for all its processes. */
+/** The implementations of a shared state that the benchmarks compare. */
 public enum Way {
     LOCAL("optimisticUpdate in local mode, one handle open"),
     ATOMIC_REFERENCE("AtomicReference.updateAndGet"),
     OPTIMISTIC_UPDATE("optimisticUpdate"),
     OPTIMISTIC_UPDATE_FOLLOWED("optimisticUpdate, one handle open"),
-    OPTIMISTIC_UPDATE_ASYNC("optimisticUpdateAsync, one handle open, " + UpdatesUnderWay.OF_A_THREAD + " under way"),
+    OPTIMISTIC_UPDATE_ASYNC("optimisticUpdateAsync, one handle open, " + UpdatesUnderWay.OF_A_THREAD + " in flight"),
     TWO_TRIPS("GET, then a script"),
     ONE_TRIP("one script"),
     ONE_TRIP_PUBLISHED("one script that publishes"),
-    COMMIT_SCRIPT("the commit script by itself"),
-    COMMIT_SCRIPT_FOLLOWED("the commit script by itself, one subscription"),
+    COMMIT_SCRIPT("commit script alone"),
+    COMMIT_SCRIPT_FOLLOWED("commit script alone, one subscription"),
     REDISSON_LOCK("Redisson RLock"),
     REDISSON_COMPUTE("Redisson RMap.compute"),
     REDISSON_ATOMIC_LONG("Redisson RAtomicLong"),
     REDISSON_COMPARE_AND_SET("Redisson compareAndSet, RTopic"),
     HAZELCAST("Hazelcast executeOnKey"),
     HAZELCAST_TOLD_ELSEWHERE("Hazelcast executeOnKey at one member, an entry listener at the other"),
-    CURATOR("Curator, getData, then setData of its version"),
+    CURATOR("Curator, getData, then versioned setData"),
     CURATOR_CACHE("Curator, a CuratorCache"),
     KAFKA_UPDATE("optimisticUpdate in Kafka mode"),
     KAFKA_UPDATE_FOLLOWED("optimisticUpdate in Kafka mode, one handle open"),
     KAFKA_TWO_TRIPS_AND_SEND_AWAITED("GET, a script, then send().get()"),
     KAFKA_ONE_TRIP_AND_SEND("one script, then send()"),
-    KAFKA_SEND_AWAITED("send().get() by itself"),
-    KAFKA_SEND("send() by itself");
+    KAFKA_SEND_AWAITED("send().get() alone"),
+    KAFKA_SEND("send() alone");
 
     private static final Set<Way> BY_KAFKA = EnumSet.range(KAFKA_UPDATE, KAFKA_SEND);
     private static final Set<Way> WHOLE = EnumSet.of(LOCAL, ATOMIC_REFERENCE, HAZELCAST, HAZELCAST_TOLD_ELSEWHERE);
@@ -40,22 +40,21 @@ public enum Way {
         this.label = label;
     }
 
-    /** What the tables call it. */
+    /** Returns the name used in reports. */
     String label() {
         return label;
     }
 
-    /** Whether it takes a Kafka broker, too. */
     boolean needsBroker() {
         return BY_KAFKA.contains(this);
     }
 
-    /** Whether one client has all the nodes there are: another one would know of another state. */
+    /** Returns whether one client contains the whole system, so that a second client would not share its state. */
     boolean isAllNodes() {
         return WHOLE.contains(this);
     }
 
-    /** One more client of the state. */
+    /** Opens a new client. */
     SharedState open(Servers servers) {
         String uri = servers.redis();
         return switch (this) {

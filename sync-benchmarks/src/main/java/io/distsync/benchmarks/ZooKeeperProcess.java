@@ -15,12 +15,12 @@ import org.apache.zookeeper.server.ZooKeeperServer;
 import org.slf4j.LoggerFactory;
 
 /**
- * A ZooKeeper server in a JVM of its own, on loopback. It writes its log, as it has to, but does not wait for the disk, as none
- * of the other servers does here. Ends with this process at the latest.
+ * A ZooKeeper server in a child JVM on loopback. Like the other servers in the benchmarks, it does not wait for the
+ * disk. The child does not outlive this process.
  */
 final class ZooKeeperProcess implements AutoCloseable {
 
-    /** It keeps the last 500 writes in memory, for replicas that are behind, and each may have a megabyte. */
+    /** The heap is large because ZooKeeper keeps the last 500 writes in memory, and each may have 1 MB. */
     private static final List<String> OPTIONS = List.of("-Xms512m", "-Xmx2g", "-Dzookeeper.forceSync=no");
 
     private static final int TICK_MILLIS = 2_000;
@@ -38,7 +38,7 @@ final class ZooKeeperProcess implements AutoCloseable {
         return new ZooKeeperProcess(Ports.free());
     }
 
-    /** {@code host:port}. */
+    /** Returns {@code host:port}. */
     String address() {
         return address;
     }
@@ -60,20 +60,20 @@ final class ZooKeeperProcess implements AutoCloseable {
             connections.startup(new ZooKeeperServer(folder.toFile(), folder.toFile(), TICK_MILLIS));
             System.out.println(Peer.DONE);
             while (System.in.read() >= 0) {
-                // until the process that started this one has ended
+                // The input closes when the parent process exits.
             }
             status = 0;
         } catch (Exception | Error e) {
-            LoggerFactory.getLogger(ZooKeeperProcess.class).error("no ZooKeeper", e);
+            LoggerFactory.getLogger(ZooKeeperProcess.class).error("ZooKeeper is not available", e);
         }
-        System.exit(status); // the server's threads would go on
+        System.exit(status); // stops the server's non-daemon threads
     }
 
     private static void delete(Path folder) {
         try (Stream<Path> files = Files.walk(folder)) {
             files.sorted(Comparator.reverseOrder()).map(Path::toFile).forEach(File::delete);
         } catch (IOException e) {
-            // left to the system: it is in the folder for what is temporary
+            // The operating system eventually cleans the temporary directory.
         }
     }
 }

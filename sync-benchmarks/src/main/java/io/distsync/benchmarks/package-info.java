@@ -1,4 +1,4 @@
-/** Benchmarks of the synchronisation service beside what it competes with, and the runner that compares them. */
+/** Benchmarks of distsync and its alternatives, and the runners that compare them. */
 @NullMarked
 package io.distsync.benchmarks;
 

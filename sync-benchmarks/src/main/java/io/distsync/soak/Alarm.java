@@ -3,12 +3,10 @@ package io.distsync.soak;
 import java.util.ArrayList;
 import java.util.List;
 
-/** What went wrong. The first thing ends the run; what follows may be a consequence. */
+/** Collects the violations of a run. The first violation ends the run; later violations may be its consequences. */
 final class Alarm {
 
-    /*
-     * Threads. Anybody may raise it; the monitor guards the list.
-     */
+    /* Threads. Any thread may report a violation. The monitor guards the list. */
 
     private static final int MOST = 20;
 
@@ -21,7 +19,7 @@ final class Alarm {
         notifyAll();
     }
 
-    /** Something was thrown that nobody expects. */
+    /** Reports an unexpected exception. */
     void raise(String where, Throwable thrown) {
         StringBuilder text = new StringBuilder(where).append(": ").append(thrown);
         for (Throwable each = thrown; each != null; each = each.getCause()) {
@@ -43,7 +41,7 @@ final class Alarm {
         return List.copyOf(reasons);
     }
 
-    /** Waits for it, for so long at most. */
+    /** Waits for a violation and returns {@code false} on timeout. */
     synchronized boolean await(long millis) throws InterruptedException {
         long end = System.nanoTime() + millis * 1_000_000;
         while (reasons.isEmpty()) {

@@ -7,7 +7,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** A listener of the accounts: whatever it was told adds up to nothing, after each snapshot and after each commit. */
+/** A listener that verifies that the account balances sum to zero after each snapshot and each commit. */
 final class BalanceWitness extends MapWitness<Long> {
 
     private final Map<String, Long> balances = new HashMap<>();

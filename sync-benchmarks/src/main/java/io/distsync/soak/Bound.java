@@ -3,9 +3,9 @@ package io.distsync.soak;
 import java.util.Locale;
 
 /**
- * Something that was measured twice, and may not have grown beyond a bound.
+ * A resource's use after the warm-up and at the end of the run, with its limit.
  *
- * @param rule how the bound comes about
+ * @param rule explains how the limit is derived
  */
 record Bound(String what, double first, double last, double most, String rule) {
 
@@ -22,7 +22,7 @@ record Bound(String what, double first, double last, double most, String rule) {
                 number(last),
                 number(most),
                 rule,
-                holds() ? "held" : "**exceeded**");
+                holds() ? "met" : "**exceeded**");
     }
 
     private static String number(double value) {

@@ -4,12 +4,10 @@ import java.util.List;
 import java.util.Random;
 import java.util.concurrent.CopyOnWriteArrayList;
 
-/** Those who take part: always as many, but not always the same. */
+/** The nodes of a run. Nodes are replaced over time, but their number stays the same. */
 final class Cast implements AutoCloseable {
 
-    /*
-     * Threads. One changes it at a time; anybody looks at who is there.
-     */
+    /* Threads. One thread at a time changes the cluster. Any thread may read the list of nodes. */
 
     private final World world;
     private final Random random;
@@ -46,7 +44,7 @@ final class Cast implements AutoCloseable {
         }
     }
 
-    /** One leaves, in order or as if it had crashed, and another one comes. */
+    /** Starts a new node, then shuts down or crashes a random old node. */
     void turnOver() throws InterruptedException {
         Member old = members.get(random.nextInt(members.size()));
         Member fresh = join();
@@ -57,11 +55,11 @@ final class Cast implements AutoCloseable {
         members.remove(old);
         if (random.nextInt(3) == 0) {
             old.crash();
-            world.operations().add("service that left without a word");
+            world.operations().add("node crash");
         } else {
             old.stopWork();
             old.close();
-            world.operations().add("service that left in order");
+            world.operations().add("node shutdown");
         }
     }
 

@@ -5,7 +5,7 @@ import java.util.Locale;
 import java.util.function.ToDoubleFunction;
 import java.util.stream.Collectors;
 
-/** Heap, threads and keys over time, one below the other. */
+/** Draws heap, threads and keys over time in three stacked panels. */
 final class Chart {
 
     private static final int WIDTH = 760;

@@ -23,14 +23,12 @@ import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
-/** Compares what services and the store say with what is known. */
+/** Compares the nodes and the store with the expected state. */
 final class Checks {
 
-    /*
-     * Threads. One checks, at a time.
-     */
+    /* Threads. One thread at a time runs the checks. */
 
-    /** Longer than any fault, and than all leases after it. */
+    /** Longer than any fault plus the expiry of all leases after the fault. */
     static final Duration PATIENCE = Duration.ofSeconds(60);
 
     private static final long PAUSE_NANOS = Duration.ofMillis(50).toNanos();
@@ -45,7 +43,7 @@ final class Checks {
         this.random = random;
     }
 
-    /** What can be checked while everything goes on. */
+    /** Checks the invariants that hold during load and faults. */
     void whileItGoesOn() {
         cast.members().forEach(member -> member.stuck(PATIENCE).forEach(world.alarm()::raise));
         sums();
@@ -53,14 +51,14 @@ final class Checks {
         world.operations().add("round of checks");
     }
 
-    /** What can be checked when nobody works and nothing breaks. */
+    /** Checks the conditions that hold once load and faults have stopped. */
     void inQuiet() {
         sums();
         views();
         replicas();
-        eventually("all members lead, stand and are listed as they should", this::isInOrder);
+        eventually("all nodes agree on the leaders and the registered instances", this::isInOrder);
         eventually(
-                "what was counted on leases is taken back",
+                "leased counters are zero",
                 () -> cast.members().stream()
                         .allMatch(member -> member.underWay().total() == 0));
         eventually(
@@ -73,7 +71,7 @@ final class Checks {
                 "idle states were dropped",
                 () -> Gauge.keys(world.site(), "stream:{soak:room:*").isEmpty());
         eventually(
-                "leases of those who left are over",
+                "the leases of departed nodes have expired",
                 () -> Gauge.leases(world.site()) == (long) cast.members().size() * (Names.ELECTIONS + 1));
         eventually(
                 "all commits were broadcast",
@@ -115,7 +113,7 @@ final class Checks {
                         .orElse(0L));
     }
 
-    /** Asks until it is answered: bounds are taken anew for each question. */
+    /** Retries until the store replies. Each attempt uses fresh bounds. */
     private void sum(String name, LongSupplier store) {
         long end = System.nanoTime() + PATIENCE.toNanos();
         while (!world.alarm().isRaised()) {
@@ -127,7 +125,7 @@ final class Checks {
                 return;
             } catch (SyncException e) {
                 if (System.nanoTime() - end > 0) {
-                    world.alarm().raise("no answer for " + PATIENCE, e);
+                    world.alarm().raise("No reply from the store within " + PATIENCE, e);
                 }
                 LockSupport.parkNanos(PAUSE_NANOS);
             }
@@ -146,8 +144,8 @@ final class Checks {
     // --- views ------------------------------------------------------------------------------------------------------
 
     /**
-     * Each view gets to know, before long, what anybody knew when this began. One that was opened when the state was deleted
-     * does not know the version of that.
+     * Verifies that each view catches up with the newest version that any worker has seen. A view that was opened on a
+     * deleted state is exempt, because it does not know the version of the deletion.
      */
     private void views() {
         for (Member member : cast.members()) {
@@ -168,7 +166,7 @@ final class Checks {
                 same(member, handle);
             }
             eventually(
-                    member + " has a replica as the store is",
+                    member + " has a replica that matches the store",
                     () -> member.replica()
                             .version()
                             .equals(member.balances()
@@ -179,7 +177,7 @@ final class Checks {
 
     private <T> void same(Member member, DistributedSync<T> handle) {
         eventually(
-                member + " sees " + handle.topic().name() + " as the store has it",
+                member + " sees " + handle.topic().name() + " as stored",
                 () -> member.service()
                         .fetchLatest(handle.topic())
                         .map(state -> state.equals(handle.versioned()))
@@ -237,7 +235,7 @@ final class Checks {
                 return;
             }
             if (System.nanoTime() - end > 0) {
-                world.alarm().raise("not within " + PATIENCE + ": " + what + instead.get());
+                world.alarm().raise("Condition not met within " + PATIENCE + ": " + what + instead.get());
             }
             LockSupport.parkNanos(PAUSE_NANOS);
         }
@@ -247,7 +245,7 @@ final class Checks {
         try {
             return condition.getAsBoolean();
         } catch (SyncException e) {
-            return false; // the store is away at the moment
+            return false; // the store is temporarily unavailable
         }
     }
 }

@@ -10,12 +10,10 @@ import java.util.List;
 import java.util.Random;
 import java.util.concurrent.locks.LockSupport;
 
-/** Breaks something, and mends it again. All kinds come once, in a new order, before any comes again. */
+/** Injects and repairs faults. Each cycle injects every kind of fault once, in random order. */
 final class Faults {
 
-    /*
-     * Threads. One plays, at a time.
-     */
+    /* Threads. One thread at a time injects faults. */
 
     private static final long REDIS_RUNS_NANOS = Duration.ofMillis(300).toNanos();
 
@@ -31,31 +29,31 @@ final class Faults {
         this.world = world;
         this.cast = cast;
         this.random = random;
-        add("connections of one service are cut", () -> any().cut());
+        add("connections of one node are cut", () -> any().cut());
         add(
                 "all connections are cut",
                 () -> cast.members().forEach(member -> member.proxy().cut()));
         add("requests are lost", () -> any().loseRequests(1 + random.nextInt(3)));
         add("replies are lost", () -> any().loseRepliesTo("EVALSHA", 1 + random.nextInt(3)));
-        add("connections of one service are half-open", this::hold);
+        add("connections of one node are half-open", this::hold);
         add("replies are slow", this::delay);
         add("Redis closes connections", this::killClients);
-        add("Redis forgets its scripts", () -> tell("SCRIPT", "FLUSH"));
-        add("Redis is stopped for a while", this::pauseRedis);
-        add("Redis is restarted in order", this::restartRedis);
-        add("Redis is killed and started again", this::killRedis);
+        add("Redis flushes its scripts", () -> tell("SCRIPT", "FLUSH"));
+        add("Redis is paused", this::pauseRedis);
+        add("Redis is restarted gracefully", this::restartRedis);
+        add("Redis is killed and restarted", this::killRedis);
         KafkaProcess kafka = world.site().kafka();
         if (kafka != null) {
-            add("the broker is stopped for a while", () -> {
+            add("the broker is paused", () -> {
                 kafka.pause();
                 someTime(5_000);
                 kafka.resume();
             });
-            add("the broker is restarted in order", () -> {
+            add("the broker is restarted gracefully", () -> {
                 kafka.stop();
                 kafka.start();
             });
-            add("the broker is killed and started again", () -> {
+            add("the broker is killed and restarted", () -> {
                 kafka.kill();
                 someTime(3_000);
                 kafka.start();
@@ -63,7 +61,7 @@ final class Faults {
         }
     }
 
-    /** How many kinds there are. */
+    /** Returns the number of fault kinds. */
     int kinds() {
         return all.size();
     }
@@ -113,7 +111,7 @@ final class Faults {
 
     private void restartRedis() {
         tell("SHUTDOWN", "NOSAVE");
-        world.site().redis().kill(); // whatever is left of it
+        world.site().redis().kill(); // in case the process has not exited yet
         world.site().redis().start();
     }
 
@@ -125,7 +123,7 @@ final class Faults {
         world.site().redis().start();
     }
 
-    /** Whether or not it is answered: some of what it is told ends the connection. */
+    /** Sends a command and tolerates a missing reply, because some commands close the connection. */
     private void tell(String... command) {
         try {
             Object unused = world.site().redis().call(command);
@@ -134,7 +132,7 @@ final class Faults {
         }
     }
 
-    /** Shorter in a run that is short. */
+    /** Pauses for a random time of roughly {@code millis}, or less in a short run. */
     private void someTime(int millis) {
         long most = Math.min(millis, 1 + world.plan().length().toMillis() / 20);
         LockSupport.parkNanos(

@@ -14,14 +14,12 @@ import java.util.TreeMap;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Collectors;
 
-/** Takes readings. */
+/** Samples the resource use of this process and of Redis. */
 final class Gauge {
 
-    /*
-     * Threads. One takes readings, at a time; the list is copied on its way out.
-     */
+    /* Threads. The monitor guards the list of samples. Callers receive a copy. */
 
-    /** Those of the JVM, which come and go as it likes. */
+    /** The name prefixes of threads that the JVM starts and stops on its own. */
     private static final Set<String> OF_THE_JVM = Set.of(
             "process reaper", "Common-Cleaner", "ForkJoinPool.commonPool", "Attach Listener", "Signal Dispatcher");
 
@@ -44,12 +42,12 @@ final class Gauge {
         return readings.size();
     }
 
-    /** Takes one, and keeps it. */
+    /** Takes and records a sample. */
     synchronized Reading read(String phase, Collection<Member> members, boolean collect) {
         if (collect) {
             for (int i = 0; i < COLLECTIONS; i++) {
                 System.gc();
-                LockSupport.parkNanos(Duration.ofMillis(20).toNanos()); // for what the collector hands to others
+                LockSupport.parkNanos(Duration.ofMillis(20).toNanos()); // gives reference processing time to run
             }
         }
         List<Thread> threads = threads();
@@ -64,7 +62,7 @@ final class Gauge {
                         .filter(thread -> thread.getName().startsWith(OURS))
                         .count(),
                 kinds().size(),
-                site.info("clients", "connected_clients") - 1, // who asks
+                site.info("clients", "connected_clients") - 1, // excludes this query's connection
                 descriptors(),
                 site.number("DBSIZE"),
                 keys(site, "old:*").size(),
@@ -90,7 +88,7 @@ final class Gauge {
 
     // --- threads ----------------------------------------------------------------------------------------------------
 
-    /** All but those of the JVM itself. */
+    /** Returns the live threads, except for JVM-managed threads. */
     static List<Thread> threads() {
         return Thread.getAllStackTraces().keySet().stream()
                 .filter(Thread::isAlive)
@@ -98,7 +96,7 @@ final class Gauge {
                 .toList();
     }
 
-    /** How many there are of each kind. */
+    /** Counts the threads by name, ignoring numbers and ids. */
     static Map<String, Integer> kinds() {
         return threads().stream()
                 .collect(Collectors.toMap(
@@ -116,7 +114,7 @@ final class Gauge {
         return site.keys(pattern);
     }
 
-    /** Leases that are not over, of all topics. */
+    /** Returns the number of leases in all topics. */
     static long leases(Site site) {
         return keys(site, "lease:*").stream()
                 .mapToLong(key -> site.number("ZCARD", key))

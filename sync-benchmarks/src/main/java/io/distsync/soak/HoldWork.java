@@ -16,7 +16,7 @@ import java.util.Random;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 
-/** What is held and counted: locks, permits, terms, registrations. */
+/** The workload for locks, semaphores, counters, elections and the registry. */
 final class HoldWork {
 
     private static final LockOptions EXCLUSIVE = LockOptions.defaults().withLease(Member.LEASE);
@@ -62,7 +62,7 @@ final class HoldWork {
         world.act("lock", () -> {
             Optional<LockGrant> granted = member.locks().tryLock(name, someTime());
             if (granted.isEmpty()) {
-                world.told().add("locks that others had");
+                world.told().add("lock attempts that timed out");
                 return;
             }
             LockGrant grant = granted.get();
@@ -80,7 +80,7 @@ final class HoldWork {
         });
     }
 
-    /** What a lock guards is written with the token, and nobody who holds the lock is refused. */
+    /** Writes a state with the lock's fencing token and verifies that a valid holder is never rejected. */
     private void guarded(int number) throws InterruptedException {
         String name = Names.guard(number);
         Holders holders = world.holders("lock " + name, 1);
@@ -100,7 +100,7 @@ final class HoldWork {
                                     state -> grant.token().toString());
                 } catch (StaleTokenException e) {
                     if (grant.isValid()) {
-                        world.alarm().raise("lock " + name + ": its holder was refused", e);
+                        world.alarm().raise("lock " + name + ": the fencing token of a valid holder was rejected", e);
                     }
                 } finally {
                     holders.leave(holder);
@@ -112,7 +112,7 @@ final class HoldWork {
     private void shared(String name) throws InterruptedException {
         Holders holders = world.holders("lock " + name, 1);
         boolean shared = random.nextInt(4) > 0;
-        world.act(shared ? "shared lock" : "lock among shared ones", () -> {
+        world.act(shared ? "shared lock" : "exclusive lock among shared locks", () -> {
             Optional<LockGrant> granted =
                     member.locks().tryLock(name, someTime(), shared ? EXCLUSIVE.shared() : EXCLUSIVE);
             if (granted.isPresent()) {
@@ -183,11 +183,11 @@ final class HoldWork {
     }
 
     private void look() throws InterruptedException {
-        world.act("look at the registry and the leader", () -> {
+        world.act("lookup of instances and leader", () -> {
             var available = member.instances().available();
             var leader = member.observed().get(random.nextInt(Names.ELECTIONS)).leader();
             if (available.isEmpty() && leader.isEmpty()) {
-                world.told().add("looks that found nobody");
+                world.told().add("lookups without a result");
             }
             if (random.nextInt(4) == 0) {
                 var unused = member.registry().fetch(Names.SERVICE);

@@ -7,15 +7,15 @@ import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Who holds one lock, permit or term, as the holders see it: all of them are in this process, so whether two are valid at
- * once can be seen.
+ * Tracks the holders of one lock, semaphore or election. All holders run in this process, so overlapping validity is
+ * observable.
  */
 final class Holders {
 
     /*
-     * Threads. Each holder enters and leaves by its own thread, under the monitor: enters when it was told, and leaves before
-     * it gives back. What is not valid once never is again, so those that are found valid one after the other, while one of
-     * them enters, were valid together when it did.
+     * Threads. Each holder enters after acquiring and leaves before releasing, on its own thread and under the monitor.
+     * An invalid holder never becomes valid again. Therefore, all holders that enter() finds valid were valid together
+     * at the start of the call.
      */
 
     private final String name;
@@ -24,9 +24,9 @@ final class Holders {
     private @Nullable FencingToken newest;
 
     /**
-     * One of them.
+     * A holder.
      *
-     * @param shared whether it may be together with others of that kind, however many
+     * @param shared whether the holder may coexist with any number of other shared holders
      */
     record Holder(BooleanSupplier valid, boolean shared, int weight) {}
 
@@ -35,22 +35,21 @@ final class Holders {
         this.most = most;
     }
 
-    /** The name of what is held. */
     String name() {
         return name;
     }
 
     /**
-     * Somebody was told that he holds it.
+     * Records an acquisition.
      *
-     * @param token if it has one, and is alone
-     * @return what is wrong, or {@code null}
+     * @param token the fencing token of an exclusive holder, or {@code null} to skip the token check
+     * @return a description of the violation, or {@code null}
      */
     synchronized @Nullable String enter(Holder holder, @Nullable FencingToken token) {
         holders.removeIf(other -> !other.valid.getAsBoolean());
         String wrong = null;
         if (token != null && newest != null && token.compareTo(newest) <= 0 && holder.valid.getAsBoolean()) {
-            wrong = name + " was granted with token " + token + ", though one with " + newest + " was granted before";
+            wrong = name + " was granted with token " + token + ", although token " + newest + " was granted before";
         }
         if (token != null && (newest == null || token.compareTo(newest) > 0)) {
             newest = token;
@@ -60,7 +59,7 @@ final class Holders {
                 .mapToInt(Holder::weight)
                 .sum();
         if (taken + holder.weight > most && holder.valid.getAsBoolean()) {
-            wrong = name + " has " + (taken + holder.weight) + " valid holders, but may have " + most;
+            wrong = name + " has " + (taken + holder.weight) + " valid holders, but the limit is " + most;
         }
         holders.add(holder);
         return wrong;
@@ -70,7 +69,7 @@ final class Holders {
         holders.remove(holder);
     }
 
-    /** How many are valid. */
+    /** Returns the number of valid holders. */
     synchronized int valid() {
         holders.removeIf(other -> !other.valid.getAsBoolean());
         return holders.size();

@@ -1,13 +1,13 @@
 package io.distsync.soak;
 
-/** Keeps what was opened for a while. */
+/** Keeps resources open for a while and then closes them. */
 interface Keeper {
 
-    /** Something that ends what was opened. */
+    /** Closes a resource. */
     interface Closing {
         void close() throws Exception;
     }
 
-    /** Closes it later, whatever comes of it. */
+    /** Schedules a resource to be closed. */
     void keep(Closing opened);
 }

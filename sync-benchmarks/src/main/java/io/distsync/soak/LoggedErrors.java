@@ -7,7 +7,7 @@ import ch.qos.logback.core.AppenderBase;
 import java.util.Objects;
 import org.slf4j.LoggerFactory;
 
-/** Takes what the library logs as an error for what it is: nothing that is done here is to cause one. */
+/** Reports every error that the library logs as a violation, because no injected fault should cause an error log. */
 final class LoggedErrors extends AppenderBase<ILoggingEvent> implements AutoCloseable {
 
     private static final String LIBRARY = "io.distsync";
@@ -19,7 +19,9 @@ final class LoggedErrors extends AppenderBase<ILoggingEvent> implements AutoClos
         this.alarm = alarm;
     }
 
-    /** From now on, until it is closed. Kafka's clients are told to keep to themselves that a broker is away. */
+    /**
+     * Attaches an appender until it is closed. Also silences the Kafka clients' warnings about an unavailable broker.
+     */
     static LoggedErrors to(Alarm alarm) {
         LoggedErrors errors = new LoggedErrors(alarm);
         errors.setContext(errors.logger.getLoggerContext());
@@ -36,7 +38,7 @@ final class LoggedErrors extends AppenderBase<ILoggingEvent> implements AutoClos
                     ? ""
                     : ": " + Objects.requireNonNull(event.getThrowableProxy()).getClassName() + ", "
                             + event.getThrowableProxy().getMessage();
-            alarm.raise("logged as an error: " + event.getFormattedMessage() + thrown);
+            alarm.raise("The library logged an error: " + event.getFormattedMessage() + thrown);
         }
     }
 

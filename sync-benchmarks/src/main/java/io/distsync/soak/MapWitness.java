@@ -6,7 +6,7 @@ import io.distsync.MapListener;
 import io.distsync.version.Version;
 import java.util.List;
 
-/** A listener of a map that checks the order of what it is told. */
+/** A map listener that verifies the order of versions. */
 class MapWitness<V> implements MapListener<V> {
 
     /*
@@ -33,7 +33,7 @@ class MapWitness<V> implements MapListener<V> {
     @Override
     public void onSnapshot(List<MapEntry<V>> entries, Version head) {
         if (last.isNewerThan(head)) {
-            world.alarm().raise(name + ": a snapshot as of " + head + " after " + last);
+            world.alarm().raise(name + ": received a snapshot at " + head + " after " + last);
         }
         last = head;
     }
@@ -44,7 +44,7 @@ class MapWitness<V> implements MapListener<V> {
             world.told().add("changes of maps");
             Version now = change.versioned().version();
             if (!now.isNewerThan(last)) {
-                world.alarm().raise(name + ": " + now + " is not newer than " + last + ", which was told before");
+                world.alarm().raise(name + ": " + now + " is not newer than " + last + ", which was delivered earlier");
             }
             last = now;
         }

@@ -17,7 +17,7 @@ import java.util.Random;
 import java.util.Set;
 import java.util.UUID;
 
-/** Maps: commits of several entries, leases, sequential keys, and what follows them. */
+/** The workload for maps: multi-entry commits, leases, sequential keys and subscriptions. */
 final class MapWork {
 
     private static final Duration SESSION = Duration.ofSeconds(3);
@@ -61,12 +61,12 @@ final class MapWork {
                         least,
                         committed.written().get(1).versioned().version());
             } else {
-                world.alarm().raise("a commit without a check was refused: " + outcome);
+                world.alarm().raise("A commit without checks was not applied: " + outcome);
             }
         });
     }
 
-    /** What is given is taken, in every commit; so it is in every page. */
+    /** Verifies that a page is consistent: every transfer sums to zero, so the balances must too. */
     private void balance() throws InterruptedException {
         world.act("read of a page", () -> {
             Range all = new Range("", null, 3 * Names.ACCOUNTS, Order.ASCENDING);
@@ -92,7 +92,7 @@ final class MapWork {
         }
     }
 
-    /** Entries that expire: some are kept alive, some removed, some left to themselves. */
+    /** Creates leased entries and randomly renews, removes or abandons them. */
     private void session() throws InterruptedException {
         if (mine.size() < SESSIONS) {
             Lease lease = new Lease(
@@ -113,7 +113,7 @@ final class MapWork {
                 });
             }
             case 1 -> {
-                var unused = mine.remove(0); // expires
+                var unused = mine.remove(0); // left to expire
             }
             default ->
                 world.act("keepAlive", () -> mine.removeAll(member.sessions().keepAlive(mine)));
@@ -139,7 +139,7 @@ final class MapWork {
     }
 
     private void follow() throws InterruptedException {
-        world.act("map followed", () -> {
+        world.act("map subscription", () -> {
             switch (random.nextInt(3)) {
                 case 0 -> {
                     var log = member.entries()

@@ -41,12 +41,12 @@ import java.util.Set;
 import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
-/** One node: a service with everything on it, its own way to the server, and its workers. */
+/** A service with all recipes, its own fault proxy to Redis, and its workers. */
 final class Member implements AutoCloseable {
 
     /*
-     * Threads. Workers are threads of their own. Who opens a member, stops and starts its workers and closes it is one
-     * thread at a time; others look at what it follows.
+     * Threads. Each worker has its own thread. One thread at a time opens or closes the node and starts or stops its
+     * workers. Other threads read its views.
      */
 
     static final Duration LEASE = Duration.ofSeconds(4);
@@ -140,7 +140,7 @@ final class Member implements AutoCloseable {
                         .build();
     }
 
-    /** The hot state, and some of the others. */
+    /** Subscribes to the hot state, the conflated state and a random subset of the other states. */
     private void follow() {
         follow(Names.HOT, Count::value);
         follow(Names.CONFLATED, null);
@@ -174,18 +174,18 @@ final class Member implements AutoCloseable {
         }
     }
 
-    /** Lets the workers end what they do and close what they opened. */
+    /** Waits until the workers have finished their current action and closed their resources. */
     void stopWork() throws InterruptedException {
         workers.forEach(Worker::stop);
         for (Worker worker : workers) {
             if (!worker.join(JOIN_MILLIS)) {
-                world.alarm().raise("worker " + worker + " does not end:" + worker.stack());
+                world.alarm().raise("worker " + worker + " did not stop:" + worker.stack());
             }
         }
         workers.clear();
     }
 
-    /** Those that have been at one action for longer than anything may take. */
+    /** Describes the workers whose current action has exceeded the given time. */
     List<String> stuck(Duration longest) {
         return List.copyOf(workers).stream()
                 .filter(worker -> worker.busyFor().compareTo(longest) > 0)
@@ -193,9 +193,9 @@ final class Member implements AutoCloseable {
                 .toList();
     }
 
-    // --- end --------------------------------------------------------------------------------------------------------
+    // --- shutdown ---------------------------------------------------------------------------------------------------
 
-    /** From now on nobody waits for it to be current. */
+    /** Exempts this node from the check that views catch up. */
     void leave() {
         leaving = true;
     }
@@ -204,7 +204,7 @@ final class Member implements AutoCloseable {
         return leaving;
     }
 
-    /** Ends without a word to the store, as a process does that crashed: what it holds is free when leases are over. */
+    /** Simulates a crash by blocking traffic to Redis before closing, so the node's leases have to expire. */
     void crash() throws InterruptedException {
         leave();
         proxy.hold();
@@ -212,7 +212,7 @@ final class Member implements AutoCloseable {
         close();
     }
 
-    /** Closes everything in the order in which it depends on each other. */
+    /** Closes each component before its dependencies. */
     @Override
     public void close() {
         leave();
@@ -226,7 +226,7 @@ final class Member implements AutoCloseable {
         proxy.close();
     }
 
-    // --- parts ------------------------------------------------------------------------------------------------------
+    // --- accessors --------------------------------------------------------------------------------------------------
 
     FaultProxy proxy() {
         return proxy;
@@ -280,7 +280,7 @@ final class Member implements AutoCloseable {
         return replica;
     }
 
-    /** By topic. */
+    /** Returns the open handles by topic name. */
     Map<String, DistributedSync<?>> followed() {
         return followed;
     }
@@ -306,7 +306,7 @@ final class Member implements AutoCloseable {
         return name;
     }
 
-    /** Terms, as the candidate is told of them. */
+    /** Records a candidate's terms, so that overlapping leaders are detected. */
     private static final class Reign implements LeadershipListener {
 
         private final World world;

@@ -4,7 +4,7 @@ import io.distsync.Topic;
 import io.distsync.backend.TopicOptions.Retention;
 import java.time.Duration;
 
-/** What is worked on. There is a fixed number of everything, so that what is in the store cannot grow by right. */
+/** The topics and names of the workload. Their number is fixed, so unbounded growth in the store indicates a leak. */
 final class Names {
 
     static final int MANY = 40;
@@ -22,17 +22,17 @@ final class Names {
 
     private static final int SINGLE = 9; // the hot and the conflated state, five maps, the registry, the leased counter
 
-    /** All topics of a run, those of what is held included. */
+    /** The number of topics in a run, including the topics of recipes. */
     static final int TOPICS =
             SINGLE + MANY + REGISTERS + ROOMS + LOCKS + SHARED_LOCKS + 2 * GUARDED + SEMAPHORES + COUNTERS + ELECTIONS;
 
     static final String SERVICE = "soak-service";
     static final String UNDER_WAY = "soak-under-way";
 
-    /** Small, so that logs are full before the first reading. */
+    /** A short retention, so that logs are full before the baseline sample. */
     static final Retention RETENTION = Retention.changes(256);
 
-    /** One that everybody updates. */
+    /** The state that all workers update. */
     static final Topic<Count> HOT = counting("soak:hot");
 
     static final Topic<Count> CONFLATED = counting("soak:conflated").withConflation();
@@ -43,7 +43,7 @@ final class Names {
     static final Topic<String> LINE = Topic.of("soak:line", String.class);
     static final Topic<String> TEXTS = Topic.of("soak:documents", String.class).withKeysOnlyLog();
 
-    /** A state that is counted up, with some weight. */
+    /** A counter with the name of its last writer as additional payload. */
     record Count(long value, String by) {
 
         static final Count NONE = new Count(0, "");
@@ -67,7 +67,7 @@ final class Names {
         return Topic.of("soak:register:" + number, String.class);
     }
 
-    /** Dropped when nobody has used it for a moment. */
+    /** Returns a topic that expires after three idle seconds. */
     static Topic<Count> room(int number) {
         return HOT.withName("soak:room:" + number).withIdleExpiry(Duration.ofSeconds(3));
     }
@@ -80,7 +80,7 @@ final class Names {
         return "soak-lock-" + number;
     }
 
-    /** The lock of a guarded state. */
+    /** Returns the name of the lock for a guarded state. */
     static String guard(int number) {
         return "soak-guard-" + number;
     }

@@ -4,10 +4,10 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * What came of a run.
+ * The result of a run.
  *
- * @param wrong what was found wrong, besides bounds
- * @param closed what was left when every service was closed; empty if nothing
+ * @param closed the resources that remained after all nodes were closed
+ * @param wrong the violations, excluding exceeded bounds
  */
 record Outcome(
         Plan plan,

@@ -3,19 +3,19 @@ package io.distsync.soak;
 import java.time.Duration;
 
 /**
- * What a run is made of.
+ * The settings of a run.
  *
- * @param length of the load, warm-up included; the two times of quiet come on top
- * @param warmUp what comes before the first reading
- * @param members services at a time
- * @param workers threads that work on each
- * @param actions of each worker in a second, at most
- * @param sampling time between two samples
- * @param faults time between two faults
- * @param turnover time between two services that leave
- * @param checks time between two rounds of checks
- * @param settling time between the end of all work and a reading
- * @param seed of what workers do and which faults come; not of how threads and processes meet
+ * @param length the duration of the load, including the warm-up but excluding the two idle phases
+ * @param warmUp the duration of the load before the baseline sample
+ * @param members the number of nodes
+ * @param workers the number of worker threads per node
+ * @param actions the maximum number of actions per worker and second
+ * @param sampling the pause between samples
+ * @param faults the pause between faults
+ * @param turnover the pause between node replacements
+ * @param checks the pause between rounds of checks
+ * @param settling the pause between the end of the load and an idle sample
+ * @param seed determines actions and faults, but not the scheduling of threads and processes
  */
 record Plan(
         Mode mode,
@@ -31,7 +31,7 @@ record Plan(
         Duration settling,
         long seed) {
 
-    /** Threads for callbacks end when they have been idle for a minute, those of dispatchers after five seconds. */
+    /** Idle callback threads exit after one minute, and idle dispatcher threads after five seconds. */
     private static final Duration ALL_IDLE = Duration.ofSeconds(65);
 
     private static final Duration DISPATCHERS_IDLE = Duration.ofSeconds(6);
@@ -48,7 +48,7 @@ record Plan(
             this.title = title;
         }
 
-        /** As it is called on the command line and in the names of files. */
+        /** Returns the name used on the command line and in file names. */
         String argument() {
             return argument;
         }
@@ -58,7 +58,7 @@ record Plan(
         }
     }
 
-    /** For minutes and hours. */
+    /** Returns the settings for a run of minutes or hours. */
     static Plan of(Mode mode, Duration length, long seed) {
         Duration sixth = length.dividedBy(6);
         Duration longest = Duration.ofMinutes(5);
@@ -77,12 +77,12 @@ record Plan(
                 seed);
     }
 
-    /** Whether no idle thread is left at a reading. */
+    /** Returns whether all idle threads exit before an idle sample is taken. */
     boolean isSettled() {
         return settling.compareTo(ALL_IDLE) >= 0;
     }
 
-    /** The same in a hurry: for seconds, with everything more often. */
+    /** Returns settings with shorter pauses, for a run of seconds. */
     Plan hurried() {
         return new Plan(
                 mode,

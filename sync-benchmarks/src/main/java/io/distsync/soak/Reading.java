@@ -3,24 +3,25 @@ package io.distsync.soak;
 import java.util.Locale;
 
 /**
- * What was measured at one moment.
+ * The resource use at one moment.
  *
- * @param second since the start
- * @param phase what was going on
- * @param heap used, in bytes
- * @param collected whether the garbage was collected right before
- * @param threads of this process
- * @param ours how many of them belong to the library
- * @param kinds of threads: different names, without numbers
- * @param connections that Redis has
- * @param descriptors open in this process: connections, for the most part
- * @param keys in Redis
- * @param memories keys that are the older half of a memory of requests: a topic has one once its log has been full
- * @param redis memory of Redis, in bytes
- * @param topics that services know, all of them together
- * @param operations so far
- * @param unknown operations so far whose outcome is not known
- * @param faults so far
+ * @param second the seconds since the start
+ * @param phase the phase of the run
+ * @param heap the used heap in bytes
+ * @param collected whether a garbage collection preceded the sample
+ * @param threads the number of threads in this process
+ * @param ours the number of distsync threads
+ * @param kinds the number of distinct thread names, ignoring numbers
+ * @param connections the number of Redis connections
+ * @param descriptors the number of open file descriptors, mostly sockets
+ * @param keys the number of Redis keys
+ * @param memories the number of keys that hold the older generation of request ids; a topic has such a key once its log
+ *     has filled
+ * @param redis the memory that Redis uses, in bytes
+ * @param topics the number of known topics, summed over all nodes
+ * @param operations the number of operations so far
+ * @param unknown the number of operations with an unknown outcome so far
+ * @param faults the number of faults so far
  */
 record Reading(
         long second,
@@ -40,8 +41,9 @@ record Reading(
         long unknown,
         long faults) {
 
-    static final String HEADER = "second,phase,heapMB,collected,threads,ours,kinds,connections,descriptors,keys,"
-            + "memories,redisMB,topics,operations,unknown,faults";
+    static final String HEADER =
+            "second,phase,heapMB,collected,threads,libraryThreads,threadKinds,connections,descriptors,keys,"
+                    + "oldRequestKeys,redisMB,topics,operations,unknown,faults";
 
     String csv() {
         return String.format(

@@ -4,12 +4,10 @@ import java.time.Duration;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 
-/** Something that is done again and again, with a pause between, until it is closed. */
+/** Repeats an action with a fixed delay until closed. */
 final class Repeating implements AutoCloseable {
 
-    /*
-     * Threads. One of its own. Closing waits for what is being done: it is never interrupted.
-     */
+    /* Threads. The action runs on a dedicated thread. close() waits for a running action and never interrupts it. */
 
     private final CountDownLatch closed = new CountDownLatch(1);
     private final Thread thread;

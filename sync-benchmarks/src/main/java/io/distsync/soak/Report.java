@@ -10,7 +10,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
-/** The outcome of a run as text, as numbers and as a picture. */
+/** Renders the outcome of a run as Markdown, CSV and SVG. */
 final class Report {
 
     private final Outcome outcome;
@@ -22,8 +22,8 @@ final class Report {
     }
 
     /**
-     * Writes numbers and picture into a folder. The text goes between the marks of its mode in the document beside the folder,
-     * which has its name, if there is one that has them; else into the folder, too.
+     * Writes the CSV file and the chart into the folder. If a sibling document with the folder's name has markers for
+     * this mode, the tables replace the text between them. Otherwise the tables go into the folder too.
      */
     void write(Path folder) throws IOException {
         Files.createDirectories(folder);
@@ -52,7 +52,7 @@ final class Report {
         text.append("### ").append(plan.mode().title()).append("\n\n");
         text.append(String.format(
                 Locale.ROOT,
-                "**%s.** %d minutes of load, %d services with %d workers each; %s; %s %s, JDK %s, %d processors, heap of at"
+                "**%s.** %d minutes of load, %d nodes with %d workers each; %s; %s %s, JDK %s, %d processors, heap of at"
                         + " most %d MB; seed %d.\n\n",
                 outcome.isGood() ? "Passed" : "Failed",
                 plan.length().toMinutes(),
@@ -65,17 +65,17 @@ final class Report {
                 Runtime.getRuntime().availableProcessors(),
                 Runtime.getRuntime().maxMemory() >> 20,
                 plan.seed()));
-        text.append("| in quiet | after warm-up | at the end | at most | |\n|---|---|---|---|---|\n");
+        text.append("| resource while idle | after warm-up | at the end | limit | |\n|---|---|---|---|---|\n");
         outcome.bounds().forEach(bound -> text.append(bound.row()).append('\n'));
-        text.append("| left when all services are closed: threads, connections, unexpected keys | | ")
+        text.append("| left after closing all nodes: threads, connections, unexpected keys | | ")
                 .append(outcome.closed().size())
                 .append(" | 0 | ")
-                .append(outcome.closed().isEmpty() ? "held" : "**exceeded**")
+                .append(outcome.closed().isEmpty() ? "met" : "**exceeded**")
                 .append(" |\n\n");
-        outcome.closed().forEach(left -> text.append("- Left: ").append(left).append('\n'));
+        outcome.closed().forEach(left -> text.append("- Leaked: ").append(left).append('\n'));
         outcome.wrong()
                 .forEach(wrong ->
-                        text.append("- Wrong: ").append(firstLine(wrong)).append('\n'));
+                        text.append("- Violation: ").append(firstLine(wrong)).append('\n'));
         text.append("| operation | done | not applied | unknown |\n|---|---|---|---|\n");
         outcome.operations().all().forEach((kind, ends) -> row(text, kind, ends));
         row(text, "all", new long[] {
@@ -83,11 +83,11 @@ final class Report {
             outcome.operations().total(Tally.End.NOT_APPLIED),
             outcome.operations().total(Tally.End.UNKNOWN)
         });
-        text.append("\n| fault | |\n|---|---|\n");
+        text.append("\n| fault | count |\n|---|---|\n");
         counts(text, outcome.faults());
-        text.append("\n| told to listeners | |\n|---|---|\n");
+        text.append("\n| observed event | count |\n|---|---|\n");
         counts(text, outcome.told());
-        text.append("\nThreads at the end, in quiet: ")
+        text.append("\nThreads in the final idle phase: ")
                 .append(outcome.threads().entrySet().stream()
                         .map(each -> each.getValue() + " `" + each.getKey() + "`")
                         .collect(Collectors.joining(", ")))

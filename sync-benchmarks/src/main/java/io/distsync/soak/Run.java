@@ -19,8 +19,8 @@ import java.util.regex.Pattern;
 final class Run {
 
     /*
-     * Threads. The caller's goes through the phases. While there is load, others play faults, let members come and go, check
-     * and measure; all of them have ended when a phase is over.
+     * Threads. The calling thread drives the phases. During load, separate threads inject faults, replace nodes, run
+     * checks and take samples. These threads exit before the phase ends.
      */
 
     private static final Duration ENDING = Duration.ofSeconds(30);
@@ -94,7 +94,7 @@ final class Run {
 
     // --- phases -----------------------------------------------------------------------------------------------------
 
-    /** Everything there is exists from the start on, so that the number of keys is that of the end. */
+    /** Creates all topics up front, so that the key count of the baseline is comparable with the final count. */
     private static void prepare(World world, Member member) throws InterruptedException {
         for (int i = 0; i < Names.ROOMS; i++) {
             Topic<Count> room = Names.room(i);
@@ -138,7 +138,7 @@ final class Run {
         insist(() -> member.locks().withLock(name, Checks.PATIENCE, grant -> grant.name()));
     }
 
-    /** Asks again until the store has answered: at the start it may take its time. */
+    /** Retries until the store replies, because the store may be slow at start-up. */
     private static void insist(Supplier<?> asking) {
         long end = System.nanoTime() + Checks.PATIENCE.toNanos();
         while (true) {
@@ -169,7 +169,7 @@ final class Run {
         try {
             boolean unused = alarm.await(length.toMillis());
         } finally {
-            breaking.close(); // what is broken is mended, at the end of the fault
+            breaking.close(); // waits until the current fault is repaired
             turning.close();
             cast.stopWork();
             checking.close();
@@ -188,71 +188,71 @@ final class Run {
     static List<Bound> bounds(Plan plan, Reading first, Reading last) {
         double heap = Reading.megabytes(first.heap());
         double redis = Reading.megabytes(first.redis());
-        long topics = first.keys() - first.memories(); // at least one key each
+        long topics = first.keys() - first.memories(); // an upper bound: each topic has at least one key
         return List.of(
                 new Bound(
                         "heap after garbage collection, MB",
                         heap,
                         Reading.megabytes(last.heap()),
                         heap * HEAP_SHARE + HEAP_SLACK,
-                        "a tenth and 6 MB more"),
+                        "+10 % and 6 MB"),
                 new Bound(
-                        "threads of the library",
+                        "library threads",
                         first.ours(),
                         last.ours(),
                         first.ours() + (plan.isSettled() ? 4L : 10L) * plan.members(),
-                        "more for each service: dispatchers that are not idle yet"),
+                        "margin per node for active dispatchers"),
                 new Bound(
                         "threads, drivers included",
                         first.threads(),
                         last.threads(),
                         first.threads() + (plan.isSettled() ? 8L : 14L) * plan.members(),
-                        "more for each service: drivers start theirs when they need them"),
+                        "margin per node for lazily started driver threads"),
                 new Bound(
                         "kinds of threads",
                         first.kinds(),
                         last.kinds(),
                         first.kinds() + 4,
-                        "four more: drivers start theirs when they need them"),
+                        "+4 for lazily started driver threads"),
                 new Bound(
                         "connections to Redis",
                         first.connections(),
                         last.connections(),
                         first.connections(),
-                        "no more"),
+                        "no growth"),
                 new Bound(
-                        "open descriptors of the process",
+                        "open file descriptors",
                         first.descriptors(),
                         last.descriptors(),
                         first.descriptors() + 8L * plan.members(),
-                        "eight more for each service: event loops have some, too"),
+                        "+8 per node for event loops"),
                 new Bound(
-                        "keys in Redis, less those of older requests",
+                        "keys in Redis, excluding keys for old request ids",
                         first.keys() - first.memories(),
                         last.keys() - last.memories(),
                         topics,
-                        "no more"),
+                        "no growth"),
                 new Bound(
-                        "keys of older requests",
+                        "keys for old request ids",
                         first.memories(),
                         last.memories(),
                         topics,
-                        "one for each topic, once its log has been full"),
+                        "one per topic whose log has filled"),
                 new Bound(
-                        "memory of Redis, MB",
+                        "Redis memory, MB",
                         redis,
                         Reading.megabytes(last.redis()),
                         redis * REDIS_SHARE + REDIS_SLACK,
-                        "twice as much and 16 MB more: logs that fill up"),
+                        "+100 % and 16 MB while logs fill"),
                 new Bound(
-                        "topics known to services",
+                        "topics known to nodes",
                         first.topics(),
                         last.topics(),
                         (double) Names.TOPICS * plan.members(),
-                        "all there are, for each service"));
+                        "all topics on every node"));
     }
 
-    /** What should be gone when every service is closed. */
+    /** Waits for the closed nodes to free their resources and returns any that remain. */
     private static List<String> left(World world, Gauge gauge, Set<Thread> before) {
         List<String> left = List.of();
         long end = System.nanoTime() + ENDING.toNanos();
@@ -277,7 +277,7 @@ final class Run {
         return left;
     }
 
-    /** Of topics that stay, and what there is one of for the whole server. */
+    /** Returns whether a key is global or belongs to a topic that outlives the nodes. */
     private static boolean isExpected(String key) {
         Matcher topic = TOPIC.matcher(key);
         if (!topic.find()) {

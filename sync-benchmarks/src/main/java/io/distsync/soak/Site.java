@@ -13,12 +13,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
-/** The servers, each a process of its own on loopback. */
+/** The Redis server and the optional Kafka broker, each in a separate process on loopback. */
 final class Site implements AutoCloseable {
 
-    /*
-     * Threads. Faults come from one thread at a time; questions to Redis from any.
-     */
+    /* Threads. One thread at a time injects faults. Any thread may query Redis. */
 
     private static final Duration PATIENCE = Duration.ofSeconds(60);
     private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
@@ -35,7 +33,7 @@ final class Site implements AutoCloseable {
         RedisServer redis = RedisServer.start(Durability.ALWAYS);
         boolean ready = false;
         try {
-            // An hour of records is not to fill the disk.
+            // The retention keeps a long run from filling the disk.
             Site site = new Site(
                     redis,
                     mode == Plan.Mode.KAFKA
@@ -59,7 +57,7 @@ final class Site implements AutoCloseable {
         return kafka;
     }
 
-    /** A command that changes nothing, until it is answered: the server may be away for a while. */
+    /** Sends a read-only command and retries while the server is unavailable. */
     @Nullable
     Object ask(String... command) {
         long end = System.nanoTime() + PATIENCE.toNanos();
@@ -79,7 +77,7 @@ final class Site implements AutoCloseable {
         return (Long) Objects.requireNonNull(ask(command));
     }
 
-    /** A line of {@code INFO}. */
+    /** Returns a numeric field of {@code INFO}, or -1 if the field is missing. */
     long info(String section, String name) {
         return String.valueOf(ask("INFO", section))
                 .lines()

@@ -9,8 +9,8 @@ import java.util.List;
 import java.util.Locale;
 
 /**
- * Everything at once, for as long as one likes, with faults: {@code --mode redis|kafka --minutes 60 --to docs/soak}. Ends with
- * 1 if anything was wrong, or has grown. What is done and checked: docs/soak.md.
+ * Runs the soak test: {@code --mode redis|kafka --minutes 60 --to docs/soak}. Exits with status 1 after a violation or
+ * a leak. See docs/soak.md for the workload and the checks.
  */
 public final class Soak {
 

@@ -15,7 +15,7 @@ import java.util.Random;
 import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
-/** Single states: written in every way, followed by handles, listeners and publishers that come and go. */
+/** The workload for single states: all kinds of writes, and short-lived handles, listeners and publishers. */
 final class StateWork {
 
     private final World world;
@@ -47,7 +47,7 @@ final class StateWork {
                 new Job(2, this::await));
     }
 
-    /** Each counted state, once. */
+    /** Increments each counted state once. */
     void countEverything() throws InterruptedException {
         count("update of a hot state", Names.HOT);
         count("update of a conflated state", Names.CONFLATED);
@@ -64,9 +64,9 @@ final class StateWork {
         world.count(kind, topic.name(), () -> update(topic));
     }
 
-    /** Nobody counts what is dropped now and then. */
+    /** Updates an expiring state. The count is not verified, because expiry resets it. */
     private void room(Topic<Count> topic) throws InterruptedException {
-        world.act("update of a state that is dropped when idle", () -> update(topic));
+        world.act("update of a state with idle expiry", () -> update(topic));
         if (random.nextInt(8) == 0) {
             DistributedSync<Count> handle = service.sync(topic);
             keeper.keep(handle::close);
@@ -120,7 +120,7 @@ final class StateWork {
 
     // --- following --------------------------------------------------------------------------------------------------
 
-    /** A handle with a listener for a while, sometimes on what nobody else follows here. */
+    /** Opens a short-lived handle with a listener, sometimes as the node's only subscription to the topic. */
     private void open() throws InterruptedException {
         world.act("handle and listener opened", () -> {
             if (random.nextBoolean()) {
@@ -135,12 +135,12 @@ final class StateWork {
         DistributedSync<T> handle = service.sync(topic);
         Delivery delivery = random.nextBoolean() ? Delivery.EVERY : Delivery.LATEST;
         var subscription = handle.onChange(
-                delivery, new Witness<>(world, member + ", " + topic.name() + ", for a while", delivery, count));
+                delivery, new Witness<>(world, member + ", " + topic.name() + ", short-lived", delivery, count));
         if (random.nextBoolean()) {
             keeper.keep(subscription::close);
             keeper.keep(handle::close);
         } else {
-            keeper.keep(handle::close); // with its listener
+            keeper.keep(handle::close); // also removes the listener
         }
     }
 

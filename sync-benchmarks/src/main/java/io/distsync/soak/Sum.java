@@ -4,13 +4,12 @@ import java.util.concurrent.atomic.LongAdder;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
-/** What is known outside of the store of something that is counted there, one by one. */
+/** Tracks the increments of a stored counter to derive the range of its valid values. */
 final class Sum {
 
     /*
-     * Threads. Counted by all workers; each sum is concurrent. The order in which they are read makes a check hold while
-     * others go on: what was acknowledged before the store is read is the least, what was begun when it has been read,
-     * less what was refused for certain by then, the most.
+     * Threads. All workers update the adders concurrently. The order of reads keeps check() valid under load: it reads
+     * the lower bound (acknowledged) before the store, and the upper bound (begun minus not applied) after the store.
      */
 
     private final String name;
@@ -34,7 +33,7 @@ final class Sum {
         refused.increment();
     }
 
-    /** What is wrong with what the store says, or {@code null}. */
+    /** Returns a description of the violation if the stored value is out of range, or {@code null}. */
     @Nullable
     String check(LongSupplier store) {
         long least = acknowledged.sum();
@@ -44,6 +43,6 @@ final class Sum {
         return stored >= least && stored <= most
                 ? null
                 : name + " is " + stored + " in the store, but must be from " + least + " (acknowledged) to " + most
-                        + " (not refused)";
+                        + " (possibly applied)";
     }
 }

@@ -5,14 +5,12 @@ import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.LongAdder;
 
-/** How often what was done, and how it ended. */
+/** Counts events by kind and result. */
 final class Tally {
 
-    /*
-     * Threads. The map and the sums are concurrent.
-     */
+    /* Threads. The map and the adders are thread-safe. */
 
-    /** How an action ended. */
+    /** The result of an action. */
     enum End {
         DONE,
         NOT_APPLIED,
@@ -38,7 +36,7 @@ final class Tally {
                 .increment();
     }
 
-    /** What has no other end than being done. */
+    /** Counts an event that cannot fail. */
     void add(String kind) {
         add(kind, End.DONE);
     }
@@ -60,7 +58,7 @@ final class Tally {
         return total;
     }
 
-    /** By kind, in the order of their names. */
+    /** Returns the counts (done, not applied, unknown), sorted by kind. */
     Map<String, long[]> all() {
         Map<String, long[]> all = new TreeMap<>();
         kinds.forEach(

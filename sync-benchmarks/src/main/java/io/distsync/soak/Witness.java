@@ -9,7 +9,7 @@ import java.util.concurrent.Flow;
 import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
-/** A listener or subscriber that checks the order of what it is told. */
+/** A state listener or subscriber that verifies the order of versions. */
 final class Witness<T> implements SyncListenerCallbacks<T>, Flow.Subscriber<Versioned<T>>, AutoCloseable {
 
     /*
@@ -28,9 +28,9 @@ final class Witness<T> implements SyncListenerCallbacks<T>, Flow.Subscriber<Vers
     private boolean closed;
 
     /**
-     * A listener that was told nothing yet.
+     * Creates a verifier.
      *
-     * @param count of a state that is only ever counted up, by one in each revision; or {@code null} if it is another one
+     * @param count extracts a counter that grows by one per revision, or {@code null} if the state has no such counter
      */
     Witness(World world, String name, Delivery delivery, @Nullable ToLongFunction<T> count) {
         this.world = world;
@@ -41,12 +41,12 @@ final class Witness<T> implements SyncListenerCallbacks<T>, Flow.Subscriber<Vers
 
     @Override
     public synchronized void onChange(Versioned<T> state) {
-        world.told().add(every ? "changes, every one" : "changes, the latest");
+        world.told().add(every ? "changes, EVERY" : "changes, LATEST");
         Version now = state.version();
         if (!now.isNewerThan(last)) {
             wrong(now, "not newer than");
         } else if (every && now.epoch() == last.epoch() && now.revision() != last.revision() + 1) {
-            wrong(now, "told without what lies between it and");
+            wrong(now, "not the direct successor of");
         }
         note(state, every && lastCount >= 0);
     }
@@ -64,7 +64,7 @@ final class Witness<T> implements SyncListenerCallbacks<T>, Flow.Subscriber<Vers
         if (count != null && state.present()) {
             long now = count.applyAsLong(state.value());
             if (now < lastCount || (next && now != lastCount + 1)) {
-                wrong(state.version(), "with a count of " + now + " after " + lastCount + " of");
+                wrong(state.version(), "at count " + now + " after count " + lastCount + " at");
             }
             lastCount = now;
         }
@@ -72,7 +72,7 @@ final class Witness<T> implements SyncListenerCallbacks<T>, Flow.Subscriber<Vers
     }
 
     private void wrong(Version now, String what) {
-        world.alarm().raise(name + ": " + now + " is " + what + " " + last + ", which was told before");
+        world.alarm().raise(name + ": " + now + " is " + what + " " + last + ", which was delivered earlier");
     }
 
     @Override

@@ -12,16 +12,16 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 
-/** Does one thing after another on a member, at a pace, and keeps some of what it opened for a while. */
+/** Runs random actions on a node at a limited rate and keeps recently opened resources open. */
 final class Worker implements Runnable, Keeper {
 
     /*
-     * Threads. One, which alone touches what is kept. Others tell it to stop, and look at since when it has been busy.
+     * Threads. Only the worker's thread accesses the open resources. Other threads request the stop and read busySince.
      */
 
     private static final int KEPT = 6;
 
-    /** What a worker may do, and how often among the others. */
+    /** An action and its relative frequency. */
     record Job(int weight, World.Action action) {}
 
     private final World world;
@@ -69,7 +69,7 @@ final class Worker implements Runnable, Keeper {
                 .collect(Collectors.joining());
     }
 
-    /** Closes it when enough else was kept, or the worker ends. */
+    /** Closes the resource when newer resources displace it or the worker stops. */
     @Override
     public void keep(Closing opened) {
         kept.add(opened);
@@ -95,7 +95,7 @@ final class Worker implements Runnable, Keeper {
         }
     }
 
-    /** Around the one of the plan, so that workers do not go in step. */
+    /** Returns a pause in microseconds, with jitter so that workers do not run in lockstep. */
     private long pause() {
         long mean = TimeUnit.SECONDS.toMicros(1) / world.plan().actions();
         return mean / 2 + (long) (random.nextDouble() * mean);

@@ -14,12 +14,10 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
-/** What everybody in a run shares: the servers, and what is known of the truth besides what the store says. */
+/** The shared context of a run: the servers, the statistics and the expected state of the store. */
 final class World {
 
-    /*
-     * Threads. Everything here is concurrent.
-     */
+    /* Threads. All fields are thread-safe. */
 
     private final Plan plan;
     private final Site site;
@@ -36,7 +34,7 @@ final class World {
         this.site = site;
     }
 
-    /** Something a worker does. */
+    /** An action of a worker or a periodic task. */
     interface Action {
         void run() throws InterruptedException;
     }
@@ -61,12 +59,12 @@ final class World {
         return faults;
     }
 
-    /** What listeners were told, by what it was. */
+    /** Returns the counts of notifications and other observations. */
     Tally told() {
         return told;
     }
 
-    /** Does something, and sees how it ends; what no caller is told to expect ends the run. */
+    /** Runs an action and counts its result. An unexpected exception is a violation. */
     End act(String kind, Action action) throws InterruptedException {
         End end;
         try {
@@ -87,14 +85,14 @@ final class World {
         return end;
     }
 
-    /** Counts something up, in the store and here. */
+    /** Runs an increment and updates the expected range of the counter. */
     void count(String kind, String name, Action action) throws InterruptedException {
         Sum sum = sum(name);
         sum.begin();
         switch (act(kind, action)) {
             case DONE -> sum.acknowledge();
             case NOT_APPLIED -> sum.refuse();
-            case UNKNOWN -> {} // one more or not
+            case UNKNOWN -> {} // raises only the upper bound
         }
     }
 
@@ -106,7 +104,7 @@ final class World {
         return holders.computeIfAbsent(name, same -> new Holders(same, most));
     }
 
-    /** Somebody was told that he holds something. */
+    /** Records an acquisition and reports any violation. */
     Holder enter(Holders of, Holder holder, @Nullable FencingToken token) {
         String wrong = of.enter(holder, token);
         if (wrong != null) {
@@ -115,15 +113,15 @@ final class World {
         return holder;
     }
 
-    /** The newest version of a topic that anybody was told by the store. */
+    /** Returns the newest version of a topic that the store has returned to any worker. */
     Version newest(String topic) {
         return Objects.requireNonNull(known(topic).get());
     }
 
     /**
-     * A version the store has told of a topic.
+     * Records a version from the store and verifies that the topic did not go back.
      *
-     * @param least what was known before the store was asked
+     * @param least the newest version known before the request
      */
     void told(String topic, Version least, Version version) {
         if (least.isNewerThan(version)) {

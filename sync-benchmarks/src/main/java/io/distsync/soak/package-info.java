@@ -1,4 +1,4 @@
-/** An hour of everything at once, with faults: whether anything grows that should not. */
+/** The soak test, which runs all features under faults to detect leaks and violated guarantees. */
 @NullMarked
 package io.distsync.soak;
 

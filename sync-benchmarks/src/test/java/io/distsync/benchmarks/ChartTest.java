@@ -67,7 +67,7 @@ class ChartTest {
         assertThat(corners).hasSize(3);
         assertThat(corners.get(1)[0])
                 .isEqualTo((corners.get(0)[0] + corners.get(2)[0]) / 2, within(0.2)); // logarithmic
-        assertThat(corners.get(1)[1]).isLessThan(corners.get(0)[1]); // more is higher
+        assertThat(corners.get(1)[1]).isLessThan(corners.get(0)[1]); // larger values are drawn higher
         assertThat(corners.get(2)[1]).isEqualTo(corners.get(0)[1]);
         assertThat(texts(drawn)).contains("time (logarithmic)", "things (logarithmic)", "#1", "#10", "#100", "one");
     }

@@ -53,7 +53,7 @@ class FindingsTest {
     void bestRowComesFirstAndLinesAreForThoseThatGrow() {
         assertThat(findings.pictures()).containsOnlyKeys("overview-name-1.svg", "overview-name.svg");
         assertThat(findings.pictures().get("overview-name-1.svg"))
-                .containsSubsequence("A title: #1 threads", "More is better", ">one<", ">other<");
+                .containsSubsequence("A title: #1 threads", "Higher is better", ">one<", ">other<");
         assertThat(findings.pictures().get("overview-name.svg"))
                 .contains(">one<")
                 .doesNotContain(">other<");

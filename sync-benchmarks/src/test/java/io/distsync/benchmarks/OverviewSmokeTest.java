@@ -15,14 +15,14 @@ import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
 
-/** Each side of each question, for a moment and at one point. They check their own outcome. */
+/** Runs each contender of each question briefly at one point. The measurements verify their own outcome. */
 @ServerTest
 @FullBuildTest
 class OverviewSmokeTest {
 
     private static final Span MOMENT = new Span(0, 20);
 
-    /** Covered by another question with more clients, so not in every build. */
+    /** Skipped because it repeats another question with more clients. */
     private static final String LEFT_OUT = "told-nodes";
 
     private static KafkaBroker kafka;
@@ -80,6 +80,6 @@ class OverviewSmokeTest {
 
         assertThatThrownBy(() -> SideProcess.start(read, unknown, lasting()).close())
                 .isInstanceOf(IllegalStateException.class)
-                .hasMessageContaining("did not say that it is done");
+                .hasMessageContaining("exited without reporting completion");
     }
 }

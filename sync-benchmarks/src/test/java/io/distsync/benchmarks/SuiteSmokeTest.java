@@ -23,15 +23,15 @@ import org.openjdk.jmh.runner.options.OptionsBuilder;
 import org.openjdk.jmh.runner.options.TimeValue;
 import org.openjdk.jmh.runner.options.VerboseMode;
 
-/** The benchmarks check their own outcome; a short run of each keeps them from rotting. */
+/** Runs each benchmark briefly. The benchmarks verify their own outcome. */
 @ServerTest
 @FullBuildTest
 class SuiteSmokeTest {
 
-    /** A million updates, a hundred thousand topics, what another suite runs already: not in every build. */
+    /** Skipped because they are too large for a smoke run or repeat another suite. */
     private static final List<String> LEFT_OUT = List.of("hot-key-batch", "idle-topics", "redis-hot-key-small");
 
-    /** One for all: each starts in a few seconds. */
+    /** Shared by all benchmarks, because a broker takes seconds to start. */
     private static KafkaBroker kafka;
 
     @TestFactory
@@ -77,7 +77,7 @@ class SuiteSmokeTest {
                 "leaseMillis",
                 "600",
                 "broker",
-                kafka.bootstrapServers())); // where they are parameters
+                kafka.bootstrapServers())); // JMH ignores parameters that a benchmark lacks
         params.forEach(options::param);
 
         RunResult result = new Runner(options.build()).runSingle();

@@ -14,7 +14,7 @@ import java.util.function.LongUnaryOperator;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Who does not do the work is not measured: a wrong outcome ends the run, and nothing is written. */
+/** Verifies that a contender with a wrong outcome fails the run before any report is written. */
 class WrongContenderTest {
 
     private static final Span SHORT = new Span(5, 5);
@@ -34,9 +34,9 @@ class WrongContenderTest {
     @Test
     void lostUpdate() {
         assertThatThrownBy(() -> UpdateRate.measure(Counting.losing(1), 2, SHORT))
-                .hasMessageStartingWith("does not hold: counter ");
-        assertThatThrownBy(() -> telling(Counting.losing(1))).hasMessageStartingWith("does not hold: counter ");
-        assertThatThrownBy(() -> reading(Counting.losing(1))).hasMessage("does not hold: counter 2 = 3");
+                .hasMessageStartingWith("Check failed: counter ");
+        assertThatThrownBy(() -> telling(Counting.losing(1))).hasMessageStartingWith("Check failed: counter ");
+        assertThatThrownBy(() -> reading(Counting.losing(1))).hasMessage("Check failed: counter is 2, expected 3");
     }
 
     @Test
@@ -44,7 +44,7 @@ class WrongContenderTest {
         Counting repeating = new Counting();
         repeating.told = counter -> counter == 3 ? 2 : counter;
 
-        assertThatThrownBy(() -> telling(repeating)).hasMessageEndingWith("told 2 after 2");
+        assertThatThrownBy(() -> telling(repeating)).hasMessageEndingWith("received 2 after 2");
     }
 
     @Test
@@ -52,9 +52,9 @@ class WrongContenderTest {
         Counting skipping = new Counting();
         skipping.told = counter -> counter >= 3 ? counter + 1 : counter;
 
-        assertThatThrownBy(() -> telling(skipping)).hasMessageEndingWith("told 4 after 2");
+        assertThatThrownBy(() -> telling(skipping)).hasMessageEndingWith("received 4 after 2");
         assertThatThrownBy(() -> topics(counter -> counter >= 3 ? counter + 1 : counter))
-                .hasMessageEndingWith("told 4 after 2");
+                .hasMessageEndingWith("received 4 after 2");
     }
 
     @Test
@@ -64,7 +64,7 @@ class WrongContenderTest {
 
         assertThatThrownBy(() -> Reading.measure(
                         changing, () -> reads.incrementAndGet() < 5 ? changing.shown() : changing.shown() - 1, SHORT))
-                .hasMessageStartingWith("does not hold: sum of all counters read");
+                .hasMessageStartingWith("Check failed: sum of all counters read");
     }
 
     @Test
@@ -78,7 +78,7 @@ class WrongContenderTest {
         assertThatThrownBy(() -> overview.write(directory, overview.measure(NO_SERVERS)))
                 .hasMessage("round 1, name, wrong, #2")
                 .cause()
-                .hasMessageStartingWith("does not hold: counter ");
+                .hasMessageStartingWith("Check failed: counter ");
         assertThat(document).hasContent(Overview.SECTION.alone("before"));
         assertThat(directory.resolve("benchmarks")).doesNotExist();
     }
@@ -97,7 +97,7 @@ class WrongContenderTest {
         assertThat(once)
                 .startsWith("before\n<!-- overview:begin -->\n")
                 .endsWith("\n<!-- overview:end -->\nafter\n")
-                .contains("A quick look", "### A title", "| right | ", "(benchmarks/overview-name.svg)")
+                .contains("Smoke run", "### A title", "| right | ", "(benchmarks/overview-name.svg)")
                 .doesNotContain("old");
         assertThat(document).hasContent(once);
         assertThat(directory.resolve("benchmarks/overview-name.svg")).isNotEmptyFile();
@@ -136,7 +136,7 @@ class WrongContenderTest {
                 List.of(sides));
     }
 
-    /** Tells within the call; of its updates some get lost, and of its states others are told. */
+    /** A fake state that notifies synchronously and can lose updates or deliver wrong counters. */
     private static final class Counting implements SharedState {
 
         private final AtomicLong counter = new AtomicLong();
@@ -179,7 +179,7 @@ class WrongContenderTest {
         public void close() {}
     }
 
-    /** The same for two topics. */
+    /** Two fake topics that notify synchronously and can deliver wrong counters. */
     private static final class CountingTopics implements SharedTopics {
 
         private final long[] counters = new long[2];

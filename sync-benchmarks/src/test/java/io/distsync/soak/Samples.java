@@ -4,7 +4,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 
-/** Readings and outcomes that nobody has measured. */
+/** Synthetic samples and outcomes for tests. */
 final class Samples {
 
     private Samples() {}

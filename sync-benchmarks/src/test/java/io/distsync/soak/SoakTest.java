@@ -12,7 +12,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** A short run in each mode, so that the long one works when it is wanted. */
+/** Verifies the soak runner with a short run in each mode, and verifies its report. */
 class SoakTest {
 
     private static final Duration LENGTH = Duration.ofSeconds(20);

@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
 
-/** What a run would have to find: its checks see it if it is there. */
+/** Verifies that the soak checks detect each kind of violation. */
 class WhatTheSoakFindsTest {
 
     private static final Holder VALID = new Holder(() -> true, false, 1);
@@ -52,7 +52,7 @@ class WhatTheSoakFindsTest {
 
         assertThat(holders.enter(VALID, new FencingToken(1, 2))).contains("granted before");
         assertThat(holders.enter(new Holder(() -> false, false, 1), new FencingToken(1, 1)))
-                .as("of one who was told late, and does not hold it any more")
+                .as("a holder that expired before it was notified")
                 .isNull();
     }
 
@@ -134,7 +134,7 @@ class WhatTheSoakFindsTest {
         return world.alarm().reasons();
     }
 
-    @SuppressWarnings("NullAway") // no servers
+    @SuppressWarnings("NullAway") // these tests need no servers
     private static World world() {
         return new World(Plan.of(Plan.Mode.REDIS, Duration.ofMinutes(1), 1), null);
     }
