@@ -16,21 +16,21 @@ final class AtomicState implements SharedState {
 
     private final AtomicReference<AppState> reference = new AtomicReference<>(new AppState());
     private final List<LongConsumer> listeners = new CopyOnWriteArrayList<>();
-    private final ExecutorService teller = Executors.newSingleThreadExecutor(task -> new Thread(task, "teller"));
+    private final ExecutorService notifier = Executors.newSingleThreadExecutor(task -> new Thread(task, "teller"));
 
     @Override
     public void increment() {
-        tell(reference.updateAndGet(AppState::incremented));
+        notifyListeners(reference.updateAndGet(AppState::incremented));
     }
 
     @Override
-    public void annotate(String note) {
-        tell(reference.updateAndGet(state -> state.incremented(note)));
+    public void incrementWithNote(String note) {
+        notifyListeners(reference.updateAndGet(state -> state.incremented(note)));
     }
 
-    private void tell(AppState state) {
+    private void notifyListeners(AppState state) {
         if (!listeners.isEmpty()) {
-            teller.execute(() -> listeners.forEach(each -> each.accept(state.counter())));
+            notifier.execute(() -> listeners.forEach(each -> each.accept(state.counter())));
         }
     }
 
@@ -40,17 +40,17 @@ final class AtomicState implements SharedState {
     }
 
     @Override
-    public long shown() {
+    public long localCounter() {
         return Objects.requireNonNull(reference.get()).counter();
     }
 
     @Override
     public void check(long updates) {
-        Checks.same("counter", shown(), updates);
+        Checks.requireEqual("counter", localCounter(), updates);
     }
 
     @Override
     public void close() {
-        teller.shutdown();
+        notifier.shutdown();
     }
 }

@@ -9,9 +9,9 @@ import java.util.List;
  */
 final class Axis {
 
-    private static final double FACTOR_OF_POWERS = 20;
+    private static final double MAX_LINEAR_RATIO = 20;
     private static final int MANY_DECADES = 3;
-    private static final int FEW_TICKS = 5;
+    private static final int MAX_LINEAR_STEPS = 5;
 
     private final boolean logarithmic;
     private final List<Double> ticks;
@@ -28,17 +28,17 @@ final class Axis {
     /**
      * Returns an axis that covers the given range.
      *
-     * @param least the smallest value, which must be positive
+     * @param min the smallest value, which must be positive
      * @param from the coordinate of the first tick, which may be greater than {@code to}
      * @param to the coordinate of the last tick
      */
-    static Axis of(double least, double greatest, double from, double to) {
-        if (least <= 0 || greatest < least) {
-            throw new IllegalArgumentException("Invalid axis range: " + least + " to " + greatest);
+    static Axis of(double min, double max, double from, double to) {
+        if (min <= 0 || max < min) {
+            throw new IllegalArgumentException("Invalid axis range: " + min + " to " + max);
         }
-        return greatest / least > FACTOR_OF_POWERS
-                ? logarithmic(least, greatest, from, to)
-                : new Axis(false, multiples(greatest), from, to);
+        return max / min > MAX_LINEAR_RATIO
+                ? logarithmic(min, max, from, to)
+                : new Axis(false, multiples(max), from, to);
     }
 
     /** Returns a logarithmic axis with exactly the given ticks. */
@@ -46,17 +46,17 @@ final class Axis {
         return new Axis(true, ticks, from, to);
     }
 
-    private static Axis logarithmic(double least, double greatest, double from, double to) {
-        double[] marks = Math.log10(greatest / least) > MANY_DECADES ? new double[] {1} : new double[] {1, 2, 5};
+    private static Axis logarithmic(double min, double max, double from, double to) {
+        double[] marks = Math.log10(max / min) > MANY_DECADES ? new double[] {1} : new double[] {1, 2, 5};
         List<Double> round = new ArrayList<>();
-        for (double power = Math.pow(10, Math.floor(Math.log10(least))); power < 10 * greatest; power *= 10) {
+        for (double power = Math.pow(10, Math.floor(Math.log10(min))); power < 10 * max; power *= 10) {
             for (double mark : marks) {
                 round.add(mark * power);
             }
         }
         round.add(last(round) * 10);
-        int first = (int) round.stream().filter(each -> each <= least).count() - 1;
-        int last = (int) round.stream().filter(each -> each < greatest).count();
+        int first = (int) round.stream().filter(each -> each <= min).count() - 1;
+        int last = (int) round.stream().filter(each -> each < max).count();
         return new Axis(true, round.subList(Math.max(first, 0), last + 1), from, to);
     }
 
@@ -64,17 +64,17 @@ final class Axis {
         return ticks.isEmpty() ? 0 : ticks.get(ticks.size() - 1);
     }
 
-    private static List<Double> multiples(double greatest) {
-        double power = Math.pow(10, Math.floor(Math.log10(greatest / FEW_TICKS)));
+    private static List<Double> multiples(double max) {
+        double power = Math.pow(10, Math.floor(Math.log10(max / MAX_LINEAR_STEPS)));
         double step = power;
         for (double each : new double[] {1, 2, 5, 10}) {
             step = each * power;
-            if (greatest / step <= FEW_TICKS) {
+            if (max / step <= MAX_LINEAR_STEPS) {
                 break;
             }
         }
         List<Double> ticks = new ArrayList<>(List.of(0.0));
-        while (last(ticks) < greatest) {
+        while (last(ticks) < max) {
             ticks.add(ticks.size() * step);
         }
         return ticks;
@@ -90,7 +90,7 @@ final class Axis {
     }
 
     /** Returns the coordinate of a value. */
-    double place(double value) {
+    double coordinate(double value) {
         double low = scaled(ticks.get(0));
         double high = scaled(last(ticks));
         double part = high == low ? 0.5 : (scaled(value) - low) / (high - low);

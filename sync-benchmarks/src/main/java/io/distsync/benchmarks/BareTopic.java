@@ -7,28 +7,28 @@ import java.util.function.LongConsumer;
 final class BareTopic implements SharedState {
 
     private final StateTopic topic;
-    private final Sending sending;
+    private final SendMode sendMode;
     private final AtomicLong counter = new AtomicLong();
     private volatile String note = "";
 
-    BareTopic(String broker, Sending sending) {
+    BareTopic(String broker, SendMode sendMode) {
         this.topic = new StateTopic(broker);
-        this.sending = sending;
+        this.sendMode = sendMode;
     }
 
     @Override
     public void increment() {
-        sending.send(topic, JSON.writeValueAsString(new AppState(counter.incrementAndGet(), note)));
+        sendMode.send(topic, JSON.writeValueAsString(new AppState(counter.incrementAndGet(), note)));
     }
 
     @Override
-    public void annotate(String left) {
-        note = left;
+    public void incrementWithNote(String newNote) {
+        note = newNote;
         increment();
     }
 
     @Override
-    public void settle(long updates) {
+    public void awaitPublished(long updates) {
         topic.broadcasts().await(updates);
     }
 

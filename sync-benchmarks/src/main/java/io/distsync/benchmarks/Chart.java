@@ -1,6 +1,6 @@
 package io.distsync.benchmarks;
 
-import io.distsync.benchmarks.Drawing.Anchor;
+import io.distsync.benchmarks.SvgCanvas.Anchor;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
@@ -37,104 +37,110 @@ final class Chart {
                 .sorted(Comparator.comparing(each -> each.values().firstEntry().getValue(), best))
                 .toList();
         int bottom = TOP + sorted.size() * ROW;
-        Drawing drawing = new Drawing(WIDTH, bottom + 54, title, subtitle);
+        SvgCanvas canvas = new SvgCanvas(WIDTH, bottom + 54, title, subtitle);
         Axis axis = axis(sorted, left, right);
         for (double tick : axis.ticks()) {
-            drawing.grid(axis.place(tick), TOP, axis.place(tick), bottom);
-            drawing.note(unit.format(tick), axis.place(tick), bottom + 18, Anchor.MIDDLE);
+            canvas.grid(axis.coordinate(tick), TOP, axis.coordinate(tick), bottom);
+            canvas.note(unit.format(tick), axis.coordinate(tick), bottom + 18, Anchor.MIDDLE);
         }
-        drawing.frame(left, bottom, right, bottom);
-        drawing.note(scale(unit, axis), (left + right) / 2.0, bottom + 40, Anchor.MIDDLE);
+        canvas.frame(left, bottom, right, bottom);
+        canvas.note(scale(unit, axis), (left + right) / 2.0, bottom + 40, Anchor.MIDDLE);
         double y = TOP + ROW / 2.0;
         for (Series each : sorted) {
             Spread spread = each.values().firstEntry().getValue();
-            drawing.label(each.label(), left - 14, y + 4, Anchor.END);
-            drawing.spread(each.family(), axis.place(spread.min()), y, axis.place(spread.max()), y);
-            drawing.point(each.family(), axis.place(spread.median()), y, 5);
-            drawing.note(unit.format(spread.median()), WIDTH - 12, y + 4, Anchor.END);
+            canvas.label(each.label(), left - 14, y + 4, Anchor.END);
+            canvas.spread(each.family(), axis.coordinate(spread.min()), y, axis.coordinate(spread.max()), y);
+            canvas.point(each.family(), axis.coordinate(spread.median()), y, 5);
+            canvas.note(unit.format(spread.median()), WIDTH - 12, y + 4, Anchor.END);
             y += ROW;
         }
-        return drawing.svg();
+        return canvas.svg();
     }
 
     /**
      * Draws one line per series.
      *
-     * @param across the name of the parameter on the x-axis
+     * @param parameter the name of the parameter on the x-axis
      * @param point formats a value of the parameter
      */
     static String lines(
-            String title, String subtitle, Unit unit, String across, IntFunction<String> point, List<Series> series) {
+            String title,
+            String subtitle,
+            Unit unit,
+            String parameter,
+            IntFunction<String> point,
+            List<Series> series) {
         int left = 84;
         int right = WIDTH - 284;
         int bottom = BOTTOM;
-        Drawing drawing = new Drawing(WIDTH, bottom + 56, title, subtitle);
-        Axis upright = axis(series, bottom, TOP);
+        SvgCanvas canvas = new SvgCanvas(WIDTH, bottom + 56, title, subtitle);
+        Axis yAxis = axis(series, bottom, TOP);
         List<Integer> points = series.stream()
                 .flatMap(each -> each.values().keySet().stream())
                 .distinct()
                 .sorted()
                 .toList();
-        Axis level = Axis.at(points.stream().map(Integer::doubleValue).toList(), left + 12, right - 12);
-        for (double tick : upright.ticks()) {
-            drawing.grid(left, upright.place(tick), right, upright.place(tick));
-            drawing.note(unit.format(tick), left - 8, upright.place(tick) + 4, Anchor.END);
+        Axis xAxis = Axis.at(points.stream().map(Integer::doubleValue).toList(), left + 12, right - 12);
+        for (double tick : yAxis.ticks()) {
+            canvas.grid(left, yAxis.coordinate(tick), right, yAxis.coordinate(tick));
+            canvas.note(unit.format(tick), left - 8, yAxis.coordinate(tick) + 4, Anchor.END);
         }
         for (int each : points) {
-            drawing.frame(level.place(each), bottom, level.place(each), bottom + 4);
-            drawing.note(point.apply(each), level.place(each), bottom + 18, Anchor.MIDDLE);
+            canvas.frame(xAxis.coordinate(each), bottom, xAxis.coordinate(each), bottom + 4);
+            canvas.note(point.apply(each), xAxis.coordinate(each), bottom + 18, Anchor.MIDDLE);
         }
-        drawing.frame(left, bottom, right, bottom);
-        drawing.note(across + " (logarithmic)", (left + right) / 2.0, bottom + 40, Anchor.MIDDLE);
-        drawing.uprightNote(scale(unit, upright), 20, (TOP + bottom) / 2.0);
-        series.forEach(each -> line(drawing, each, level, upright));
-        legend(drawing, series, upright, right + 14);
-        return drawing.svg();
+        canvas.frame(left, bottom, right, bottom);
+        canvas.note(parameter + " (logarithmic)", (left + right) / 2.0, bottom + 40, Anchor.MIDDLE);
+        canvas.verticalNote(scale(unit, yAxis), 20, (TOP + bottom) / 2.0);
+        series.forEach(each -> line(canvas, each, xAxis, yAxis));
+        legend(canvas, series, yAxis, right + 14);
+        return canvas.svg();
     }
 
-    private static void line(Drawing drawing, Series series, Axis level, Axis upright) {
-        drawing.path(
+    private static void line(SvgCanvas canvas, Series series, Axis xAxis, Axis yAxis) {
+        canvas.path(
                 series.family(),
                 series.values().entrySet().stream()
                         .map(each -> String.format(
                                 Locale.ROOT,
                                 "%.1f,%.1f",
-                                level.place(each.getKey()),
-                                upright.place(each.getValue().median())))
+                                xAxis.coordinate(each.getKey()),
+                                yAxis.coordinate(each.getValue().median())))
                         .collect(Collectors.joining(" ")));
         for (Map.Entry<Integer, Spread> each : series.values().entrySet()) {
-            double x = level.place(each.getKey());
+            double x = xAxis.coordinate(each.getKey());
             Spread spread = each.getValue();
-            drawing.spread(series.family(), x, upright.place(spread.min()), x, upright.place(spread.max()));
-            drawing.point(series.family(), x, upright.place(spread.median()), 3.5);
+            canvas.spread(series.family(), x, yAxis.coordinate(spread.min()), x, yAxis.coordinate(spread.max()));
+            canvas.point(series.family(), x, yAxis.coordinate(spread.median()), 3.5);
         }
     }
 
     /** Places each label next to the end of its line and moves overlapping labels apart. */
-    private static void legend(Drawing drawing, List<Series> series, Axis upright, double x) {
+    private static void legend(SvgCanvas canvas, List<Series> series, Axis yAxis, double x) {
         List<Series> sorted = new ArrayList<>(series);
-        sorted.sort(Comparator.comparing(each -> end(each, upright)));
-        double[] places =
-                sorted.stream().mapToDouble(each -> end(each, upright)).toArray();
-        for (int i = 1; i < places.length; i++) {
-            places[i] = Math.max(places[i], places[i - 1] + 18);
+        sorted.sort(Comparator.comparing(each -> end(each, yAxis)));
+        double[] positions =
+                sorted.stream().mapToDouble(each -> end(each, yAxis)).toArray();
+        for (int i = 1; i < positions.length; i++) {
+            positions[i] = Math.max(positions[i], positions[i - 1] + 18);
         }
         double lowest = BOTTOM;
-        for (int i = places.length - 1; i >= 0; i--) {
-            places[i] = Math.min(places[i], lowest);
-            lowest = places[i] - 18;
+        for (int i = positions.length - 1; i >= 0; i--) {
+            positions[i] = Math.min(positions[i], lowest);
+            lowest = positions[i] - 18;
         }
-        for (int i = 0; i < places.length; i++) {
+        for (int i = 0; i < positions.length; i++) {
             Series each = sorted.get(i);
-            drawing.path(
-                    each.family(), String.format(Locale.ROOT, "%.1f,%.1f %.1f,%.1f", x, places[i], x + 22, places[i]));
-            drawing.point(each.family(), x + 11, places[i], 3.5);
-            drawing.label(each.label(), x + 28, places[i] + 4, Anchor.START);
+            canvas.path(
+                    each.family(),
+                    String.format(Locale.ROOT, "%.1f,%.1f %.1f,%.1f", x, positions[i], x + 22, positions[i]));
+            canvas.point(each.family(), x + 11, positions[i], 3.5);
+            canvas.label(each.label(), x + 28, positions[i] + 4, Anchor.START);
         }
     }
 
-    private static double end(Series series, Axis upright) {
-        return upright.place(series.values().lastEntry().getValue().median());
+    private static double end(Series series, Axis yAxis) {
+        return yAxis.coordinate(series.values().lastEntry().getValue().median());
     }
 
     private static Axis axis(List<Series> series, double from, double to) {

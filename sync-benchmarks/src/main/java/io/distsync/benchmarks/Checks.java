@@ -8,7 +8,7 @@ import java.util.function.BooleanSupplier;
 /** Assertions that verify the outcome of a benchmark. */
 final class Checks {
 
-    private static final Duration PATIENCE = Duration.ofSeconds(30);
+    private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
     private Checks() {}
 
@@ -25,12 +25,12 @@ final class Checks {
         }
     }
 
-    static void same(String what, long found, long expected) {
+    static void requireEqual(String what, long found, long expected) {
         require(what + " is " + found + ", expected " + expected, found == expected);
     }
 
     static void eventually(String what, BooleanSupplier condition) {
-        long end = System.nanoTime() + PATIENCE.toNanos();
+        long end = System.nanoTime() + TIMEOUT.toNanos();
         while (!condition.getAsBoolean()) {
             require(what, System.nanoTime() < end);
             LockSupport.parkNanos(Duration.ofMillis(1).toNanos());

@@ -89,7 +89,7 @@ final class CommitScript implements SharedState {
     public void increment() {
         entry.advance();
         List<Object> reply = redis.evalsha(put, ScriptOutputType.MULTI, entry.putKeys(), entry.putArguments());
-        if (Entry.isLeft(reply)) {
+        if (Entry.isDeclined(reply)) {
             reply = redis.evalsha(commit, ScriptOutputType.MULTI, entry.keys(), entry.commitArguments());
         }
         entry.committed(reply);
@@ -118,8 +118,8 @@ final class CommitScript implements SharedState {
 
     @Override
     public void check(long updates) {
-        Checks.same("revision", Long.parseLong(entry.version.split("-", 3)[1]), updates);
-        Checks.same("counter", SharedState.counter(redis.hget(entry.stateKey(), "p")), updates);
+        Checks.requireEqual("revision", Long.parseLong(entry.version.split("-", 3)[1]), updates);
+        Checks.requireEqual("counter", SharedState.counter(redis.hget(entry.stateKey(), "p")), updates);
     }
 
     @Override
@@ -215,7 +215,7 @@ final class CommitScript implements SharedState {
         }
 
         /** Returns whether the fast-path script declined the commit. */
-        static boolean isLeft(List<Object> reply) {
+        static boolean isDeclined(List<Object> reply) {
             return reply.get(0).equals("G");
         }
 

@@ -20,7 +20,7 @@ import org.openjdk.jmh.annotations.TearDown;
 public class Contender {
 
     /** Overrides the short session timeout of test brokers, which can expire while the broker waits for a CPU. */
-    static final String PATIENT = "broker.session.timeout.ms=9000";
+    static final String LONG_SESSION_TIMEOUT = "broker.session.timeout.ms=9000";
 
     @Param
     public Way way;
@@ -41,7 +41,7 @@ public class Contender {
     @Setup
     public void start() {
         server = RedisServer.start(durability);
-        kafka = way.needsBroker() && broker.isEmpty() ? KafkaProcess.launchToMeasure(PATIENT) : null;
+        kafka = way.needsBroker() && broker.isEmpty() ? KafkaProcess.launchToMeasure(LONG_SESSION_TIMEOUT) : null;
         state = open();
     }
 
@@ -61,8 +61,8 @@ public class Contender {
     }
 
     /** Waits until all counted updates are published. */
-    void settle() {
-        state.settle(updates.sum());
+    void awaitPublished() {
+        state.awaitPublished(updates.sum());
     }
 
     /** Records completed updates. The total is compared with the stored counter after the run. */

@@ -51,17 +51,17 @@ final class CuratorState implements SharedState {
     }
 
     @Override
-    public void annotate(String note) {
+    public void incrementWithNote(String note) {
         update(state -> state.incremented(note));
     }
 
     private void update(UnaryOperator<AppState> change) {
         Stat read = new Stat();
-        boolean late;
+        boolean conflict;
         do {
             byte[] next = bytes(SharedState.next(stored(read), change));
-            late = !replace(read.getVersion(), next);
-        } while (late);
+            conflict = !replace(read.getVersion(), next);
+        } while (conflict);
     }
 
     private boolean replace(int version, byte[] next) {
@@ -104,7 +104,7 @@ final class CuratorState implements SharedState {
         opened.listenable()
                 .addListener(CuratorCacheListener.builder()
                         .forInitialized(filled::countDown)
-                        .forCreatesAndChanges((before, now) -> tell(now, listener))
+                        .forCreatesAndChanges((before, now) -> deliver(now, listener))
                         .build());
         opened.start();
         cache = opened;
@@ -116,28 +116,28 @@ final class CuratorState implements SharedState {
         }
     }
 
-    private static void tell(ChildData now, LongConsumer listener) {
+    private static void deliver(ChildData now, LongConsumer listener) {
         if (now.getData().length > 0) { // the data is empty before the first update
             listener.accept(SharedState.counter(text(now.getData())));
         }
     }
 
     @Override
-    public long shown() {
+    public long localCounter() {
         CuratorCache opened = Objects.requireNonNull(cache, "The cache is not open");
         return SharedState.counter(text(opened.get(NODE).orElseThrow().getData()));
     }
 
     @Override
-    public long fetched() {
+    public long fetchCounter() {
         return SharedState.counter(stored(new Stat()));
     }
 
     @Override
     public void check(long updates) {
         Stat stat = new Stat();
-        Checks.same("counter", SharedState.counter(stored(stat)), updates);
-        Checks.same("version", stat.getVersion(), updates);
+        Checks.requireEqual("counter", SharedState.counter(stored(stat)), updates);
+        Checks.requireEqual("version", stat.getVersion(), updates);
     }
 
     @Override

@@ -20,7 +20,7 @@ enum Family {
         this.onDark = onDark;
     }
 
-    boolean isOurs() {
+    boolean isDistsync() {
         return this == LOCAL_MODE || this == REDIS_MODE || this == KAFKA_MODE;
     }
 

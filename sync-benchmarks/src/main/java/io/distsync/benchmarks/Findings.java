@@ -14,25 +14,25 @@ import java.util.stream.Collectors;
 final class Findings {
 
     private final Question question;
-    private final Map<Side, NavigableMap<Integer, List<Double>>> values = new LinkedHashMap<>();
+    private final Map<Competitor, NavigableMap<Integer, List<Double>>> values = new LinkedHashMap<>();
 
     Findings(Question question) {
         this.question = question;
-        question.sides().forEach(side -> values.put(side, new TreeMap<>()));
+        question.competitors().forEach(competitor -> values.put(competitor, new TreeMap<>()));
     }
 
-    void add(Side side, int point, double value) {
-        at(side).computeIfAbsent(point, absent -> new ArrayList<>()).add(value);
+    void add(Competitor competitor, int point, double value) {
+        at(competitor).computeIfAbsent(point, absent -> new ArrayList<>()).add(value);
     }
 
-    private NavigableMap<Integer, List<Double>> at(Side side) {
-        return Objects.requireNonNull(values.get(side), side::label);
+    private NavigableMap<Integer, List<Double>> at(Competitor competitor) {
+        return Objects.requireNonNull(values.get(competitor), competitor::label);
     }
 
     /** Returns the heading, the chart links and the table. */
     String markdown(String folder) {
         StringBuilder text = new StringBuilder("### " + question.title() + "\n");
-        for (String name : pictures().keySet()) {
+        for (String name : charts().keySet()) {
             text.append("\n![")
                     .append(question.title())
                     .append("](")
@@ -42,14 +42,14 @@ final class Findings {
                     .append(")\n");
         }
         List<Integer> points = measuredPoints();
-        text.append("\n| ").append(question.across() == null ? "" : question.across());
+        text.append("\n| ").append(question.parameter() == null ? "" : question.parameter());
         points.forEach(point -> text.append(" | ")
-                .append(question.across() == null ? "" : question.point().apply(point)));
+                .append(question.parameter() == null ? "" : question.point().apply(point)));
         text.append(" |\n|").append("---|".repeat(points.size() + 1)).append('\n');
-        for (Side side : question.sides()) {
-            text.append("| ").append(side.label());
+        for (Competitor competitor : question.competitors()) {
+            text.append("| ").append(competitor.label());
             for (int point : points) {
-                List<Double> found = at(side).get(point);
+                List<Double> found = at(competitor).get(point);
                 text.append(" | ").append(found == null ? "" : question.unit().format(Spread.of(found)));
             }
             text.append(" |\n");
@@ -66,31 +66,31 @@ final class Findings {
     }
 
     /** Returns the SVG charts by file name. */
-    Map<String, String> pictures() {
-        Map<String, String> pictures = new LinkedHashMap<>();
+    Map<String, String> charts() {
+        Map<String, String> charts = new LinkedHashMap<>();
         List<Integer> points = measuredPoints();
         for (int point : question.compared()) {
             if (points.contains(point)) {
-                pictures.put(fileName(question.across() == null ? "" : "-" + point), rows(point));
+                charts.put(fileName(question.parameter() == null ? "" : "-" + point), rows(point));
             }
         }
         List<Chart.Series> lines = values.keySet().stream()
-                .filter(side -> question.across() != null
-                        && side.points().size() > question.compared().size())
+                .filter(competitor -> question.parameter() != null
+                        && competitor.points().size() > question.compared().size())
                 .map(this::series)
                 .toList();
         if (!lines.isEmpty()) {
-            pictures.put(
+            charts.put(
                     fileName(""),
                     Chart.lines(
                             question.title(),
                             subtitle(),
                             question.unit(),
-                            Objects.requireNonNull(question.across()),
+                            Objects.requireNonNull(question.parameter()),
                             question.point(),
                             lines));
         }
-        return pictures;
+        return charts;
     }
 
     private String fileName(String suffix) {
@@ -98,9 +98,9 @@ final class Findings {
     }
 
     private String rows(int point) {
-        String title = question.across() == null
+        String title = question.parameter() == null
                 ? question.title()
-                : question.title() + ": " + question.point().apply(point) + " " + question.across();
+                : question.title() + ": " + question.point().apply(point) + " " + question.parameter();
         List<Chart.Series> series = values.entrySet().stream()
                 .filter(each -> each.getValue().containsKey(point))
                 .map(each -> new Chart.Series(
@@ -113,10 +113,10 @@ final class Findings {
         return Chart.rows(title, subtitle(), question.unit(), question.best(), series);
     }
 
-    private Chart.Series series(Side side) {
+    private Chart.Series series(Competitor competitor) {
         NavigableMap<Integer, Spread> spreads = new TreeMap<>();
-        at(side).forEach((point, found) -> spreads.put(point, Spread.of(found)));
-        return new Chart.Series(side.label(), side.family(), spreads);
+        at(competitor).forEach((point, found) -> spreads.put(point, Spread.of(found)));
+        return new Chart.Series(competitor.label(), competitor.family(), spreads);
     }
 
     private String subtitle() {
@@ -134,19 +134,19 @@ final class Findings {
     /** Returns one line per measurement. */
     String csv() {
         return values.entrySet().stream()
-                .flatMap(side -> side.getValue().entrySet().stream()
-                        .map(point -> lines(side.getKey(), point.getKey(), point.getValue())))
+                .flatMap(competitor -> competitor.getValue().entrySet().stream()
+                        .map(point -> lines(competitor.getKey(), point.getKey(), point.getValue())))
                 .collect(Collectors.joining());
     }
 
-    private String lines(Side side, int point, List<Double> found) {
+    private String lines(Competitor competitor, int point, List<Double> found) {
         StringBuilder text = new StringBuilder();
         for (int round = 0; round < found.size(); round++) {
             text.append(String.format(
                     Locale.ROOT,
                     "%s;%s;%d;%s;%d;%.1f\n",
                     question.name(),
-                    side.label(),
+                    competitor.label(),
                     point,
                     question.unit(),
                     round + 1,

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 final class HandWritten implements SharedState {
 
     /** The source of the expected state for a compare-and-set. */
-    enum Beginning {
+    enum ExpectedState {
         /** A {@code GET}, which costs an extra round trip. */
         READ,
         /** The last state that this client saw. On a conflict, the script returns the current state. */
@@ -40,30 +40,30 @@ final class HandWritten implements SharedState {
 
     private final RedisClient client;
     private final RedisCommands<String, String> redis;
-    private final Beginning beginning;
+    private final ExpectedState expectedState;
     private final String script;
     private volatile String lastSeen;
 
-    private HandWritten(String uri, Beginning beginning, String script) {
+    private HandWritten(String uri, ExpectedState expectedState, String script) {
         this.client = RedisClient.create(uri);
         this.redis = client.connect().sync();
-        this.beginning = beginning;
+        this.expectedState = expectedState;
         this.script = redis.scriptLoad(script);
         this.lastSeen = stored();
     }
 
-    static HandWritten beginningWith(Beginning beginning, String uri) {
-        return new HandWritten(uri, beginning, COMPARE_AND_SET + ADD);
+    static HandWritten expecting(ExpectedState expectedState, String uri) {
+        return new HandWritten(uri, expectedState, COMPARE_AND_SET + ADD);
     }
 
     /** Returns a client that stores only the current state. */
-    static HandWritten withoutStream(Beginning beginning, String uri) {
-        return new HandWritten(uri, beginning, COMPARE_AND_SET);
+    static HandWritten withoutStream(ExpectedState expectedState, String uri) {
+        return new HandWritten(uri, expectedState, COMPARE_AND_SET);
     }
 
     /** Returns a client whose script also publishes the state, which saves a round trip. */
     static HandWritten publishing(String uri) {
-        return new HandWritten(uri, Beginning.LAST_SEEN, COMPARE_AND_SET + ADD + PUBLISH);
+        return new HandWritten(uri, ExpectedState.LAST_SEEN, COMPARE_AND_SET + ADD + PUBLISH);
     }
 
     @Override
@@ -72,12 +72,12 @@ final class HandWritten implements SharedState {
     }
 
     @Override
-    public void annotate(String note) {
+    public void incrementWithNote(String note) {
         var unused = updated(state -> state.incremented(note));
     }
 
     @Override
-    public long fetched() {
+    public long fetchCounter() {
         return counter();
     }
 
@@ -88,15 +88,15 @@ final class HandWritten implements SharedState {
 
     /** Applies the change and returns the new state. */
     String updated(UnaryOperator<AppState> change) {
-        String held = beginning == Beginning.READ ? stored() : lastSeen;
+        String expected = expectedState == ExpectedState.READ ? stored() : lastSeen;
         while (true) {
-            String next = SharedState.next(held, change);
-            String instead = replace(held, next);
-            if (instead == null) {
+            String next = SharedState.next(expected, change);
+            String actual = replace(expected, next);
+            if (actual == null) {
                 lastSeen = next;
                 return next;
             }
-            held = beginning == Beginning.READ ? stored() : instead;
+            expected = expectedState == ExpectedState.READ ? stored() : actual;
         }
     }
 
@@ -106,8 +106,8 @@ final class HandWritten implements SharedState {
     }
 
     private String stored() {
-        String held = redis.get(KEYS[0]);
-        return held == null ? "" : held;
+        String expected = redis.get(KEYS[0]);
+        return expected == null ? "" : expected;
     }
 
     /** Returns the stored counter. */
@@ -117,8 +117,8 @@ final class HandWritten implements SharedState {
 
     @Override
     public void check(long updates) {
-        Checks.same("counter", counter(), updates);
-        Checks.same("states in the stream", redis.xlen(STREAM), updates);
+        Checks.requireEqual("counter", counter(), updates);
+        Checks.requireEqual("states in the stream", redis.xlen(STREAM), updates);
     }
 
     @Override

@@ -27,10 +27,10 @@ final class Hazelcast implements SharedState {
     private final List<HazelcastInstance> members;
     private final List<IMap<String, AppState>> maps;
 
-    private final int entrances;
+    private final int writingMembers;
 
-    private Hazelcast(int entrances) {
-        this.entrances = entrances;
+    private Hazelcast(int writingMembers) {
+        this.writingMembers = writingMembers;
         List<Integer> ports = List.of(Ports.free(), Ports.free());
         List<String> addresses = ports.stream().map(port -> "127.0.0.1:" + port).toList();
         members = ports.stream()
@@ -46,12 +46,12 @@ final class Hazelcast implements SharedState {
     }
 
     /** Returns a cluster that sends each update through a random member. */
-    static Hazelcast enteredAnywhere() {
+    static Hazelcast writingThroughAnyMember() {
         return new Hazelcast(2);
     }
 
     /** Returns a cluster that writes through one member, and reads and listens through the other. */
-    static Hazelcast toldElsewhere() {
+    static Hazelcast writingThroughOneMember() {
         return new Hazelcast(1);
     }
 
@@ -75,12 +75,12 @@ final class Hazelcast implements SharedState {
 
     @Override
     public void increment() {
-        maps.get(entrances == 1 ? 0 : ThreadLocalRandom.current().nextInt(entrances))
+        maps.get(writingMembers == 1 ? 0 : ThreadLocalRandom.current().nextInt(writingMembers))
                 .executeOnKey(KEY, INCREMENT);
     }
 
     @Override
-    public void annotate(String note) {
+    public void incrementWithNote(String note) {
         maps.get(0).executeOnKey(KEY, new Increment(note));
     }
 
@@ -95,13 +95,13 @@ final class Hazelcast implements SharedState {
     }
 
     @Override
-    public long fetched() {
+    public long fetchCounter() {
         return counter(maps.get(1));
     }
 
     @Override
     public void check(long updates) {
-        maps.forEach(map -> Checks.same("counter", counter(map), updates));
+        maps.forEach(map -> Checks.requireEqual("counter", counter(map), updates));
     }
 
     private static long counter(IMap<String, AppState> map) {

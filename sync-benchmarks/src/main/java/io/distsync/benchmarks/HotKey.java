@@ -36,82 +36,82 @@ public class HotKey {
     static final int THREADS = 50;
 
     @Benchmark
-    public Versioned<AppState> optimisticUpdate(Alone state, Tally.Caller caller) {
+    public Versioned<AppState> optimisticUpdate(Unobserved state, UpdateCounter.Caller caller) {
         caller.updates++;
         return state.service.optimisticUpdate(AppState.class, AppState::incremented);
     }
 
     @Benchmark
-    public Versioned<AppState> withOpenHandle(Followed state, Tally.Caller caller) {
+    public Versioned<AppState> withOpenHandle(WithHandle state, UpdateCounter.Caller caller) {
         caller.updates++;
         return state.service.optimisticUpdate(AppState.class, AppState::incremented);
     }
 
     @Benchmark
-    public Versioned<AppState> withListener(Listened state, Tally.Caller caller) {
+    public Versioned<AppState> withListener(WithListener state, UpdateCounter.Caller caller) {
         caller.updates++;
         return state.service.optimisticUpdate(AppState.class, AppState::incremented);
     }
 
     @Benchmark
-    public AppState atomicReference(Atomic state, Tally.Caller caller) {
+    public AppState atomicReference(Atomic state, UpdateCounter.Caller caller) {
         caller.updates++;
         return state.reference.updateAndGet(AppState::incremented);
     }
 
     @Benchmark
-    public @Nullable AppState concurrentHashMap(Mapped state, Tally.Caller caller) {
+    public @Nullable AppState concurrentHashMap(Mapped state, UpdateCounter.Caller caller) {
         caller.updates++;
         return state.map.compute("key", (key, held) -> (held == null ? new AppState() : held).incremented());
     }
 
     @State(Scope.Benchmark)
-    public static class Alone {
+    public static class Unobserved {
 
         final SyncService service = SyncService.local();
 
         @TearDown
-        public void check(Tally tally) {
-            tally.check(Checks.stored(service));
+        public void check(UpdateCounter updateCounter) {
+            updateCounter.check(Checks.stored(service));
             service.close();
         }
     }
 
     @State(Scope.Benchmark)
-    public static class Followed {
+    public static class WithHandle {
 
         final SyncService service = SyncService.local();
         private final DistributedSync<AppState> handle = service.sync(AppState.class);
 
         @TearDown
-        public void check(Tally tally) {
-            tally.check(handle.get().counter());
-            tally.check(Checks.stored(service));
+        public void check(UpdateCounter updateCounter) {
+            updateCounter.check(handle.get().counter());
+            updateCounter.check(Checks.stored(service));
             service.close();
         }
     }
 
     /** The listener may fall behind and be reset, but must receive the final state. */
     @State(Scope.Benchmark)
-    public static class Listened {
+    public static class WithListener {
 
         final SyncService service = SyncService.local();
-        private final LastTold lastTold = new LastTold();
+        private final LastCounterListener listener = new LastCounterListener();
 
-        public Listened() {
-            service.sync(AppState.class).onChange(Delivery.EVERY, lastTold);
+        public WithListener() {
+            service.sync(AppState.class).onChange(Delivery.EVERY, listener);
         }
 
         @TearDown
-        public void check(Tally tally) {
+        public void check(UpdateCounter updateCounter) {
             long stored = Checks.stored(service);
-            tally.check(stored);
-            Checks.eventually("the listener receives counter " + stored, () -> lastTold.counter == stored);
+            updateCounter.check(stored);
+            Checks.eventually("the listener receives counter " + stored, () -> listener.counter == stored);
             service.close();
         }
     }
 
-    private static final class LastTold implements SyncListenerCallbacks<AppState> {
+    private static final class LastCounterListener implements SyncListenerCallbacks<AppState> {
 
         volatile long counter;
 
@@ -127,8 +127,8 @@ public class HotKey {
         final AtomicReference<AppState> reference = new AtomicReference<>(new AppState());
 
         @TearDown
-        public void check(Tally tally) {
-            tally.check(Objects.requireNonNull(reference.get()).counter());
+        public void check(UpdateCounter updateCounter) {
+            updateCounter.check(Objects.requireNonNull(reference.get()).counter());
         }
     }
 
@@ -138,8 +138,8 @@ public class HotKey {
         final ConcurrentHashMap<String, AppState> map = new ConcurrentHashMap<>();
 
         @TearDown
-        public void check(Tally tally) {
-            tally.check(map.getOrDefault("key", new AppState()).counter());
+        public void check(UpdateCounter updateCounter) {
+            updateCounter.check(map.getOrDefault("key", new AppState()).counter());
         }
     }
 }

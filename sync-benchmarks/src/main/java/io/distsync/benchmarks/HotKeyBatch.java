@@ -30,30 +30,30 @@ public class HotKeyBatch {
 
     private static final int UPDATES = 20_000;
 
-    private final Crew crew = new Crew(HotKey.THREADS);
+    private final Workers workers = new Workers(HotKey.THREADS);
     private long expected;
 
     @Benchmark
     public long optimisticUpdate(Stored state) {
-        crew.each(UPDATES, () -> state.service.optimisticUpdate(AppState.class, AppState::incremented));
+        workers.runOnEach(UPDATES, () -> state.service.optimisticUpdate(AppState.class, AppState::incremented));
         return verified(Checks.stored(state.service));
     }
 
     @Benchmark
     public long atomicReference(Atomic state) {
-        crew.each(UPDATES, () -> state.reference.updateAndGet(AppState::incremented));
+        workers.runOnEach(UPDATES, () -> state.reference.updateAndGet(AppState::incremented));
         return verified(Objects.requireNonNull(state.reference.get()).counter());
     }
 
     @Benchmark
     public long concurrentHashMap(Mapped state) {
-        crew.each(UPDATES, () -> state.increment("key"));
+        workers.runOnEach(UPDATES, () -> state.increment("key"));
         return verified(state.map.getOrDefault("key", new AppState()).counter());
     }
 
     @TearDown
-    public void dismiss() {
-        crew.close();
+    public void stop() {
+        workers.close();
     }
 
     private long verified(long counter) {

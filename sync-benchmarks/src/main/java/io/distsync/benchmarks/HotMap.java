@@ -34,19 +34,19 @@ import org.openjdk.jmh.infra.ThreadParams;
 public class HotMap {
 
     @Benchmark
-    public Versioned<AppState> syncMap(Synchronised state, Own own, Tally.Caller caller) {
+    public Versioned<AppState> syncMap(Synchronised state, ThreadKey threadKey, UpdateCounter.Caller caller) {
         caller.updates++;
-        return state.map.update(own.key, AppState::incremented);
+        return state.map.update(threadKey.key, AppState::incremented);
     }
 
     @Benchmark
-    public @Nullable AppState concurrentHashMap(Plain state, Own own, Tally.Caller caller) {
+    public @Nullable AppState concurrentHashMap(Plain state, ThreadKey threadKey, UpdateCounter.Caller caller) {
         caller.updates++;
-        return state.map.compute(own.key, (key, held) -> (held == null ? new AppState() : held).incremented());
+        return state.map.compute(threadKey.key, (key, held) -> (held == null ? new AppState() : held).incremented());
     }
 
     @State(Scope.Thread)
-    public static class Own {
+    public static class ThreadKey {
 
         String key = "";
 
@@ -64,8 +64,8 @@ public class HotMap {
                 service.map(Topic.of("app_states", AppState.class).withInitial(AppState::new));
 
         @TearDown
-        public void check(Tally tally) {
-            tally.check(sum(key -> map.get(key).map(Versioned::value).orElse(null)));
+        public void check(UpdateCounter updateCounter) {
+            updateCounter.check(sum(key -> map.get(key).map(Versioned::value).orElse(null)));
             service.close();
         }
     }
@@ -76,8 +76,8 @@ public class HotMap {
         final ConcurrentHashMap<String, AppState> map = new ConcurrentHashMap<>();
 
         @TearDown
-        public void check(Tally tally) {
-            tally.check(sum(map::get));
+        public void check(UpdateCounter updateCounter) {
+            updateCounter.check(sum(map::get));
         }
     }
 

@@ -36,8 +36,7 @@ final class KafkaSuites {
     private static Suite kafkaPropagation() {
         return new Suite(
                 "kafka-propagation",
-                "One state in Redis, broadcast by Kafka, 200 updates per second, median time until the listener of another"
-                        + " client is told",
+                "One state in Redis, broadcast by Kafka, 200 updates per second, median propagation latency",
                 "p50Micros",
                 List.of(new Figure("p99Micros", null)),
                 Case.allOf(

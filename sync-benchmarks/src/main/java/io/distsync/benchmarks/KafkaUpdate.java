@@ -15,11 +15,11 @@ import java.util.function.LongConsumer;
 final class KafkaUpdate implements SharedState {
 
     private static final String TOPIC = "app_state";
-    private static final Duration PATIENCE = Duration.ofSeconds(30);
+    private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
     private final KafkaSyncBackend backend;
     private final OptimisticUpdate update;
-    private final Broadcasts broadcasts;
+    private final BroadcastVerifier broadcasts;
 
     private KafkaUpdate(Servers servers) {
         backend = KafkaSyncBackend.builder(
@@ -29,7 +29,7 @@ final class KafkaUpdate implements SharedState {
                 .build();
         update = new OptimisticUpdate(backend);
         awaitTopics(backend);
-        broadcasts = new Broadcasts(servers.broker(), "stream_" + TOPIC);
+        broadcasts = new BroadcastVerifier(servers.broker(), "stream_" + TOPIC);
     }
 
     static KafkaUpdate on(Servers servers) {
@@ -44,8 +44,8 @@ final class KafkaUpdate implements SharedState {
 
     static void awaitTopics(KafkaSyncBackend backend) {
         try {
-            String refusal = backend.awaitTopics(PATIENCE);
-            Checks.require("the Kafka topics are usable: " + refusal, refusal == null);
+            String problem = backend.awaitTopics(TIMEOUT);
+            Checks.require("the Kafka topics are usable: " + problem, problem == null);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new IllegalStateException(e);
@@ -58,17 +58,17 @@ final class KafkaUpdate implements SharedState {
     }
 
     @Override
-    public void annotate(String note) {
-        update.annotate(note);
+    public void incrementWithNote(String note) {
+        update.incrementWithNote(note);
     }
 
     @Override
-    public long shown() {
-        return update.shown();
+    public long localCounter() {
+        return update.localCounter();
     }
 
     @Override
-    public void settle(long updates) {
+    public void awaitPublished(long updates) {
         broadcasts.await(updates);
     }
 

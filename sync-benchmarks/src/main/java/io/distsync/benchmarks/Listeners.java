@@ -47,24 +47,24 @@ public class Listeners {
 
     @Benchmark
     public void everyListener(Listened state) {
-        state.subscribers.expectBurst();
+        state.burstLatch.expectBurst();
         for (int i = 0; i < BURST; i++) {
             state.service.optimisticUpdate(AppState.class, AppState::incremented);
         }
-        state.subscribers.awaitBurst();
+        state.burstLatch.awaitBurst();
     }
 
     @Benchmark
     public void queueEach(Queued state) {
-        state.subscribers.expectBurst();
+        state.burstLatch.expectBurst();
         for (int i = 0; i < BURST; i++) {
             state.publish();
         }
-        state.subscribers.awaitBurst();
+        state.burstLatch.awaitBurst();
     }
 
     /** Opens when every listener has received the whole burst. */
-    private static final class SubscriberIndex {
+    private static final class BurstLatch {
 
         private volatile CountDownLatch waiting = new CountDownLatch(0);
 
@@ -81,40 +81,41 @@ public class Listeners {
             }
         }
 
-        void hasBurst() {
+        void burstReceived() {
             waiting.countDown();
         }
     }
 
     /** Counts states and verifies that they arrive in order and without gaps. */
-    private static final class Count implements SyncListenerCallbacks<AppState> {
+    private static final class CountingListener implements SyncListenerCallbacks<AppState> {
 
-        private final SubscriberIndex subscribers;
-        private long told;
+        private final BurstLatch burstLatch;
+        private long received;
         private long faults;
 
-        Count(SubscriberIndex subscribers) {
-            this.subscribers = subscribers;
+        CountingListener(BurstLatch burstLatch) {
+            this.burstLatch = burstLatch;
         }
 
-        private void tell(AppState state) {
-            told++;
-            if (state.counter() != told) {
+        private void receive(AppState state) {
+            received++;
+            if (state.counter() != received) {
                 faults++;
             }
-            if (told % BURST == 0) {
-                subscribers.hasBurst();
+            if (received % BURST == 0) {
+                burstLatch.burstReceived();
             }
         }
 
         void check(long expected) {
             Checks.require(
-                    "received " + told + " of " + expected + ", faults " + faults, told == expected && faults == 0);
+                    "received " + received + " of " + expected + ", faults " + faults,
+                    received == expected && faults == 0);
         }
 
         @Override
         public void onChange(Versioned<AppState> state) {
-            tell(state.value());
+            receive(state.value());
         }
 
         @Override
@@ -128,9 +129,10 @@ public class Listeners {
 
         final SyncService service = SyncService.local();
         private final DistributedSync<AppState> handle = service.sync(AppState.class);
-        private final SubscriberIndex subscribers = new SubscriberIndex();
-        private final List<Count> counts =
-                Stream.generate(() -> new Count(subscribers)).limit(LISTENERS).toList();
+        private final BurstLatch burstLatch = new BurstLatch();
+        private final List<CountingListener> counts = Stream.generate(() -> new CountingListener(burstLatch))
+                .limit(LISTENERS)
+                .toList();
 
         public Listened() {
             counts.forEach(count -> handle.onChange(Delivery.EVERY, count));
@@ -150,56 +152,57 @@ public class Listeners {
 
         private final ExecutorService threads =
                 Executors.newFixedThreadPool(Math.max(2, Runtime.getRuntime().availableProcessors()));
-        private final SubscriberIndex subscribers = new SubscriberIndex();
-        private final List<Mailbox> mailboxes = Stream.generate(() -> new Mailbox(new Count(subscribers), threads))
+        private final BurstLatch burstLatch = new BurstLatch();
+        private final List<ListenerQueue> queues = Stream.generate(
+                        () -> new ListenerQueue(new CountingListener(burstLatch), threads))
                 .limit(LISTENERS)
                 .toList();
         private AppState last = new AppState();
 
         void publish() {
             last = last.incremented();
-            for (Mailbox mailbox : mailboxes) {
-                mailbox.post(last);
+            for (ListenerQueue queue : queues) {
+                queue.post(last);
             }
         }
 
         @TearDown
         public void check() {
             threads.shutdown();
-            mailboxes.forEach(mailbox -> mailbox.count.check(last.counter()));
+            queues.forEach(queue -> queue.count.check(last.counter()));
         }
     }
 
     /** A listener's queue, drained by one thread at a time. */
-    private static final class Mailbox implements Runnable {
+    private static final class ListenerQueue implements Runnable {
 
-        private final Count count;
+        private final CountingListener count;
         private final Executor threads;
         private final Queue<AppState> queue = new ArrayBlockingQueue<>(2 * BURST);
         private final AtomicBoolean scheduled = new AtomicBoolean();
 
-        Mailbox(Count count, Executor threads) {
+        ListenerQueue(CountingListener count, Executor threads) {
             this.count = count;
             this.threads = threads;
         }
 
         void post(AppState state) {
             Checks.require("a burst fits the queue", queue.offer(state));
-            wake();
+            schedule();
         }
 
         @Override
         public void run() {
             for (AppState next = queue.poll(); next != null; next = queue.poll()) {
-                count.tell(next);
+                count.receive(next);
             }
             scheduled.set(false);
             if (!queue.isEmpty()) {
-                wake();
+                schedule();
             }
         }
 
-        private void wake() {
+        private void schedule() {
             if (!scheduled.get() && scheduled.compareAndSet(false, true)) {
                 threads.execute(this);
             }

@@ -21,13 +21,13 @@ final class LockPeer {
      * Starts a process and waits until it is connected. The process reads the length of each round in milliseconds and
      * replies with {@link Holds}.
      */
-    static Peer start(LocksWay way, String uri, Ledger ledger, int threads, int names) {
+    static Peer start(LocksWay way, String uri, SharedCounters sharedCounters, int threads, int names) {
         return Peer.start(
                 OPTIONS,
                 LockPeer.class,
                 way.name(),
                 uri,
-                ledger.file().toString(),
+                sharedCounters.file().toString(),
                 Integer.toString(threads),
                 Integer.toString(names));
     }
@@ -36,13 +36,13 @@ final class LockPeer {
     public static void main(String[] arguments) throws IOException {
         int threads = Integer.parseInt(arguments[3]);
         int names = Integer.parseInt(arguments[4]);
-        Ledger ledger = Ledger.open(Path.of(arguments[2]), names);
+        SharedCounters sharedCounters = SharedCounters.open(Path.of(arguments[2]), names);
         try (NamedLocks locks = LocksWay.valueOf(arguments[0]).open(arguments[1], RedisLocks.LEASE);
-                LockCrew crew = new LockCrew(locks, ledger, threads, names)) {
-            BufferedReader told = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
+                LockWorkers workers = new LockWorkers(locks, sharedCounters, threads, names)) {
+            BufferedReader input = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
             System.out.println(Peer.DONE);
-            for (String line = told.readLine(); line != null; line = told.readLine()) {
-                System.out.println(Peer.DONE + crew.run(Long.parseLong(line)));
+            for (String line = input.readLine(); line != null; line = input.readLine()) {
+                System.out.println(Peer.DONE + workers.run(Long.parseLong(line)));
             }
         }
     }

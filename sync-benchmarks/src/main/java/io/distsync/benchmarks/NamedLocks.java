@@ -14,7 +14,7 @@ interface NamedLocks extends AutoCloseable {
     }
 
     /** Waits until this thread holds the lock. */
-    Hold take(String name);
+    Hold acquire(String name);
 
     /** Returns whether the server has neither a holder nor a waiter for the lock. */
     boolean isFree(String name);

@@ -53,25 +53,25 @@ final class OptimisticUpdate implements SharedState {
     }
 
     @Override
-    public void annotate(String note) {
+    public void incrementWithNote(String note) {
         service.optimisticUpdate(AppState.class, state -> state.incremented(note));
     }
 
     @Override
-    public long shown() {
+    public long localCounter() {
         return Objects.requireNonNull(handle, "No handle is open").get().counter();
     }
 
     @Override
-    public long fetched() {
+    public long fetchCounter() {
         return Checks.stored(service);
     }
 
     @Override
     public void check(long updates) {
         Versioned<AppState> stored = service.fetchLatest(AppState.class).orElseThrow();
-        Checks.same("counter", stored.value().counter(), updates);
-        Checks.same("revision", stored.version().revision(), updates);
+        Checks.requireEqual("counter", stored.value().counter(), updates);
+        Checks.requireEqual("revision", stored.version().revision(), updates);
     }
 
     @Override
@@ -81,8 +81,8 @@ final class OptimisticUpdate implements SharedState {
 
     @Override
     public void listen(List<LongConsumer> listeners) {
-        DistributedSync<AppState> told = service.syncAsync(AppState.class).join();
-        listeners.forEach(listener -> told.onChange(Delivery.EVERY, callbacks(listener)));
+        DistributedSync<AppState> view = service.syncAsync(AppState.class).join();
+        listeners.forEach(listener -> view.onChange(Delivery.EVERY, callbacks(listener)));
     }
 
     private static SyncListenerCallbacks<AppState> callbacks(LongConsumer listener) {

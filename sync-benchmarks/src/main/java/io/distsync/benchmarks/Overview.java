@@ -32,10 +32,10 @@ public final class Overview {
     private static final String FOLDER = "benchmarks";
 
     /** The first point of each process needs a longer warm-up for JIT compilation. */
-    private static final Span FIRST = new Span(4_000, 1_000);
+    private static final Timing FIRST = new Timing(4_000, 1_000);
 
-    private static final Span NEXT = new Span(500, 1_000);
-    private static final Span QUICK = new Span(100, 100);
+    private static final Timing NEXT = new Timing(500, 1_000);
+    private static final Timing QUICK = new Timing(100, 100);
 
     private final List<Question> questions;
     private final int rounds;
@@ -79,9 +79,10 @@ public final class Overview {
             }
         }
         Overview overview = new Overview(chosen(names), quick ? 1 : rounds, quick);
-        try (KafkaProcess kafka = KafkaProcess.launchToMeasure(Contender.PATIENT);
+        try (KafkaProcess kafka = KafkaProcess.launchToMeasure(Contender.LONG_SESSION_TIMEOUT);
                 ZooKeeperProcess zooKeeper = ZooKeeperProcess.launch()) {
-            overview.write(directory, overview.measure(new Lasting(kafka.bootstrapServers(), zooKeeper.address())));
+            overview.write(
+                    directory, overview.measure(new SharedServers(kafka.bootstrapServers(), zooKeeper.address())));
         }
     }
 
@@ -98,13 +99,13 @@ public final class Overview {
 
     // --- measuring ---------------------------------------------------------------------------------------------------
 
-    List<Findings> measure(Lasting lasting) {
+    List<Findings> measure(SharedServers sharedServers) {
         List<Findings> all = new ArrayList<>();
         for (Question question : questions) {
             Findings findings = new Findings(question);
             for (int round = 0; round < rounds; round++) {
-                for (Side side : inTurn(question.sides(), round)) {
-                    measure(question, side, round, lasting, findings);
+                for (Competitor competitor : inTurn(question.competitors(), round)) {
+                    measure(question, competitor, round, sharedServers, findings);
                 }
             }
             all.add(findings);
@@ -120,21 +121,22 @@ public final class Overview {
         return order;
     }
 
-    private void measure(Question question, Side side, int round, Lasting lasting, Findings findings) {
-        List<Integer> points = side.points().stream()
+    private void measure(
+            Question question, Competitor competitor, int round, SharedServers sharedServers, Findings findings) {
+        List<Integer> points = competitor.points().stream()
                 .filter(point -> !quick || question.quick().contains(point))
                 .toList();
-        String where = question.name() + ", " + side.label();
-        try (SideProcess process = quick ? null : SideProcess.start(question, side, lasting)) {
+        String where = question.name() + ", " + competitor.label();
+        try (CompetitorProcess process = quick ? null : CompetitorProcess.start(question, competitor, sharedServers)) {
             boolean first = true;
             for (int point : inTurn(points, round)) {
-                where = question.name() + ", " + side.label() + ", "
+                where = question.name() + ", " + competitor.label() + ", "
                         + question.point().apply(point);
                 double value = process == null
-                        ? side.gauge().measure(lasting, point, QUICK)
-                        : process.measure(point, first || side.isNewEachTime() ? FIRST : NEXT);
+                        ? competitor.gauge().measure(sharedServers, point, QUICK)
+                        : process.measure(point, first || competitor.forksPerPoint() ? FIRST : NEXT);
                 first = false;
-                findings.add(side, point, value);
+                findings.add(competitor, point, value);
                 System.out.printf(
                         Locale.ROOT,
                         "round %d, %s: %s%n",
@@ -157,8 +159,8 @@ public final class Overview {
         for (Findings each : all) {
             text.append("\n\n").append(each.markdown(FOLDER).strip());
             csv.append(each.csv());
-            for (var picture : each.pictures().entrySet()) {
-                Files.writeString(folder.resolve(picture.getKey()), picture.getValue());
+            for (var chart : each.charts().entrySet()) {
+                Files.writeString(folder.resolve(chart.getKey()), chart.getValue());
             }
         }
         Files.writeString(folder.resolve("overview.csv"), csv);
@@ -176,7 +178,8 @@ public final class Overview {
                 ? "Smoke run in one JVM; the figures do not indicate performance."
                 : String.format(
                         Locale.ROOT,
-                        "Each contender runs in a separate JVM, with a warm-up of %d ms before its first point and %d ms before each later point. Each measurement lasts %d ms.",
+                        "Each contender runs in a separate JVM, with a warm-up of %d ms before its first"
+                                + " point and %d ms before each later point. Each measurement lasts %d ms.",
                         FIRST.warmUpMillis(),
                         NEXT.warmUpMillis(),
                         NEXT.millis());

@@ -22,11 +22,11 @@ final class Peer implements AutoCloseable {
     private static final List<String> HEAP = List.of("-Xms1g", "-Xmx1g");
 
     private final Process process;
-    private final BufferedReader said;
+    private final BufferedReader output;
 
     private Peer(Process process) {
         this.process = process;
-        this.said = process.inputReader(StandardCharsets.UTF_8);
+        this.output = process.inputReader(StandardCharsets.UTF_8);
     }
 
     /** Starts a process that updates a state in Redis, and waits until it is connected. */
@@ -93,10 +93,10 @@ final class Peer implements AutoCloseable {
     /** Waits for the end of the round and returns its result. */
     String awaitDone() {
         try {
-            String line = said.readLine();
+            String line = output.readLine();
             while (line != null && !line.startsWith(DONE)) {
                 System.err.println(line);
-                line = said.readLine();
+                line = output.readLine();
             }
             if (line == null) {
                 throw new IllegalStateException(
@@ -122,11 +122,11 @@ final class Peer implements AutoCloseable {
         int updates = Integer.parseInt(arguments[5]);
         Servers servers = new Servers(arguments[1], orNull(arguments[2]), orNull(arguments[3]));
         try (SharedState state = Way.valueOf(arguments[0]).open(servers);
-                Crew crew = new Crew(Integer.parseInt(arguments[4]))) {
-            BufferedReader told = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
+                Workers workers = new Workers(Integer.parseInt(arguments[4]))) {
+            BufferedReader input = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
             System.out.println(DONE);
-            while (told.readLine() != null) {
-                crew.each(updates, state::increment);
+            while (input.readLine() != null) {
+                workers.runOnEach(updates, state::increment);
                 System.out.println(DONE);
             }
         }

@@ -37,7 +37,7 @@ public class Picks {
 
     private static final int INSTANCES = 1_000;
     private static final int KEYS = 1 << 12;
-    private static final OutlierOptions ALL_THE_TIME =
+    private static final OutlierOptions LONG_EJECTION =
             OutlierOptions.defaults().withEjection(Duration.ofHours(1), Duration.ofHours(1));
 
     /** The load-balancing strategy under test. */
@@ -77,25 +77,25 @@ public class Picks {
     private final String[] keys =
             IntStream.range(0, KEYS).mapToObj(i -> "customer:" + i * 7_919L).toArray(String[]::new);
     private int next;
-    private List<ServiceInstance> present = List.of();
+    private List<ServiceInstance> instances = List.of();
     private @Nullable Balancer balancer;
 
     @Setup
     public void open() {
         Random random = new Random(20);
-        present = IntStream.range(0, INSTANCES)
+        instances = IntStream.range(0, INSTANCES)
                 .mapToObj(i -> ServiceInstance.of("orders", "10.0.0.1", 8080)
                         .withId("orders-" + i)
                         .withWeight(1 + random.nextInt(100)))
                 .toList();
         JobCounts counts = JobCounts.inProcess();
-        Balancer opened = Balancer.of(() -> present, strategy.with(counts), ALL_THE_TIME, TimeSource.system());
+        Balancer opened = Balancer.of(() -> instances, strategy.with(counts), LONG_EJECTION, TimeSource.system());
         while (opened.ejections().size() < ejected) {
             opened.begin("the same each time").orElseThrow().failed();
         }
         for (int i = 0; i < INSTANCES; i++) {
             for (int begun = 0; begun < jobs + i % 2; begun++) {
-                Objects.requireNonNull(counts.begin(present.get(i)));
+                Objects.requireNonNull(counts.begin(instances.get(i)));
             }
         }
         balancer = opened;
@@ -112,6 +112,6 @@ public class Picks {
         Checks.require(
                 "the number of ejected instances is unchanged",
                 opened.ejections().size() == ejected);
-        Checks.require("a known instance is chosen", present.contains(Objects.requireNonNull(opened.choose())));
+        Checks.require("a known instance is chosen", instances.contains(Objects.requireNonNull(opened.choose())));
     }
 }

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  * A workload of the {@link Overview} and the contenders that run it.
  *
  * @param name the name on the command line and in chart file names
- * @param across the name of the varied parameter, or {@code null} if there is only one point
+ * @param parameter the name of the varied parameter, or {@code null} if there is only one point
  * @param point formats a value of the parameter
  * @param compared the points that get a separate chart of all contenders
  * @param quick the points that a smoke run measures
@@ -19,11 +19,11 @@ record Question(
         String name,
         String title,
         Unit unit,
-        @Nullable String across,
+        @Nullable String parameter,
         IntFunction<String> point,
         List<Integer> compared,
         List<Integer> quick,
-        List<Side> sides) {
+        List<Competitor> competitors) {
 
     private static final IntFunction<String> NUMBER = Integer::toString;
 
@@ -36,11 +36,12 @@ record Question(
     Question {
         compared = List.copyOf(compared);
         quick = List.copyOf(quick);
-        sides = List.copyOf(sides);
+        competitors = List.copyOf(competitors);
     }
 
     static List<Question> all() {
-        return List.of(threads(), nodes(), told(), toldNodes(), listeners(), topics(), payload(), read());
+        return List.of(
+                threads(), nodes(), propagation(), propagationToNodes(), listeners(), topics(), payload(), read());
     }
 
     /** Returns a comparator that sorts better results first. */
@@ -69,7 +70,7 @@ record Question(
                         updating(REDIS_MODE, Family.REDIS_MODE, Way.OPTIMISTIC_UPDATE_FOLLOWED, all),
                         updating("distsync, Redis mode, no handle", Family.REDIS_MODE, Way.OPTIMISTIC_UPDATE, ends),
                         updating(
-                                "distsync, Redis mode, " + UpdatesUnderWay.OF_A_THREAD + " in flight/thread",
+                                "distsync, Redis mode, " + AsyncUpdates.WINDOW_SIZE + " in flight/thread",
                                 Family.REDIS_MODE,
                                 Way.OPTIMISTIC_UPDATE_ASYNC,
                                 ends),
@@ -87,10 +88,10 @@ record Question(
                         updating("Kafka: send().get() alone", Family.KAFKA, Way.KAFKA_SEND_AWAITED, ends)));
     }
 
-    private static Side updating(String label, Family family, Way way, List<Integer> threads) {
-        return new Side(label, family, threads, (lasting, point, span) -> {
-            try (Stage stage = new Stage(lasting)) {
-                return UpdateRate.measure(stage.open(way), point, span);
+    private static Competitor updating(String label, Family family, Way way, List<Integer> threads) {
+        return new Competitor(label, family, threads, (sharedServers, point, timing) -> {
+            try (Fixture fixture = new Fixture(sharedServers)) {
+                return UpdateRate.measure(fixture.open(way), point, timing);
             }
         });
     }
@@ -125,10 +126,10 @@ record Question(
     }
 
     /** @param observing the client that verifies the outcome; it has no subscription during the run */
-    private static Side updatingNodes(String label, Family family, Way way, Way observing, List<Integer> nodes) {
-        return new Side(label, family, nodes, true, (lasting, point, span) -> {
-            try (Stage stage = new Stage(lasting)) {
-                return NodesRate.measure(stage, way, observing, point, span);
+    private static Competitor updatingNodes(String label, Family family, Way way, Way observing, List<Integer> nodes) {
+        return new Competitor(label, family, nodes, true, (sharedServers, point, timing) -> {
+            try (Fixture fixture = new Fixture(sharedServers)) {
+                return MultiProcessRate.measure(fixture, way, observing, point, timing);
             }
         });
     }
@@ -136,11 +137,11 @@ record Question(
     // --- propagation -------------------------------------------------------------------------------------------------
 
     /** The number of receiving nodes, the listeners per node and the length of the state's note. */
-    private record SubscriberIndex(int nodes, int listeners, int note) {}
+    private record FanOut(int nodes, int listeners, int noteLength) {}
 
-    private static Question told() {
+    private static Question propagation() {
         List<Integer> once = List.of(1);
-        IntFunction<SubscriberIndex> subscribers = point -> new SubscriberIndex(1, 1, 0);
+        IntFunction<FanOut> fanOutAt = point -> new FanOut(1, 1, 0);
         return new Question(
                 "told",
                 "Propagation latency to another node",
@@ -150,41 +151,37 @@ record Question(
                 once,
                 once,
                 List.of(
-                        telling(LOCAL_MODE, Family.LOCAL_MODE, Way.LOCAL, once, subscribers),
-                        telling(ATOMIC, Family.ATOMIC_REFERENCE, Way.ATOMIC_REFERENCE, once, subscribers),
-                        telling(REDIS_MODE, Family.REDIS_MODE, Way.OPTIMISTIC_UPDATE_FOLLOWED, once, subscribers),
-                        telling(PUBLISHING, Family.BY_HAND, Way.ONE_TRIP_PUBLISHED, once, subscribers),
-                        telling(
+                        propagating(LOCAL_MODE, Family.LOCAL_MODE, Way.LOCAL, once, fanOutAt),
+                        propagating(ATOMIC, Family.ATOMIC_REFERENCE, Way.ATOMIC_REFERENCE, once, fanOutAt),
+                        propagating(REDIS_MODE, Family.REDIS_MODE, Way.OPTIMISTIC_UPDATE_FOLLOWED, once, fanOutAt),
+                        propagating(PUBLISHING, Family.BY_HAND, Way.ONE_TRIP_PUBLISHED, once, fanOutAt),
+                        propagating(
                                 "Redisson: compareAndSet, RTopic",
                                 Family.REDISSON,
                                 Way.REDISSON_COMPARE_AND_SET,
                                 once,
-                                subscribers),
-                        telling(
+                                fanOutAt),
+                        propagating(
                                 "Hazelcast: entry listener",
                                 Family.HAZELCAST,
                                 Way.HAZELCAST_TOLD_ELSEWHERE,
                                 once,
-                                subscribers),
-                        telling("Curator: CuratorCache", Family.CURATOR, Way.CURATOR, once, subscribers),
-                        telling(KAFKA_MODE, Family.KAFKA_MODE, Way.KAFKA_UPDATE_FOLLOWED, once, subscribers),
-                        telling(
+                                fanOutAt),
+                        propagating("Curator: CuratorCache", Family.CURATOR, Way.CURATOR, once, fanOutAt),
+                        propagating(KAFKA_MODE, Family.KAFKA_MODE, Way.KAFKA_UPDATE_FOLLOWED, once, fanOutAt),
+                        propagating(
                                 "hand-written: script, then send()",
                                 Family.KAFKA,
                                 Way.KAFKA_ONE_TRIP_AND_SEND,
                                 once,
-                                subscribers),
-                        telling(
-                                "Kafka: producer and consumer alone",
-                                Family.KAFKA,
-                                Way.KAFKA_SEND,
-                                once,
-                                subscribers)));
+                                fanOutAt),
+                        propagating(
+                                "Kafka: producer and consumer alone", Family.KAFKA, Way.KAFKA_SEND, once, fanOutAt)));
     }
 
-    private static Question toldNodes() {
+    private static Question propagationToNodes() {
         List<Integer> all = List.of(1, 2, 4, 8);
-        IntFunction<SubscriberIndex> subscribers = nodes -> new SubscriberIndex(nodes, 1, 0);
+        IntFunction<FanOut> fanOutAt = nodes -> new FanOut(nodes, 1, 0);
         return new Question(
                 "told-nodes",
                 "Propagation latency to the last of several nodes",
@@ -194,21 +191,21 @@ record Question(
                 List.of(),
                 List.of(1, 2),
                 List.of(
-                        telling(REDIS_MODE, Family.REDIS_MODE, Way.OPTIMISTIC_UPDATE_FOLLOWED, all, subscribers),
-                        telling(PUBLISHING, Family.BY_HAND, Way.ONE_TRIP_PUBLISHED, all, subscribers),
-                        telling(
+                        propagating(REDIS_MODE, Family.REDIS_MODE, Way.OPTIMISTIC_UPDATE_FOLLOWED, all, fanOutAt),
+                        propagating(PUBLISHING, Family.BY_HAND, Way.ONE_TRIP_PUBLISHED, all, fanOutAt),
+                        propagating(
                                 "Redisson: compareAndSet, RTopic",
                                 Family.REDISSON,
                                 Way.REDISSON_COMPARE_AND_SET,
                                 all,
-                                subscribers),
-                        telling("Curator: CuratorCache", Family.CURATOR, Way.CURATOR, all, subscribers),
-                        telling(KAFKA_MODE, Family.KAFKA_MODE, Way.KAFKA_UPDATE_FOLLOWED, all, subscribers)));
+                                fanOutAt),
+                        propagating("Curator: CuratorCache", Family.CURATOR, Way.CURATOR, all, fanOutAt),
+                        propagating(KAFKA_MODE, Family.KAFKA_MODE, Way.KAFKA_UPDATE_FOLLOWED, all, fanOutAt)));
     }
 
     private static Question listeners() {
         List<Integer> all = List.of(1, 10, 100, 1_000);
-        IntFunction<SubscriberIndex> subscribers = listeners -> new SubscriberIndex(1, listeners, 0);
+        IntFunction<FanOut> fanOutAt = listeners -> new FanOut(1, listeners, 0);
         return new Question(
                 "listeners",
                 "Propagation latency to the last listener of another node",
@@ -218,18 +215,18 @@ record Question(
                 List.of(),
                 List.of(1, 100),
                 List.of(
-                        telling(LOCAL_MODE, Family.LOCAL_MODE, Way.LOCAL, all, subscribers),
-                        telling(ATOMIC, Family.ATOMIC_REFERENCE, Way.ATOMIC_REFERENCE, all, subscribers),
-                        telling(REDIS_MODE, Family.REDIS_MODE, Way.OPTIMISTIC_UPDATE_FOLLOWED, all, subscribers),
-                        telling(PUBLISHING, Family.BY_HAND, Way.ONE_TRIP_PUBLISHED, all, subscribers),
-                        telling(KAFKA_MODE, Family.KAFKA_MODE, Way.KAFKA_UPDATE_FOLLOWED, all, subscribers)));
+                        propagating(LOCAL_MODE, Family.LOCAL_MODE, Way.LOCAL, all, fanOutAt),
+                        propagating(ATOMIC, Family.ATOMIC_REFERENCE, Way.ATOMIC_REFERENCE, all, fanOutAt),
+                        propagating(REDIS_MODE, Family.REDIS_MODE, Way.OPTIMISTIC_UPDATE_FOLLOWED, all, fanOutAt),
+                        propagating(PUBLISHING, Family.BY_HAND, Way.ONE_TRIP_PUBLISHED, all, fanOutAt),
+                        propagating(KAFKA_MODE, Family.KAFKA_MODE, Way.KAFKA_UPDATE_FOLLOWED, all, fanOutAt)));
     }
 
     private static Question payload() {
         List<Integer> all = List.of(100, 1_000, 10_000, 100_000, 1_000_000);
         List<Integer> some = List.of(100, 10_000, 1_000_000);
-        int bare = SharedState.next("").length();
-        IntFunction<SubscriberIndex> subscribers = bytes -> new SubscriberIndex(1, 1, bytes - bare);
+        int emptyStateBytes = SharedState.next("").length();
+        IntFunction<FanOut> fanOutAt = bytes -> new FanOut(1, 1, bytes - emptyStateBytes);
         return new Question(
                 "payload",
                 "Propagation latency by state size",
@@ -239,37 +236,37 @@ record Question(
                 List.of(),
                 List.of(100, 1_000_000),
                 List.of(
-                        telling(LOCAL_MODE, Family.LOCAL_MODE, Way.LOCAL, all, subscribers),
-                        telling(REDIS_MODE, Family.REDIS_MODE, Way.OPTIMISTIC_UPDATE_FOLLOWED, all, subscribers),
-                        telling(PUBLISHING, Family.BY_HAND, Way.ONE_TRIP_PUBLISHED, all, subscribers),
-                        telling(
+                        propagating(LOCAL_MODE, Family.LOCAL_MODE, Way.LOCAL, all, fanOutAt),
+                        propagating(REDIS_MODE, Family.REDIS_MODE, Way.OPTIMISTIC_UPDATE_FOLLOWED, all, fanOutAt),
+                        propagating(PUBLISHING, Family.BY_HAND, Way.ONE_TRIP_PUBLISHED, all, fanOutAt),
+                        propagating(
                                 "Redisson: compareAndSet, RTopic",
                                 Family.REDISSON,
                                 Way.REDISSON_COMPARE_AND_SET,
                                 some,
-                                subscribers),
-                        telling("Curator: CuratorCache", Family.CURATOR, Way.CURATOR, some, subscribers),
-                        telling(KAFKA_MODE, Family.KAFKA_MODE, Way.KAFKA_UPDATE_FOLLOWED, all, subscribers),
-                        telling(
+                                fanOutAt),
+                        propagating("Curator: CuratorCache", Family.CURATOR, Way.CURATOR, some, fanOutAt),
+                        propagating(KAFKA_MODE, Family.KAFKA_MODE, Way.KAFKA_UPDATE_FOLLOWED, all, fanOutAt),
+                        propagating(
                                 "hand-written: script, then send()",
                                 Family.KAFKA,
                                 Way.KAFKA_ONE_TRIP_AND_SEND,
                                 some,
-                                subscribers)));
+                                fanOutAt)));
     }
 
     private static String bytes(int point) {
         return point >= 1_000_000 ? point / 1_000_000 + " MB" : point >= 1_000 ? point / 1_000 + " kB" : point + " B";
     }
 
-    private static Side telling(
-            String label, Family family, Way way, List<Integer> points, IntFunction<SubscriberIndex> subscribers) {
-        return new Side(label, family, points, (lasting, point, span) -> {
-            SubscriberIndex told = subscribers.apply(point);
-            try (Stage stage = new Stage(lasting)) {
-                SharedState writer = stage.open(way);
-                List<SharedState> others = stage.others(way, writer, told.nodes());
-                return Telling.ofState(writer, others, told.listeners(), told.note(), span);
+    private static Competitor propagating(
+            String label, Family family, Way way, List<Integer> points, IntFunction<FanOut> fanOutAt) {
+        return new Competitor(label, family, points, (sharedServers, point, timing) -> {
+            FanOut fanOut = fanOutAt.apply(point);
+            try (Fixture fixture = new Fixture(sharedServers)) {
+                SharedState writer = fixture.open(way);
+                List<SharedState> others = fixture.others(way, writer, fanOut.nodes());
+                return PropagationLatency.ofState(writer, others, fanOut.listeners(), fanOut.noteLength(), timing);
             }
         });
     }
@@ -285,19 +282,19 @@ record Question(
                 List.of(),
                 List.of(1, 100),
                 List.of(
-                        tellingTopics(LOCAL_MODE, Family.LOCAL_MODE, TopicsWay.LOCAL, all),
-                        tellingTopics(REDIS_MODE, Family.REDIS_MODE, TopicsWay.SERVICE, all),
-                        tellingTopics("commit script alone", Family.BY_HAND, TopicsWay.BY_HAND, all),
-                        tellingTopics("Redisson: compareAndSet, RTopic", Family.REDISSON, TopicsWay.REDISSON, all),
-                        tellingTopics(KAFKA_MODE, Family.KAFKA_MODE, TopicsWay.KAFKA, all)));
+                        propagatingTopics(LOCAL_MODE, Family.LOCAL_MODE, TopicsWay.LOCAL, all),
+                        propagatingTopics(REDIS_MODE, Family.REDIS_MODE, TopicsWay.SERVICE, all),
+                        propagatingTopics("commit script alone", Family.BY_HAND, TopicsWay.BY_HAND, all),
+                        propagatingTopics("Redisson: compareAndSet, RTopic", Family.REDISSON, TopicsWay.REDISSON, all),
+                        propagatingTopics(KAFKA_MODE, Family.KAFKA_MODE, TopicsWay.KAFKA, all)));
     }
 
-    private static Side tellingTopics(String label, Family family, TopicsWay way, List<Integer> topics) {
-        return new Side(label, family, topics, (lasting, point, span) -> {
-            try (Stage stage = new Stage(lasting)) {
-                SharedTopics writer = stage.open(way, point);
-                SharedTopics other = way.isAllNodes() ? writer : stage.open(way, point);
-                return Telling.ofTopics(writer, other, point, span);
+    private static Competitor propagatingTopics(String label, Family family, TopicsWay way, List<Integer> topics) {
+        return new Competitor(label, family, topics, (sharedServers, point, timing) -> {
+            try (Fixture fixture = new Fixture(sharedServers)) {
+                SharedTopics writer = fixture.open(way, point);
+                SharedTopics other = way.isSelfContained() ? writer : fixture.open(way, point);
+                return PropagationLatency.ofTopics(writer, other, point, timing);
             }
         });
     }
@@ -306,8 +303,8 @@ record Question(
 
     private static Question read() {
         List<Integer> once = List.of(1);
-        ToLongFunction<SharedState> shown = SharedState::shown;
-        ToLongFunction<SharedState> fetched = SharedState::fetched;
+        ToLongFunction<SharedState> localCounter = SharedState::localCounter;
+        ToLongFunction<SharedState> fetchCounter = SharedState::fetchCounter;
         return new Question(
                 "read",
                 "Read latency",
@@ -317,28 +314,36 @@ record Question(
                 once,
                 once,
                 List.of(
-                        reading("distsync, local mode: handle", Family.LOCAL_MODE, Way.LOCAL, shown),
-                        reading(ATOMIC, Family.ATOMIC_REFERENCE, Way.ATOMIC_REFERENCE, shown),
+                        reading("distsync, local mode: handle", Family.LOCAL_MODE, Way.LOCAL, localCounter),
+                        reading(ATOMIC, Family.ATOMIC_REFERENCE, Way.ATOMIC_REFERENCE, localCounter),
                         reading(
                                 "distsync, Redis mode: handle",
                                 Family.REDIS_MODE,
                                 Way.OPTIMISTIC_UPDATE_FOLLOWED,
-                                shown),
-                        reading("distsync, Redis mode: fetchLatest", Family.REDIS_MODE, Way.OPTIMISTIC_UPDATE, fetched),
-                        reading("hand-written: GET", Family.BY_HAND, Way.TWO_TRIPS, fetched),
-                        reading("Redisson: RBucket.get", Family.REDISSON, Way.REDISSON_LOCK, fetched),
-                        reading("Hazelcast: IMap.get", Family.HAZELCAST, Way.HAZELCAST_TOLD_ELSEWHERE, fetched),
-                        reading("Curator: CuratorCache.get", Family.CURATOR, Way.CURATOR_CACHE, shown),
-                        reading("Curator: getData", Family.CURATOR, Way.CURATOR, fetched),
-                        reading("distsync, Kafka mode: handle", Family.KAFKA_MODE, Way.KAFKA_UPDATE_FOLLOWED, shown)));
+                                localCounter),
+                        reading(
+                                "distsync, Redis mode: fetchLatest",
+                                Family.REDIS_MODE,
+                                Way.OPTIMISTIC_UPDATE,
+                                fetchCounter),
+                        reading("hand-written: GET", Family.BY_HAND, Way.TWO_TRIPS, fetchCounter),
+                        reading("Redisson: RBucket.get", Family.REDISSON, Way.REDISSON_LOCK, fetchCounter),
+                        reading("Hazelcast: IMap.get", Family.HAZELCAST, Way.HAZELCAST_TOLD_ELSEWHERE, fetchCounter),
+                        reading("Curator: CuratorCache.get", Family.CURATOR, Way.CURATOR_CACHE, localCounter),
+                        reading("Curator: getData", Family.CURATOR, Way.CURATOR, fetchCounter),
+                        reading(
+                                "distsync, Kafka mode: handle",
+                                Family.KAFKA_MODE,
+                                Way.KAFKA_UPDATE_FOLLOWED,
+                                localCounter)));
     }
 
-    private static Side reading(String label, Family family, Way way, ToLongFunction<SharedState> read) {
-        return new Side(label, family, List.of(1), (lasting, point, span) -> {
-            try (Stage stage = new Stage(lasting)) {
-                SharedState writer = stage.open(way);
-                SharedState reader = stage.others(way, writer, 1).get(0);
-                return Reading.measure(writer, () -> read.applyAsLong(reader), span);
+    private static Competitor reading(String label, Family family, Way way, ToLongFunction<SharedState> read) {
+        return new Competitor(label, family, List.of(1), (sharedServers, point, timing) -> {
+            try (Fixture fixture = new Fixture(sharedServers)) {
+                SharedState writer = fixture.open(way);
+                SharedState reader = fixture.others(way, writer, 1).get(0);
+                return ReadLatency.measure(writer, () -> read.applyAsLong(reader), timing);
             }
         });
     }

@@ -41,29 +41,29 @@ public class RedisHotKey {
     @Param("500")
     public int updates;
 
-    private final Crew crew = new Crew(HotKey.THREADS);
+    private final Workers workers = new Workers(HotKey.THREADS);
 
     @Setup
     public void start(Contender contender, WarmUp warmUp) {
         warmUp.repeat(() -> {
             run(contender);
-            contender.settle();
+            contender.awaitPublished();
         });
     }
 
     @Benchmark
-    public void update(Contender contender, Telling telling) {
+    public void update(Contender contender, PublishTime publishTime) {
         run(contender);
     }
 
     private void run(Contender contender) {
-        crew.each(updates, contender::increment);
+        workers.runOnEach(updates, contender::increment);
         contender.count((long) HotKey.THREADS * updates);
     }
 
     @TearDown
-    public void dismiss() {
-        crew.close();
+    public void stop() {
+        workers.close();
     }
 
     /**
@@ -71,7 +71,7 @@ public class RedisHotKey {
      */
     @State(Scope.Thread)
     @AuxCounters(AuxCounters.Type.EVENTS)
-    public static class Telling {
+    public static class PublishTime {
 
         public double untilToldMillis;
 
@@ -84,7 +84,7 @@ public class RedisHotKey {
 
         @TearDown(Level.Iteration)
         public void end(Contender contender, BenchmarkParams params) {
-            contender.settle();
+            contender.awaitPublished();
             double millis = (System.nanoTime() - begun) / 1e6;
             untilToldMillis = millis / params.getMeasurement().getCount(); // JMH sums counters across iterations
         }

@@ -39,9 +39,9 @@ import org.openjdk.jmh.annotations.Warmup;
 public class RedisLockRenewal {
 
     /** An upper bound for the commands that polling and client housekeeping cause between two polls. */
-    private static final long AT_REST = 50;
+    private static final long IDLE_COMMANDS = 50;
 
-    private static final long LOOK_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
+    private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
 
     @Param
     public LocksWay way;
@@ -59,21 +59,21 @@ public class RedisLockRenewal {
     @Param("4")
     public int rounds;
 
-    private final Crew holder = new Crew(1); // a lock must be released by the acquiring thread
+    private final Workers holder = new Workers(1); // a lock must be released by the acquiring thread
     private final List<NamedLocks.Hold> holds = new ArrayList<>();
     private RedisServer server;
     private NamedLocks client;
-    private RespClient look;
+    private RespClient monitor;
 
     /** Acquires all locks and waits for one lease period. */
     @Setup
     public void start() throws IOException {
         server = RedisServer.start(durability);
         client = way.open(server.uri(), Duration.ofMillis(leaseMillis));
-        look = new RespClient(server.port());
-        holder.each(1, () -> {
+        monitor = new RespClient(server.port());
+        holder.runOnEach(1, () -> {
             for (int lock = 0; lock < locks; lock++) {
-                holds.add(client.take(LockCrew.name(lock)));
+                holds.add(client.acquire(LockWorkers.name(lock)));
             }
         });
         sleepUntil(System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(leaseMillis));
@@ -81,29 +81,29 @@ public class RedisLockRenewal {
 
     @Benchmark
     public void renew(Figures figures) throws IOException {
-        ServerWork before = ServerWork.of(server);
-        Duration processorBefore = processor();
+        ServerStats before = ServerStats.of(server);
+        Duration cpuTimeBefore = cpuTime();
         watch(figures, System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(leaseMillis) * rounds / 3);
-        figures.of(ServerWork.of(server).since(before), processor().minus(processorBefore), rounds);
+        figures.of(ServerStats.of(server).since(before), cpuTime().minus(cpuTimeBefore), rounds);
     }
 
     /** Polls the server's command count and records the busy time and the longest response time. */
     private void watch(Figures figures, long end) throws IOException {
-        long looked = System.nanoTime();
-        long commands = ServerWork.commands(look);
+        long polledAt = System.nanoTime();
+        long commands = ServerStats.commands(monitor);
         double busyNanos = 0;
         long longest = 0;
-        while (looked - end < 0) {
-            sleepUntil(looked + LOOK_NANOS);
-            long asked = System.nanoTime();
-            long since = ServerWork.commands(look);
-            long answered = System.nanoTime();
-            longest = Math.max(longest, answered - asked);
-            if (since - commands > AT_REST) {
-                busyNanos += answered - looked;
+        while (polledAt - end < 0) {
+            sleepUntil(polledAt + POLL_NANOS);
+            long sentAt = System.nanoTime();
+            long since = ServerStats.commands(monitor);
+            long repliedAt = System.nanoTime();
+            longest = Math.max(longest, repliedAt - sentAt);
+            if (since - commands > IDLE_COMMANDS) {
+                busyNanos += repliedAt - polledAt;
             }
             commands = since;
-            looked = answered;
+            polledAt = repliedAt;
         }
         figures.busyMillisPerRound = busyNanos / 1e6 / rounds;
         figures.longestAnswerMillis = longest / 1e6;
@@ -115,25 +115,25 @@ public class RedisLockRenewal {
         }
     }
 
-    private static Duration processor() {
+    private static Duration cpuTime() {
         return ProcessHandle.current().info().totalCpuDuration().orElseThrow();
     }
 
     @TearDown
     public void check() throws IOException {
         try {
-            holder.each(
+            holder.runOnEach(
                     1,
                     () -> holds.forEach(hold -> {
                         Checks.require("each lock is still held", hold.isHeld());
                         hold.release();
                     }));
-            Checks.same("locks held", holds.size(), locks);
+            Checks.requireEqual("locks held", holds.size(), locks);
             for (int lock = 0; lock < locks; lock++) {
-                Checks.require("lock " + lock + " is free after the run", client.isFree(LockCrew.name(lock)));
+                Checks.require("lock " + lock + " is free after the run", client.isFree(LockWorkers.name(lock)));
             }
         } finally {
-            look.close();
+            monitor.close();
             holder.close();
             client.close();
             server.close();
@@ -153,9 +153,9 @@ public class RedisLockRenewal {
         public double busyMillisPerRound;
         public double longestAnswerMillis;
 
-        private void of(ServerWork work, Duration processor, int rounds) {
+        private void of(ServerStats work, Duration cpuTime, int rounds) {
             serverMillisPerRound = work.processorMicros() / 1e3 / rounds;
-            clientMillisPerRound = processor.toNanos() / 1e6 / rounds;
+            clientMillisPerRound = cpuTime.toNanos() / 1e6 / rounds;
             scriptsPerRound = (double) work.scriptCalls() / rounds;
             commandsPerRound = (double) work.commands() / rounds;
             readsPerRound = (double) work.reads() / rounds;

@@ -62,32 +62,32 @@ public class RedisLocks {
     public int runMillis;
 
     private RedisServer server;
-    private Ledger ledger;
+    private SharedCounters sharedCounters;
     private NamedLocks locks;
-    private LockCrew crew;
+    private LockWorkers workers;
     private List<Peer> peers;
     private long held;
 
     @Setup
     public void start(WarmUp warmUp) {
         server = RedisServer.start(durability);
-        ledger = Ledger.create(names);
+        sharedCounters = SharedCounters.create(names);
         locks = way.open(server.uri(), LEASE);
-        crew = new LockCrew(locks, ledger, threads, names);
+        workers = new LockWorkers(locks, sharedCounters, threads, names);
         peers = IntStream.range(0, processes == 1 ? 0 : processes)
-                .mapToObj(peer -> LockPeer.start(way, server.uri(), ledger, threads, names))
+                .mapToObj(peer -> LockPeer.start(way, server.uri(), sharedCounters, threads, names))
                 .toList();
         warmUp.repeat(() -> run(Math.min(WARM_UP_MILLIS, runMillis)));
     }
 
     @Benchmark
     public void hold(Figures figures) {
-        ServerWork before = ServerWork.of(server);
-        Duration processorBefore = processor();
+        ServerStats before = ServerStats.of(server);
+        Duration cpuTimeBefore = cpuTime();
         long begin = System.nanoTime();
         Holds holds = run(runMillis);
         figures.of(holds, begin);
-        figures.of(ServerWork.of(server).since(before), processor().minus(processorBefore), holds.count());
+        figures.of(ServerStats.of(server).since(before), cpuTime().minus(cpuTimeBefore), holds.count());
     }
 
     private Holds run(long millis) {
@@ -95,13 +95,13 @@ public class RedisLocks {
         Holds all = peers.stream()
                 .map(peer -> Holds.parse(peer.awaitDone()))
                 .reduce(Holds::and)
-                .orElseGet(() -> crew.run(millis));
+                .orElseGet(() -> workers.run(millis));
         held += all.count();
         return all;
     }
 
     /** Returns the CPU time of the processes that acquire locks. */
-    private Duration processor() {
+    private Duration cpuTime() {
         return (peers.isEmpty()
                         ? Stream.of(ProcessHandle.current())
                         : peers.stream().map(Peer::handle))
@@ -112,15 +112,15 @@ public class RedisLocks {
     @TearDown
     public void check() {
         try {
-            Checks.same("counted acquisitions", ledger.sum(), held);
+            Checks.requireEqual("counted acquisitions", sharedCounters.sum(), held);
             for (int lock = 0; lock < names; lock++) {
-                Checks.require("lock " + lock + " is free after the run", locks.isFree(LockCrew.name(lock)));
+                Checks.require("lock " + lock + " is free after the run", locks.isFree(LockWorkers.name(lock)));
             }
         } finally {
-            crew.close();
+            workers.close();
             peers.forEach(Peer::close);
             locks.close();
-            ledger.close();
+            sharedCounters.close();
             server.close();
         }
     }
@@ -150,12 +150,12 @@ public class RedisLocks {
             leastShare = holds.leastShare();
         }
 
-        private void of(ServerWork work, Duration processor, long holds) {
+        private void of(ServerStats work, Duration cpuTime, long holds) {
             readsPerHold = (double) work.reads() / holds;
             scriptsPerHold = (double) work.scriptCalls() / holds;
             commandsPerHold = (double) work.commands() / holds;
             serverMicrosPerHold = work.processorMicros() / holds;
-            clientMicrosPerHold = processor.toNanos() / 1e3 / holds;
+            clientMicrosPerHold = cpuTime.toNanos() / 1e3 / holds;
         }
     }
 }

@@ -42,7 +42,7 @@ public class RedisPropagation {
 
     @Setup
     public void start(Contender contender, WarmUp warmUp) {
-        contender.open().listen(counter -> round.told(counter));
+        contender.open().listen(counter -> round.onState(counter));
         warmUp.repeat(() -> run(contender, updates, 0)); // unpaced, to trigger JIT compilation
     }
 
@@ -57,7 +57,7 @@ public class RedisPropagation {
         long due = System.nanoTime();
         for (int i = 0; i < count; i++) {
             sleepUntil(due);
-            running.sending(i);
+            running.markSent(i);
             contender.increment();
             due += paceNanos;
         }
@@ -78,34 +78,34 @@ public class RedisPropagation {
 
         private final long before;
         private final AtomicLongArray nanos;
-        private final CountDownLatch untold;
-        private volatile boolean disorder;
+        private final CountDownLatch pending;
+        private volatile boolean outOfOrder;
 
         Round(long before, int count) {
             this.before = before;
             this.nanos = new AtomicLongArray(count);
-            this.untold = new CountDownLatch(count);
+            this.pending = new CountDownLatch(count);
         }
 
-        void sending(int index) {
+        void markSent(int index) {
             nanos.set(index, System.nanoTime());
         }
 
-        void told(long counter) {
+        void onState(long counter) {
             long now = System.nanoTime();
-            long index = nanos.length() - untold.getCount();
+            long index = nanos.length() - pending.getCount();
             if (counter == before + index + 1) {
                 nanos.set((int) index, now - nanos.get((int) index));
-                untold.countDown();
+                pending.countDown();
             } else {
-                disorder = true;
+                outOfOrder = true;
             }
         }
 
         void await() {
             try {
-                Checks.require("all states are delivered", untold.await(30, TimeUnit.SECONDS));
-                Checks.require("each state is delivered once and in order", !disorder);
+                Checks.require("all states are delivered", pending.await(30, TimeUnit.SECONDS));
+                Checks.require("each state is delivered once and in order", !outOfOrder);
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
                 throw new IllegalStateException(e);

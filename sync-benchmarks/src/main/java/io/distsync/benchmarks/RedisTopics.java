@@ -37,8 +37,8 @@ import org.openjdk.jmh.annotations.Warmup;
 @SuppressWarnings("NullAway.Init") // JMH sets the parameters and calls start
 public class RedisTopics {
 
-    private static final long PATIENCE_SECONDS = 120;
-    private static final int AT_ONCE = 256;
+    private static final long TIMEOUT_SECONDS = 120;
+    private static final int MAX_IN_FLIGHT = 256;
 
     @Param
     public TopicsWay way;
@@ -59,8 +59,8 @@ public class RedisTopics {
     private SharedTopics client;
     private Peer writer;
     private long sent;
-    private AtomicLongArray heard;
-    private volatile Hearing hearing;
+    private AtomicLongArray lastCounter;
+    private volatile Deliveries deliveries;
     private double openMillis;
     private double scriptsToOpen;
     private int slowWhileOpening;
@@ -68,50 +68,50 @@ public class RedisTopics {
     /** Stores a first state in each topic, subscribes to all topics and warms up. */
     @Setup
     public void start(WarmUp warmUp) {
-        server = RedisServer.start(durability, ServerWork.OPTIONS);
+        server = RedisServer.start(durability, ServerStats.OPTIONS);
         writer = Peer.start(TopicWriter.class, way.name(), server.uri(), Integer.toString(topics));
         client = way.open(new Servers(server.uri(), null, null), topics);
-        heard = new AtomicLongArray(topics);
+        lastCounter = new AtomicLongArray(topics);
         write(topics, 0);
-        ServerWork.slowCalls(server, "storing the first states");
+        ServerStats.slowCalls(server, "storing the first states");
         open();
         warmUp.repeat(() -> write(updates, 0).await());
-        ServerWork.slowCalls(server, "warming up");
+        ServerStats.slowCalls(server, "warming up");
     }
 
     private void open() {
-        ServerWork before = ServerWork.of(server);
+        ServerStats before = ServerStats.of(server);
         long begin = System.nanoTime();
         CompletableFuture<?>[] opened = IntStream.range(0, topics)
-                .mapToObj(topic -> client.follow(topic, this::told).toCompletableFuture())
+                .mapToObj(topic -> client.follow(topic, this::onState).toCompletableFuture())
                 .toArray(CompletableFuture<?>[]::new);
         CompletableFuture.allOf(opened).join();
-        hearing.await();
+        deliveries.await();
         openMillis = (System.nanoTime() - begin) / 1e6;
-        scriptsToOpen = (double) ServerWork.of(server).since(before).scriptCalls() / topics;
-        slowWhileOpening = ServerWork.slowCalls(server, "opening");
+        scriptsToOpen = (double) ServerStats.of(server).since(before).scriptCalls() / topics;
+        slowWhileOpening = ServerStats.slowCalls(server, "opening");
     }
 
     @Benchmark
     public void update(Figures figures) {
-        ServerWork before = ServerWork.of(server);
-        Hearing all = write(updates, TimeUnit.SECONDS.toNanos(1) / perSecond);
+        ServerStats before = ServerStats.of(server);
+        Deliveries all = write(updates, TimeUnit.SECONDS.toNanos(1) / perSecond);
         all.await();
-        ServerWork work = ServerWork.of(server).since(before);
+        ServerStats work = ServerStats.of(server).since(before);
         figures.of(all);
         figures.of(work, updates);
         figures.openMillis = openMillis;
         figures.scriptsToOpen = scriptsToOpen;
         figures.slowCallsOpening = slowWhileOpening;
-        figures.connections = ServerWork.connections(server);
-        figures.slowCalls = ServerWork.slowCalls(server, "measuring");
+        figures.connections = ServerStats.connections(server);
+        figures.slowCalls = ServerStats.slowCalls(server, "measuring");
     }
 
     /** Runs a round in the writer process and waits until all its updates have completed. */
-    private Hearing write(int count, long paceNanos) {
+    private Deliveries write(int count, long paceNanos) {
         TopicWriter.Round round = new TopicWriter.Round(sent, count, System.nanoTime(), paceNanos);
-        Hearing expected = new Hearing(round);
-        hearing = expected;
+        Deliveries expected = new Deliveries(round);
+        deliveries = expected;
         writer.begin(round.toString());
         writer.awaitDone();
         sent += count;
@@ -121,14 +121,14 @@ public class RedisTopics {
     /**
      * Records a delivery. Topic and counter identify the update, which exposes duplicates, gaps and late deliveries.
      */
-    private void told(int topic, long counter) {
+    private void onState(int topic, long counter) {
         long now = System.nanoTime();
-        Hearing current = hearing;
-        if (counter == heard.get(topic) + 1) {
-            heard.set(topic, counter);
-            current.told((counter - 1) * topics + topic, now);
+        Deliveries current = deliveries;
+        if (counter == lastCounter.get(topic) + 1) {
+            lastCounter.set(topic, counter);
+            current.onState((counter - 1) * topics + topic, now);
         } else {
-            current.disordered();
+            current.markOutOfOrder();
         }
     }
 
@@ -139,17 +139,18 @@ public class RedisTopics {
     @TearDown
     public void check() {
         try {
-            for (int from = 0; from < topics; from += AT_ONCE) {
-                CompletableFuture.allOf(IntStream.range(from, Math.min(topics, from + AT_ONCE))
+            for (int from = 0; from < topics; from += MAX_IN_FLIGHT) {
+                CompletableFuture.allOf(IntStream.range(from, Math.min(topics, from + MAX_IN_FLIGHT))
                                 .mapToObj(topic -> client.counter(topic)
-                                        .thenAccept(counter ->
-                                                Checks.same("counter of topic " + topic, counter, updatesOf(topic)))
+                                        .thenAccept(counter -> Checks.requireEqual(
+                                                "counter of topic " + topic, counter, updatesOf(topic)))
                                         .toCompletableFuture())
                                 .toArray(CompletableFuture<?>[]::new))
                         .join();
             }
             for (int topic = 0; topic < topics; topic++) {
-                Checks.same("last delivered counter of topic " + topic, heard.get(topic), updatesOf(topic));
+                Checks.requireEqual(
+                        "last delivered counter of topic " + topic, lastCounter.get(topic), updatesOf(topic));
             }
         } finally {
             writer.close();
@@ -159,38 +160,38 @@ public class RedisTopics {
     }
 
     /** The delivery latencies of one round. */
-    private static final class Hearing {
+    private static final class Deliveries {
 
         private final TopicWriter.Round round;
         private final AtomicLongArray nanos;
-        private final CountDownLatch untold;
-        private volatile boolean disorder;
+        private final CountDownLatch pending;
+        private volatile boolean outOfOrder;
 
-        Hearing(TopicWriter.Round round) {
+        Deliveries(TopicWriter.Round round) {
             this.round = round;
             this.nanos = new AtomicLongArray(round.count());
-            this.untold = new CountDownLatch(round.count());
+            this.pending = new CountDownLatch(round.count());
         }
 
-        void told(long update, long now) {
+        void onState(long update, long now) {
             long index = update - round.first();
             if (index < 0 || index >= round.count() || now < round.due((int) index)) {
-                disorder = true;
+                outOfOrder = true;
                 return;
             }
             nanos.set((int) index, now - round.due((int) index));
-            untold.countDown();
+            pending.countDown();
         }
 
-        void disordered() {
-            disorder = true;
+        void markOutOfOrder() {
+            outOfOrder = true;
         }
 
         void await() {
             try {
-                boolean all = untold.await(PATIENCE_SECONDS, TimeUnit.SECONDS);
-                Checks.require("each state is delivered once, in order and not before it is due", !disorder);
-                Checks.require("all states are delivered; missing: " + untold.getCount(), all);
+                boolean all = pending.await(TIMEOUT_SECONDS, TimeUnit.SECONDS);
+                Checks.require("each state is delivered once, in order and not before it is due", !outOfOrder);
+                Checks.require("all states are delivered; missing: " + pending.getCount(), all);
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
                 throw new IllegalStateException(e);
@@ -222,14 +223,14 @@ public class RedisTopics {
         public double slowCalls;
         public double slowCallsOpening;
 
-        private void of(Hearing hearing) {
-            double[] micros = hearing.sortedMicros();
+        private void of(Deliveries deliveries) {
+            double[] micros = deliveries.sortedMicros();
             p50Micros = micros[(int) (0.5 * (micros.length - 1))];
             p99Micros = micros[(int) (0.99 * (micros.length - 1))];
             maxMicros = micros[micros.length - 1];
         }
 
-        private void of(ServerWork work, int updates) {
+        private void of(ServerStats work, int updates) {
             scriptsPerUpdate = (double) work.scriptCalls() / updates;
             microsPerScript = work.microsPerScript();
             processorMicrosPerUpdate = work.processorMicros() / updates;

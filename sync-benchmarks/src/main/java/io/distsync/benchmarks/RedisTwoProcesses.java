@@ -31,7 +31,7 @@ public class RedisTwoProcesses {
     @Param("500")
     public int updates;
 
-    private final Crew crew = new Crew(THREADS);
+    private final Workers workers = new Workers(THREADS);
     private Peer peer;
 
     @Setup
@@ -43,14 +43,14 @@ public class RedisTwoProcesses {
     @Benchmark
     public void update(Contender contender) {
         peer.begin();
-        crew.each(updates, contender::increment);
+        workers.runOnEach(updates, contender::increment);
         peer.awaitDone();
         contender.count(2L * THREADS * updates);
     }
 
     @TearDown
-    public void dismiss() {
-        crew.close();
+    public void stop() {
+        workers.close();
         peer.close();
     }
 }

@@ -27,13 +27,13 @@ abstract class Redisson implements SharedState {
     abstract long counter();
 
     @Override
-    public long fetched() {
+    public long fetchCounter() {
         return counter();
     }
 
     @Override
     public void check(long updates) {
-        Checks.same("counter", counter(), updates);
+        Checks.requireEqual("counter", counter(), updates);
     }
 
     @Override
@@ -136,7 +136,7 @@ abstract class Redisson implements SharedState {
         }
 
         @Override
-        public void annotate(String note) {
+        public void incrementWithNote(String note) {
             lastSeen = SharedState.next(orInitial(lastSeen), state -> state.incremented(note));
             bucket.set(lastSeen);
             topic.publish(lastSeen);

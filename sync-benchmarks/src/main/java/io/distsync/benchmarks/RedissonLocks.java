@@ -31,7 +31,7 @@ final class RedissonLocks implements NamedLocks {
     }
 
     @Override
-    public Hold take(String name) {
+    public Hold acquire(String name) {
         RLock lock = kind.apply(client, name);
         lock.lock();
         return new Hold() {

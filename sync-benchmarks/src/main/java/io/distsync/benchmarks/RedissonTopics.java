@@ -72,9 +72,9 @@ final class RedissonTopics implements SharedTopics {
     public CompletionStage<?> follow(int topic, Listener listener) {
         return topics.get(topic)
                 .topic
-                .addListenerAsync(String.class, (channel, state) -> listener.told(topic, SharedState.counter(state)))
+                .addListenerAsync(String.class, (channel, state) -> listener.onState(topic, SharedState.counter(state)))
                 .thenCompose(added -> counter(topic))
-                .thenAccept(counter -> listener.told(topic, counter));
+                .thenAccept(counter -> listener.onState(topic, counter));
     }
 
     @Override

@@ -63,10 +63,10 @@ final class Report {
             Spread scores = Spread.of(scores(each.label()));
             row(text, each.label(), scores, unit(each.label()), allocation(each.label()), each.goal());
         }
-        if (!suite.besides().isEmpty()) {
+        if (!suite.extraFigures().isEmpty()) {
             text.append("\n| | | median (min … max) | goal | |\n|---|---|---|---|---|\n");
         }
-        for (Suite.Figure figure : suite.besides()) {
+        for (Suite.Figure figure : suite.extraFigures()) {
             for (Suite.Case each : suite.cases()) {
                 Spread counted = Spread.of(counted(each.label(), figure.counter()));
                 row(text, figure.counter() + " | " + each.label(), counted, null, null, figure.goal());

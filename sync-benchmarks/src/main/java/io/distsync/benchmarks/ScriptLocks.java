@@ -14,7 +14,7 @@ import java.util.UUID;
  */
 final class ScriptLocks implements NamedLocks {
 
-    private static final String DELETE_OWN =
+    private static final String RELEASE_SCRIPT =
             "if redis.call('GET', KEYS[1]) == ARGV[1] then return redis.call('DEL', KEYS[1]) else return 0 end";
 
     private final RedisClient client;
@@ -27,25 +27,26 @@ final class ScriptLocks implements NamedLocks {
         client = RedisClient.create(uri);
         connection = client.connect();
         commands = connection.sync();
-        digest = commands.scriptLoad(DELETE_OWN);
+        digest = commands.scriptLoad(RELEASE_SCRIPT);
         this.lease = lease;
     }
 
     @Override
-    public Hold take(String name) {
-        String own = UUID.randomUUID().toString();
-        boolean taken = "OK".equals(commands.set(name, own, SetArgs.Builder.nx().px(lease)));
+    public Hold acquire(String name) {
+        String token = UUID.randomUUID().toString();
+        boolean taken =
+                "OK".equals(commands.set(name, token, SetArgs.Builder.nx().px(lease)));
         Checks.require("the lock is uncontended: " + name, taken);
         return new Hold() {
             @Override
             public boolean isHeld() {
-                return own.equals(commands.get(name));
+                return token.equals(commands.get(name));
             }
 
             @Override
             public void release() {
-                Long deleted = commands.evalsha(digest, ScriptOutputType.INTEGER, new String[] {name}, own);
-                Checks.same("keys deleted", deleted, 1);
+                Long deleted = commands.evalsha(digest, ScriptOutputType.INTEGER, new String[] {name}, token);
+                Checks.requireEqual("keys deleted", deleted, 1);
             }
         };
     }

@@ -24,16 +24,16 @@ final class ScriptTopics implements SharedTopics {
     private final StatefulRedisPubSubConnection<String, String> subscriber;
     private final String put;
     private final String commit;
-    private final List<Writing> topics;
+    private final List<UpdateChain> topics;
     private final AtomicReferenceArray<Listener> listeners;
 
     /** Chains the updates of a topic, because each update needs the version of its predecessor. */
-    private static final class Writing {
+    private static final class UpdateChain {
 
         final CommitScript.Entry entry;
         CompletionStage<?> last = CompletableFuture.completedFuture(null);
 
-        Writing(String topic) {
+        UpdateChain(String topic) {
             this.entry = new CommitScript.Entry(topic);
         }
     }
@@ -47,31 +47,31 @@ final class ScriptTopics implements SharedTopics {
             @Override
             public void message(String channel, String message) {
                 int topic = Integer.parseInt(channel, CHANNEL.length(), channel.length() - 1, 10);
-                listeners.get(topic).told(topic, CommitScript.counterIn(message));
+                listeners.get(topic).onState(topic, CommitScript.counterIn(message));
             }
         });
         put = redis.scriptLoad(CommitScript.put()).toCompletableFuture().join();
         commit = redis.scriptLoad(CommitScript.commit()).toCompletableFuture().join();
         topics = IntStream.range(0, count)
-                .mapToObj(topic -> new Writing(SharedTopics.name(topic)))
+                .mapToObj(topic -> new UpdateChain(SharedTopics.name(topic)))
                 .toList();
     }
 
     @Override
     public CompletionStage<?> increment(int topic) {
-        Writing writing = topics.get(topic);
-        writing.last = writing.last.thenCompose(done -> increment(writing.entry));
-        return writing.last;
+        UpdateChain chain = topics.get(topic);
+        chain.last = chain.last.thenCompose(done -> increment(chain.entry));
+        return chain.last;
     }
 
     private CompletionStage<?> increment(CommitScript.Entry entry) {
         entry.advance();
         CompletionStage<List<Object>> reply =
                 redis.evalsha(put, ScriptOutputType.MULTI, entry.putKeys(), entry.putArguments());
-        return reply.thenCompose(answer -> CommitScript.Entry.isLeft(answer)
+        return reply.thenCompose(response -> CommitScript.Entry.isDeclined(response)
                         ? redis.<List<Object>>evalsha(
                                 commit, ScriptOutputType.MULTI, entry.keys(), entry.commitArguments())
-                        : CompletableFuture.completedFuture(answer))
+                        : CompletableFuture.completedFuture(response))
                 .thenAccept(entry::committed);
     }
 
@@ -82,7 +82,7 @@ final class ScriptTopics implements SharedTopics {
                 .async()
                 .subscribe(CHANNEL + topic + "}")
                 .thenCompose(subscribed -> counter(topic))
-                .thenAccept(counter -> listener.told(topic, counter));
+                .thenAccept(counter -> listener.onState(topic, counter));
     }
 
     @Override

@@ -14,7 +14,7 @@ import java.time.Duration;
 final class ServiceLocks implements NamedLocks {
 
     private static final String PREFIX = "lock:";
-    private static final Duration PATIENCE = Duration.ofMinutes(5);
+    private static final Duration TIMEOUT = Duration.ofMinutes(5);
 
     private final RedisSyncBackend backend;
     private final SyncService service;
@@ -30,8 +30,8 @@ final class ServiceLocks implements NamedLocks {
     }
 
     @Override
-    public Hold take(String name) {
-        LockGrant grant = locks.tryLock(name, PATIENCE).orElseThrow();
+    public Hold acquire(String name) {
+        LockGrant grant = locks.tryLock(name, TIMEOUT).orElseThrow();
         return new Hold() {
             @Override
             public boolean isHeld() {

@@ -43,12 +43,12 @@ final class ServiceTopics implements SharedTopics {
             handle.onChange(Delivery.EVERY, new SyncListenerCallbacks<>() {
                 @Override
                 public void onChange(Versioned<AppState> state) {
-                    listener.told(topic, state.value().counter());
+                    listener.onState(topic, state.value().counter());
                 }
 
                 @Override
                 public void onReset(Version from, Version to, Versioned<AppState> current) {
-                    listener.told(topic, -1);
+                    listener.onState(topic, -1);
                 }
             });
         });
@@ -58,7 +58,8 @@ final class ServiceTopics implements SharedTopics {
     public CompletionStage<Long> counter(int topic) {
         return service.fetchLatestAsync(topics.get(topic)).thenApply(found -> {
             Versioned<AppState> stored = found.orElseThrow();
-            Checks.same("revision", stored.version().revision(), stored.value().counter());
+            Checks.requireEqual(
+                    "revision", stored.version().revision(), stored.value().counter());
             DistributedSync<AppState> handle = handles.get(topic);
             if (handle != null) {
                 Checks.require(

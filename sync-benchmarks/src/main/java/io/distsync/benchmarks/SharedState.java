@@ -17,7 +17,7 @@ interface SharedState extends AutoCloseable {
      * Waits until the given total of updates by all clients is published. The default suits clients that publish before
      * {@link #increment} returns.
      */
-    default void settle(long updates) {}
+    default void awaitPublished(long updates) {}
 
     /** Fails the run unless the store reflects exactly the given total of updates by all clients. */
     void check(long updates);
@@ -33,17 +33,17 @@ interface SharedState extends AutoCloseable {
     }
 
     /** Increments the counter and sets a note, which later states keep. */
-    default void annotate(String note) {
+    default void incrementWithNote(String note) {
         throw new UnsupportedOperationException(getClass().getSimpleName() + " does not support notes");
     }
 
     /** Returns the counter of this client's local copy. */
-    default long shown() {
+    default long localCounter() {
         throw new UnsupportedOperationException(getClass().getSimpleName() + " does not support local reads");
     }
 
     /** Reads the counter from the store. */
-    default long fetched() {
+    default long fetchCounter() {
         throw new UnsupportedOperationException(getClass().getSimpleName() + " does not support reads from the store");
     }
 

@@ -14,7 +14,7 @@ interface SharedTopics extends AutoCloseable {
          *
          * @param counter the state's counter, or -1 after a gap
          */
-        void told(int topic, long counter);
+        void onState(int topic, long counter);
     }
 
     String PREFIX = "topic-";

@@ -31,12 +31,12 @@ final class StateTopic implements AutoCloseable {
 
     private static final String NAME = "states";
     private static final String KEY = "app_state";
-    private static final TopicPartition PLACE = new TopicPartition(NAME, 0);
+    private static final TopicPartition PARTITION = new TopicPartition(NAME, 0);
     private static final Duration POLL = Duration.ofSeconds(1);
 
     private final String broker;
     private final Producer<String, String> producer;
-    private final Broadcasts broadcasts;
+    private final BroadcastVerifier broadcasts;
     private @Nullable Consumer<String, String> consumer;
     private @Nullable Thread thread;
 
@@ -47,7 +47,7 @@ final class StateTopic implements AutoCloseable {
                 Map.of("bootstrap.servers", broker, "acks", "all", "enable.idempotence", true, "linger.ms", 0),
                 new StringSerializer(),
                 new StringSerializer());
-        broadcasts = new Broadcasts(broker, NAME);
+        broadcasts = new BroadcastVerifier(broker, NAME);
     }
 
     private static void create(String broker) {
@@ -91,9 +91,9 @@ final class StateTopic implements AutoCloseable {
                 Map.of("bootstrap.servers", broker, "enable.auto.commit", false),
                 new StringDeserializer(),
                 new StringDeserializer());
-        opened.assign(List.of(PLACE));
-        opened.seekToEnd(List.of(PLACE));
-        opened.position(PLACE); // forces the lazy seek
+        opened.assign(List.of(PARTITION));
+        opened.seekToEnd(List.of(PARTITION));
+        opened.position(PARTITION); // forces the lazy seek
         Thread started = new Thread(() -> poll(opened, listener), "states");
         consumer = opened;
         thread = started;
@@ -112,7 +112,7 @@ final class StateTopic implements AutoCloseable {
         }
     }
 
-    Broadcasts broadcasts() {
+    BroadcastVerifier broadcasts() {
         return broadcasts;
     }
 

@@ -12,13 +12,13 @@ import org.jspecify.annotations.Nullable;
  *
  * @param name the name on the command line and of the report files
  * @param secondary the JMH secondary result to compare, or {@code null} for the primary score
- * @param besides further counters to report for each case
+ * @param extraFigures further counters to report for each case
  */
 record Suite(
         String name,
         String title,
         @Nullable String secondary,
-        List<Figure> besides,
+        List<Figure> extraFigures,
         List<Case> cases,
         List<Ratio> ratios) {
 
@@ -27,7 +27,7 @@ record Suite(
     }
 
     Suite {
-        besides = List.copyOf(besides);
+        extraFigures = List.copyOf(extraFigures);
         cases = List.copyOf(cases);
         ratios = List.copyOf(ratios);
     }

@@ -47,10 +47,10 @@ final class TopicWriter {
     }
 
     /** A paced round reaches this limit only if the server stalls. */
-    private static final int UNDER_WAY = 2_048;
+    private static final int MAX_IN_FLIGHT = 2_048;
 
-    private static final int UNDER_WAY_WITHOUT_PACE = 64;
-    private static final long ONE_CLOCK_NANOS = TimeUnit.SECONDS.toNanos(30);
+    private static final int MAX_IN_FLIGHT_UNPACED = 64;
+    private static final long MAX_CLOCK_OFFSET_NANOS = TimeUnit.SECONDS.toNanos(30);
 
     private final SharedTopics client;
     private final int topics;
@@ -62,20 +62,21 @@ final class TopicWriter {
     }
 
     private void write(Round round) throws InterruptedException {
-        Checks.require("the processes share a clock", Math.abs(System.nanoTime() - round.start()) < ONE_CLOCK_NANOS);
-        int most = round.pace() == 0 ? UNDER_WAY_WITHOUT_PACE : UNDER_WAY;
-        Semaphore room = new Semaphore(most);
+        Checks.require(
+                "the processes share a clock", Math.abs(System.nanoTime() - round.start()) < MAX_CLOCK_OFFSET_NANOS);
+        int limit = round.pace() == 0 ? MAX_IN_FLIGHT_UNPACED : MAX_IN_FLIGHT;
+        Semaphore permits = new Semaphore(limit);
         for (int i = 0; i < round.count(); i++) {
             sleepUntil(round.due(i));
-            room.acquire();
+            permits.acquire();
             client.increment((int) ((round.first() + i) % topics)).whenComplete((done, problem) -> {
                 if (problem != null) {
                     failure.compareAndSet(null, problem);
                 }
-                room.release();
+                permits.release();
             });
         }
-        room.acquire(most);
+        permits.acquire(limit);
         Throwable problem = failure.get();
         if (problem != null) {
             throw new IllegalStateException("An update failed", problem);
@@ -94,9 +95,9 @@ final class TopicWriter {
         try (SharedTopics client =
                 TopicsWay.valueOf(arguments[0]).open(new Servers(arguments[1], null, null), topics)) {
             TopicWriter writer = new TopicWriter(client, topics);
-            BufferedReader told = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
+            BufferedReader input = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
             System.out.println(Peer.DONE);
-            for (String line = told.readLine(); line != null; line = told.readLine()) {
+            for (String line = input.readLine(); line != null; line = input.readLine()) {
                 writer.write(Round.parse(line));
                 System.out.println(Peer.DONE);
             }

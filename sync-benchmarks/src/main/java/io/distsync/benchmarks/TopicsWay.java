@@ -27,7 +27,7 @@ public enum TopicsWay {
     }
 
     /** Returns whether one client contains the whole system, so that a second client would not share its topics. */
-    boolean isAllNodes() {
+    boolean isSelfContained() {
         return this == LOCAL;
     }
 

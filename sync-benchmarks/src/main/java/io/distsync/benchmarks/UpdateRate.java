@@ -8,34 +8,34 @@ import java.util.concurrent.locks.LockSupport;
 final class UpdateRate {
 
     private final SharedState state;
-    private final Crew crew;
+    private final Workers workers;
     private final LongAdder updates = new LongAdder();
-    private volatile boolean over;
+    private volatile boolean stopped;
 
-    private UpdateRate(SharedState state, Crew crew) {
+    private UpdateRate(SharedState state, Workers workers) {
         this.state = state;
-        this.crew = crew;
+        this.workers = workers;
     }
 
     /** Returns the updates per second, timed until the last update is published. A wrong outcome fails the run. */
-    static double measure(SharedState state, int threads, Span span) {
-        try (Crew crew = new Crew(threads)) {
-            UpdateRate rate = new UpdateRate(state, crew);
-            rate.run(span.warmUpMillis());
-            double perSecond = rate.run(span.millis());
+    static double measure(SharedState state, int threads, Timing timing) {
+        try (Workers workers = new Workers(threads)) {
+            UpdateRate rate = new UpdateRate(state, workers);
+            rate.run(timing.warmUpMillis());
+            double perSecond = rate.run(timing.millis());
             state.check(rate.updates.sum());
             return perSecond;
         }
     }
 
     private double run(long millis) {
-        over = false;
+        stopped = false;
         Thread clock = new Thread(() -> endAfter(millis), "clock");
         long before = updates.sum();
         long begin = System.nanoTime();
         clock.start();
-        crew.each(1, this::work);
-        state.settle(updates.sum());
+        workers.runOnEach(1, this::work);
+        state.awaitPublished(updates.sum());
         return (updates.sum() - before) / ((System.nanoTime() - begin) / 1e9);
     }
 
@@ -44,7 +44,7 @@ final class UpdateRate {
         do {
             state.increment();
             done++;
-        } while (!over);
+        } while (!stopped);
         updates.add(done);
     }
 
@@ -53,6 +53,6 @@ final class UpdateRate {
         for (long left = end - System.nanoTime(); left > 0; left = end - System.nanoTime()) {
             LockSupport.parkNanos(left);
         }
-        over = true;
+        stopped = true;
     }
 }

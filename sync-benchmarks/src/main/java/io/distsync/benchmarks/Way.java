@@ -1,6 +1,6 @@
 package io.distsync.benchmarks;
 
-import io.distsync.benchmarks.HandWritten.Beginning;
+import io.distsync.benchmarks.HandWritten.ExpectedState;
 import java.util.EnumSet;
 import java.util.Set;
 
@@ -10,7 +10,7 @@ public enum Way {
     ATOMIC_REFERENCE("AtomicReference.updateAndGet"),
     OPTIMISTIC_UPDATE("optimisticUpdate"),
     OPTIMISTIC_UPDATE_FOLLOWED("optimisticUpdate, one handle open"),
-    OPTIMISTIC_UPDATE_ASYNC("optimisticUpdateAsync, one handle open, " + UpdatesUnderWay.OF_A_THREAD + " in flight"),
+    OPTIMISTIC_UPDATE_ASYNC("optimisticUpdateAsync, one handle open, " + AsyncUpdates.WINDOW_SIZE + " in flight"),
     TWO_TRIPS("GET, then a script"),
     ONE_TRIP("one script"),
     ONE_TRIP_PUBLISHED("one script that publishes"),
@@ -32,7 +32,8 @@ public enum Way {
     KAFKA_SEND("send() alone");
 
     private static final Set<Way> BY_KAFKA = EnumSet.range(KAFKA_UPDATE, KAFKA_SEND);
-    private static final Set<Way> WHOLE = EnumSet.of(LOCAL, ATOMIC_REFERENCE, HAZELCAST, HAZELCAST_TOLD_ELSEWHERE);
+    private static final Set<Way> SELF_CONTAINED =
+            EnumSet.of(LOCAL, ATOMIC_REFERENCE, HAZELCAST, HAZELCAST_TOLD_ELSEWHERE);
 
     private final String label;
 
@@ -50,8 +51,8 @@ public enum Way {
     }
 
     /** Returns whether one client contains the whole system, so that a second client would not share its state. */
-    boolean isAllNodes() {
-        return WHOLE.contains(this);
+    boolean isSelfContained() {
+        return SELF_CONTAINED.contains(this);
     }
 
     /** Opens a new client. */
@@ -63,9 +64,9 @@ public enum Way {
             case OPTIMISTIC_UPDATE -> OptimisticUpdate.on(uri);
             case OPTIMISTIC_UPDATE_FOLLOWED -> OptimisticUpdate.on(uri).following();
             case OPTIMISTIC_UPDATE_ASYNC ->
-                new UpdatesUnderWay(OptimisticUpdate.on(uri).following());
-            case TWO_TRIPS -> HandWritten.beginningWith(Beginning.READ, uri);
-            case ONE_TRIP -> HandWritten.beginningWith(Beginning.LAST_SEEN, uri);
+                new AsyncUpdates(OptimisticUpdate.on(uri).following());
+            case TWO_TRIPS -> HandWritten.expecting(ExpectedState.READ, uri);
+            case ONE_TRIP -> HandWritten.expecting(ExpectedState.LAST_SEEN, uri);
             case ONE_TRIP_PUBLISHED -> HandWritten.publishing(uri);
             case COMMIT_SCRIPT -> new CommitScript(uri);
             case COMMIT_SCRIPT_FOLLOWED -> CommitScript.following(uri);
@@ -73,16 +74,18 @@ public enum Way {
             case REDISSON_COMPUTE -> new Redisson.Computed(uri);
             case REDISSON_ATOMIC_LONG -> new Redisson.Counted(uri);
             case REDISSON_COMPARE_AND_SET -> new Redisson.Compared(uri);
-            case HAZELCAST -> Hazelcast.enteredAnywhere();
-            case HAZELCAST_TOLD_ELSEWHERE -> Hazelcast.toldElsewhere();
+            case HAZELCAST -> Hazelcast.writingThroughAnyMember();
+            case HAZELCAST_TOLD_ELSEWHERE -> Hazelcast.writingThroughOneMember();
             case CURATOR -> new CuratorState(servers.ensemble());
             case CURATOR_CACHE -> new CuratorState(servers.ensemble()).caching();
             case KAFKA_UPDATE -> KafkaUpdate.on(servers);
             case KAFKA_UPDATE_FOLLOWED -> KafkaUpdate.following(servers);
-            case KAFKA_TWO_TRIPS_AND_SEND_AWAITED -> new HandBroadcast(servers, Beginning.READ, Sending.AWAITED);
-            case KAFKA_ONE_TRIP_AND_SEND -> new HandBroadcast(servers, Beginning.LAST_SEEN, Sending.UNAWAITED);
-            case KAFKA_SEND_AWAITED -> new BareTopic(servers.broker(), Sending.AWAITED);
-            case KAFKA_SEND -> new BareTopic(servers.broker(), Sending.UNAWAITED);
+            case KAFKA_TWO_TRIPS_AND_SEND_AWAITED ->
+                new HandWrittenBroadcast(servers, ExpectedState.READ, SendMode.AWAITED);
+            case KAFKA_ONE_TRIP_AND_SEND ->
+                new HandWrittenBroadcast(servers, ExpectedState.LAST_SEEN, SendMode.UNAWAITED);
+            case KAFKA_SEND_AWAITED -> new BareTopic(servers.broker(), SendMode.AWAITED);
+            case KAFKA_SEND -> new BareTopic(servers.broker(), SendMode.UNAWAITED);
         };
     }
 }

@@ -24,7 +24,7 @@ final class ZooKeeperProcess implements AutoCloseable {
     private static final List<String> OPTIONS = List.of("-Xms512m", "-Xmx2g", "-Dzookeeper.forceSync=no");
 
     private static final int TICK_MILLIS = 2_000;
-    private static final int MOST_CLIENTS = 1_000;
+    private static final int MAX_CLIENTS = 1_000;
 
     private final String address;
     private final Peer process;
@@ -56,7 +56,7 @@ final class ZooKeeperProcess implements AutoCloseable {
                 new InetSocketAddress(InetAddress.getLoopbackAddress(), Integer.parseInt(arguments[0]));
         int status = 1;
         try {
-            ServerCnxnFactory connections = ServerCnxnFactory.createFactory(address, MOST_CLIENTS);
+            ServerCnxnFactory connections = ServerCnxnFactory.createFactory(address, MAX_CLIENTS);
             connections.startup(new ZooKeeperServer(folder.toFile(), folder.toFile(), TICK_MILLIS));
             System.out.println(Peer.DONE);
             while (System.in.read() >= 0) {

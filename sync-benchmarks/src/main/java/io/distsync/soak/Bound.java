@@ -7,20 +7,20 @@ import java.util.Locale;
  *
  * @param rule explains how the limit is derived
  */
-record Bound(String what, double first, double last, double most, String rule) {
+record Bound(String resource, double first, double last, double limit, String rule) {
 
     boolean holds() {
-        return last <= most;
+        return last <= limit;
     }
 
     String row() {
         return String.format(
                 Locale.ROOT,
                 "| %s | %s | %s | %s (%s) | %s |",
-                what,
+                resource,
                 number(first),
                 number(last),
-                number(most),
+                number(limit),
                 rule,
                 holds() ? "met" : "**exceeded**");
     }

@@ -16,17 +16,17 @@ final class Chart {
     private Chart() {}
 
     static String of(Outcome outcome) {
-        List<Reading> all = outcome.readings();
-        List<Reading> collected = all.stream().filter(Reading::collected).toList();
+        List<Sample> all = outcome.samples();
+        List<Sample> collected = all.stream().filter(Sample::collected).toList();
         StringBuilder svg = new StringBuilder(String.format(
                 Locale.ROOT,
                 "<svg xmlns=\"http://www.w3.org/2000/svg\" viewBox=\"0 0 %d %d\" font-family=\"sans-serif\""
                         + " font-size=\"12\">\n<rect width=\"100%%\" height=\"100%%\" fill=\"white\"/>\n",
                 LEFT + WIDTH + GAP,
                 3 * (HEIGHT + GAP) + GAP));
-        panel(svg, 0, "heap after garbage collection, MB", collected, reading -> Reading.megabytes(reading.heap()));
-        panel(svg, 1, "threads", all, Reading::threads);
-        panel(svg, 2, "keys in Redis", all, Reading::keys);
+        panel(svg, 0, "heap after garbage collection, MB", collected, sample -> Sample.megabytes(sample.heap()));
+        panel(svg, 1, "threads", all, Sample::threads);
+        panel(svg, 2, "keys in Redis", all, Sample::keys);
         long last = all.isEmpty() ? 0 : all.get(all.size() - 1).second();
         svg.append(String.format(
                 Locale.ROOT,
@@ -38,16 +38,16 @@ final class Chart {
     }
 
     private static void panel(
-            StringBuilder svg, int place, String title, List<Reading> readings, ToDoubleFunction<Reading> value) {
-        double most = readings.stream().mapToDouble(value).max().orElse(1) * 1.1;
-        long seconds = readings.stream().mapToLong(Reading::second).max().orElse(1);
+            StringBuilder svg, int place, String title, List<Sample> samples, ToDoubleFunction<Sample> value) {
+        double most = samples.stream().mapToDouble(value).max().orElse(1) * 1.1;
+        long seconds = samples.stream().mapToLong(Sample::second).max().orElse(1);
         int top = GAP + place * (HEIGHT + GAP);
-        String points = readings.stream()
-                .map(reading -> String.format(
+        String points = samples.stream()
+                .map(sample -> String.format(
                         Locale.ROOT,
                         "%.1f,%.1f",
-                        LEFT + WIDTH * (double) reading.second() / Math.max(1, seconds),
-                        top + HEIGHT * (1 - value.applyAsDouble(reading) / Math.max(1, most))))
+                        LEFT + WIDTH * (double) sample.second() / Math.max(1, seconds),
+                        top + HEIGHT * (1 - value.applyAsDouble(sample) / Math.max(1, most))))
                 .collect(Collectors.joining(" "));
         svg.append(String.format(
                 Locale.ROOT,

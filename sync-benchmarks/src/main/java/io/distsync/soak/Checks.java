@@ -29,38 +29,38 @@ final class Checks {
     /* Threads. One thread at a time runs the checks. */
 
     /** Longer than any fault plus the expiry of all leases after the fault. */
-    static final Duration PATIENCE = Duration.ofSeconds(60);
+    static final Duration TIMEOUT = Duration.ofSeconds(60);
 
     private static final long PAUSE_NANOS = Duration.ofMillis(50).toNanos();
 
-    private final World world;
-    private final Cast cast;
+    private final RunContext context;
+    private final Cluster cluster;
     private final Random random;
 
-    Checks(World world, Cast cast, Random random) {
-        this.world = world;
-        this.cast = cast;
+    Checks(RunContext context, Cluster cluster, Random random) {
+        this.context = context;
+        this.cluster = cluster;
         this.random = random;
     }
 
     /** Checks the invariants that hold during load and faults. */
-    void whileItGoesOn() {
-        cast.members().forEach(member -> member.stuck(PATIENCE).forEach(world.alarm()::raise));
-        sums();
-        views();
-        world.operations().add("round of checks");
+    void checkUnderLoad() {
+        cluster.nodes().forEach(node -> node.stuck(TIMEOUT).forEach(context.violations()::report));
+        checkCounters();
+        checkViews();
+        context.operations().add("round of checks");
     }
 
     /** Checks the conditions that hold once load and faults have stopped. */
-    void inQuiet() {
-        sums();
-        views();
-        replicas();
-        eventually("all nodes agree on the leaders and the registered instances", this::isInOrder);
+    void checkWhileIdle() {
+        checkCounters();
+        checkViews();
+        checkReplicas();
+        eventually("all nodes agree on the leaders and the registered instances", this::agreeOnLeadersAndInstances);
         eventually(
                 "leased counters are zero",
-                () -> cast.members().stream()
-                        .allMatch(member -> member.underWay().total() == 0));
+                () -> cluster.nodes().stream()
+                        .allMatch(node -> node.leasedCounter().total() == 0));
         eventually(
                 "sessions have expired",
                 () -> first().sessions()
@@ -69,22 +69,23 @@ final class Checks {
                         .isEmpty());
         eventually(
                 "idle states were dropped",
-                () -> Gauge.keys(world.site(), "stream:{soak:room:*").isEmpty());
+                () -> Sampler.keys(context.servers(), "stream:{soak:room:*").isEmpty());
         eventually(
                 "the leases of departed nodes have expired",
-                () -> Gauge.leases(world.site()) == (long) cast.members().size() * (Names.ELECTIONS + 1));
+                () -> Sampler.leases(context.servers())
+                        == (long) cluster.nodes().size() * (Names.ELECTIONS + 1));
         eventually(
                 "all commits were broadcast",
-                () -> world.site().kafka() == null || world.site().number("ZCARD", "outbox") == 0);
+                () -> context.servers().kafka() == null || context.servers().number("ZCARD", "outbox") == 0);
     }
 
-    private Member first() {
-        return cast.members().get(0);
+    private Node first() {
+        return cluster.nodes().get(0);
     }
 
     // --- sums -------------------------------------------------------------------------------------------------------
 
-    private void sums() {
+    private void checkCounters() {
         sum(Names.HOT);
         sum(Names.CONFLATED);
         for (int i = 0; i < Names.MANY; i++) {
@@ -94,51 +95,53 @@ final class Checks {
             String key = Integer.toString(i);
             sum(
                     Names.ENTRIES.name() + "/" + key,
-                    () -> any().map(Names.ENTRIES)
+                    () -> anyService()
+                            .map(Names.ENTRIES)
                             .get(key)
                             .map(Versioned::value)
                             .orElse(0L));
         }
         for (int i = 0; i < Names.COUNTERS; i++) {
             String name = Names.counter(i);
-            sum(name, () -> anyMember().counters().counter(name).get());
+            sum(name, () -> anyNode().counters().counter(name).get());
         }
     }
 
     private void sum(Topic<Count> topic) {
         sum(
                 topic.name(),
-                () -> any().fetchLatest(topic)
+                () -> anyService()
+                        .fetchLatest(topic)
                         .map(state -> state.value().value())
                         .orElse(0L));
     }
 
     /** Retries until the store replies. Each attempt uses fresh bounds. */
     private void sum(String name, LongSupplier store) {
-        long end = System.nanoTime() + PATIENCE.toNanos();
-        while (!world.alarm().isRaised()) {
+        long end = System.nanoTime() + TIMEOUT.toNanos();
+        while (!context.violations().hasAny()) {
             try {
-                String wrong = world.sum(name).check(store);
-                if (wrong != null) {
-                    world.alarm().raise(wrong);
+                String violation = context.sum(name).check(store);
+                if (violation != null) {
+                    context.violations().report(violation);
                 }
                 return;
             } catch (SyncException e) {
                 if (System.nanoTime() - end > 0) {
-                    world.alarm().raise("No reply from the store within " + PATIENCE, e);
+                    context.violations().report("No reply from the store within " + TIMEOUT, e);
                 }
                 LockSupport.parkNanos(PAUSE_NANOS);
             }
         }
     }
 
-    private Member anyMember() {
-        List<Member> members = cast.members();
-        return members.get(random.nextInt(members.size()));
+    private Node anyNode() {
+        List<Node> nodes = cluster.nodes();
+        return nodes.get(random.nextInt(nodes.size()));
     }
 
-    private SyncService any() {
-        return anyMember().service();
+    private SyncService anyService() {
+        return anyNode().service();
     }
 
     // --- views ------------------------------------------------------------------------------------------------------
@@ -147,72 +150,71 @@ final class Checks {
      * Verifies that each view catches up with the newest version that any worker has seen. A view that was opened on a
      * deleted state is exempt, because it does not know the version of the deletion.
      */
-    private void views() {
-        for (Member member : cast.members()) {
-            member.followed().forEach((topic, handle) -> {
-                Version known = world.newest(topic);
+    private void checkViews() {
+        for (Node node : cluster.nodes()) {
+            node.handles().forEach((topic, handle) -> {
+                Version known = context.newest(topic);
                 eventually(
-                        member + " follows " + topic + " up to " + known,
+                        node + " follows " + topic + " up to " + known,
                         () -> !known.isNewerThan(handle.versioned().version())
                                 || handle.versioned().version().isAbsent()
-                                || member.isLeaving());
+                                || node.isLeaving());
             });
         }
     }
 
-    private void replicas() {
-        for (Member member : cast.members()) {
-            for (DistributedSync<?> handle : member.followed().values()) {
-                same(member, handle);
+    private void checkReplicas() {
+        for (Node node : cluster.nodes()) {
+            for (DistributedSync<?> handle : node.handles().values()) {
+                checkMatchesStore(node, handle);
             }
             eventually(
-                    member + " has a replica that matches the store",
-                    () -> member.replica()
+                    node + " has a replica that matches the store",
+                    () -> node.replica()
                             .version()
-                            .equals(member.balances()
+                            .equals(node.balances()
                                     .read(new Range("", null, 1, Order.ASCENDING))
                                     .head()));
         }
     }
 
-    private <T> void same(Member member, DistributedSync<T> handle) {
+    private <T> void checkMatchesStore(Node node, DistributedSync<T> handle) {
         eventually(
-                member + " sees " + handle.topic().name() + " as stored",
-                () -> member.service()
+                node + " sees " + handle.topic().name() + " as stored",
+                () -> node.service()
                         .fetchLatest(handle.topic())
                         .map(state -> state.equals(handle.versioned()))
                         .orElseGet(() -> !handle.versioned().present()));
     }
 
-    private boolean isInOrder() {
+    private boolean agreeOnLeadersAndInstances() {
         Set<String> names = new HashSet<>();
-        cast.members().forEach(member -> names.add(member.toString()));
+        cluster.nodes().forEach(node -> names.add(node.toString()));
         for (int i = 0; i < Names.ELECTIONS; i++) {
             int election = i;
-            long leaders = cast.members().stream()
-                    .filter(member -> member.candidacies().get(election).isLeader())
+            long leaders = cluster.nodes().stream()
+                    .filter(node -> node.candidacies().get(election).isLeader())
                     .count();
             if (leaders != 1) {
                 return false;
             }
-            for (Member member : cast.members()) {
-                Optional<String> seen = member.observed().get(i).leader().map(Leader::owner);
+            for (Node node : cluster.nodes()) {
+                Optional<String> seen = node.observed().get(i).leader().map(Leader::owner);
                 if (!seen.equals(leader(i))) {
                     return false;
                 }
             }
         }
-        return cast.members().stream()
-                .allMatch(member -> member.registration().status() == RegistrationStatus.REGISTERED
-                        && names.equals(ids(member.instances().all()))
-                        && names.equals(
-                                ids(member.registry().fetch(Names.SERVICE).all())));
+        return cluster.nodes().stream()
+                .allMatch(node -> node.registration().status() == RegistrationStatus.REGISTERED
+                        && names.equals(ids(node.instances().all()))
+                        && names.equals(ids(node.registry().fetch(Names.SERVICE).all())));
     }
 
     private Optional<String> leader(int election) {
-        return cast.members().stream()
-                .filter(member -> member.candidacies().get(election).isLeader())
-                .map(Member::toString)
+        return cluster.nodes().stream()
+                .filter(node -> node.candidacies().get(election).isLeader())
+                .map(Node::toString)
                 .findFirst();
     }
 
@@ -228,14 +230,14 @@ final class Checks {
         eventually(what, condition, () -> "");
     }
 
-    private void eventually(String what, BooleanSupplier condition, Supplier<String> instead) {
-        long end = System.nanoTime() + PATIENCE.toNanos();
-        while (!world.alarm().isRaised()) {
+    private void eventually(String what, BooleanSupplier condition, Supplier<String> detail) {
+        long end = System.nanoTime() + TIMEOUT.toNanos();
+        while (!context.violations().hasAny()) {
             if (holds(condition)) {
                 return;
             }
             if (System.nanoTime() - end > 0) {
-                world.alarm().raise("Condition not met within " + PATIENCE + ": " + what + instead.get());
+                context.violations().report("Condition not met within " + TIMEOUT + ": " + what + detail.get());
             }
             LockSupport.parkNanos(PAUSE_NANOS);
         }

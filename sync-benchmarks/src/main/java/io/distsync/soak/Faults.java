@@ -15,38 +15,38 @@ final class Faults {
 
     /* Threads. One thread at a time injects faults. */
 
-    private static final long REDIS_RUNS_NANOS = Duration.ofMillis(300).toNanos();
+    private static final long DISCONNECT_PAUSE_NANOS = Duration.ofMillis(300).toNanos();
 
-    private record Fault(String name, Runnable play) {}
+    private record Fault(String name, Runnable inject) {}
 
-    private final World world;
-    private final Cast cast;
+    private final RunContext context;
+    private final Cluster cluster;
     private final Random random;
     private final List<Fault> all = new ArrayList<>();
     private final List<Fault> next = new ArrayList<>();
 
-    Faults(World world, Cast cast, Random random) {
-        this.world = world;
-        this.cast = cast;
+    Faults(RunContext context, Cluster cluster, Random random) {
+        this.context = context;
+        this.cluster = cluster;
         this.random = random;
-        add("connections of one node are cut", () -> any().cut());
+        add("connections of one node are cut", () -> anyProxy().cut());
         add(
                 "all connections are cut",
-                () -> cast.members().forEach(member -> member.proxy().cut()));
-        add("requests are lost", () -> any().loseRequests(1 + random.nextInt(3)));
-        add("replies are lost", () -> any().loseRepliesTo("EVALSHA", 1 + random.nextInt(3)));
+                () -> cluster.nodes().forEach(node -> node.proxy().cut()));
+        add("requests are lost", () -> anyProxy().loseRequests(1 + random.nextInt(3)));
+        add("replies are lost", () -> anyProxy().loseRepliesTo("EVALSHA", 1 + random.nextInt(3)));
         add("connections of one node are half-open", this::hold);
         add("replies are slow", this::delay);
         add("Redis closes connections", this::killClients);
-        add("Redis flushes its scripts", () -> tell("SCRIPT", "FLUSH"));
+        add("Redis flushes its scripts", () -> send("SCRIPT", "FLUSH"));
         add("Redis is paused", this::pauseRedis);
         add("Redis is restarted gracefully", this::restartRedis);
         add("Redis is killed and restarted", this::killRedis);
-        KafkaProcess kafka = world.site().kafka();
+        KafkaProcess kafka = context.servers().kafka();
         if (kafka != null) {
             add("the broker is paused", () -> {
                 kafka.pause();
-                someTime(5_000);
+                pauseAbout(5_000);
                 kafka.resume();
             });
             add("the broker is restarted gracefully", () -> {
@@ -55,7 +55,7 @@ final class Faults {
             });
             add("the broker is killed and restarted", () -> {
                 kafka.kill();
-                someTime(3_000);
+                pauseAbout(3_000);
                 kafka.start();
             });
         }
@@ -66,75 +66,75 @@ final class Faults {
         return all.size();
     }
 
-    private void add(String name, Runnable play) {
-        all.add(new Fault(name, play));
+    private void add(String name, Runnable inject) {
+        all.add(new Fault(name, inject));
     }
 
-    void playNext() {
+    void injectNext() {
         if (next.isEmpty()) {
             next.addAll(all);
             Collections.shuffle(next, random);
         }
         Fault fault = next.remove(0);
-        fault.play().run();
-        world.faults().add(fault.name());
+        fault.inject().run();
+        context.faults().add(fault.name());
     }
 
-    private FaultProxy any() {
-        List<Member> members = cast.members();
-        return members.get(random.nextInt(members.size())).proxy();
+    private FaultProxy anyProxy() {
+        List<Node> nodes = cluster.nodes();
+        return nodes.get(random.nextInt(nodes.size())).proxy();
     }
 
     private void hold() {
-        FaultProxy proxy = any();
+        FaultProxy proxy = anyProxy();
         proxy.hold();
-        someTime(6_000);
+        pauseAbout(6_000);
         proxy.release();
     }
 
     private void delay() {
-        FaultProxy proxy = any();
+        FaultProxy proxy = anyProxy();
         proxy.delay(Duration.ofMillis(20 + random.nextInt(200)));
-        someTime(5_000);
+        pauseAbout(5_000);
         proxy.delay(Duration.ZERO);
     }
 
     private void killClients() {
-        tell("CLIENT", "KILL", "TYPE", random.nextBoolean() ? "PUBSUB" : "NORMAL");
+        send("CLIENT", "KILL", "TYPE", random.nextBoolean() ? "PUBSUB" : "NORMAL");
     }
 
     private void pauseRedis() {
-        world.site().redis().pause();
-        someTime(6_000);
-        world.site().redis().resume();
+        context.servers().redis().pause();
+        pauseAbout(6_000);
+        context.servers().redis().resume();
     }
 
     private void restartRedis() {
-        tell("SHUTDOWN", "NOSAVE");
-        world.site().redis().kill(); // in case the process has not exited yet
-        world.site().redis().start();
+        send("SHUTDOWN", "NOSAVE");
+        context.servers().redis().kill(); // in case the process has not exited yet
+        context.servers().redis().start();
     }
 
     private void killRedis() {
-        world.site().redis().kill();
+        context.servers().redis().kill();
         if (random.nextBoolean()) {
-            someTime(3_000);
+            pauseAbout(3_000);
         }
-        world.site().redis().start();
+        context.servers().redis().start();
     }
 
     /** Sends a command and tolerates a missing reply, because some commands close the connection. */
-    private void tell(String... command) {
+    private void send(String... command) {
         try {
-            Object unused = world.site().redis().call(command);
+            Object unused = context.servers().redis().call(command);
         } catch (UncheckedIOException e) {
-            LockSupport.parkNanos(REDIS_RUNS_NANOS);
+            LockSupport.parkNanos(DISCONNECT_PAUSE_NANOS);
         }
     }
 
     /** Pauses for a random time of roughly {@code millis}, or less in a short run. */
-    private void someTime(int millis) {
-        long most = Math.min(millis, 1 + world.plan().length().toMillis() / 20);
+    private void pauseAbout(int millis) {
+        long most = Math.min(millis, 1 + context.plan().length().toMillis() / 20);
         LockSupport.parkNanos(
                 Duration.ofMillis(most / 4 + random.nextInt((int) most)).toNanos());
     }

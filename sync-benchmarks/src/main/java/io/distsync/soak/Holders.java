@@ -19,7 +19,7 @@ final class Holders {
      */
 
     private final String name;
-    private final int most;
+    private final int limit;
     private final List<Holder> holders = new ArrayList<>();
     private @Nullable FencingToken newest;
 
@@ -30,9 +30,9 @@ final class Holders {
      */
     record Holder(BooleanSupplier valid, boolean shared, int weight) {}
 
-    Holders(String name, int most) {
+    Holders(String name, int limit) {
         this.name = name;
-        this.most = most;
+        this.limit = limit;
     }
 
     String name() {
@@ -47,9 +47,10 @@ final class Holders {
      */
     synchronized @Nullable String enter(Holder holder, @Nullable FencingToken token) {
         holders.removeIf(other -> !other.valid.getAsBoolean());
-        String wrong = null;
+        String violation = null;
         if (token != null && newest != null && token.compareTo(newest) <= 0 && holder.valid.getAsBoolean()) {
-            wrong = name + " was granted with token " + token + ", although token " + newest + " was granted before";
+            violation =
+                    name + " was granted with token " + token + ", although token " + newest + " was granted before";
         }
         if (token != null && (newest == null || token.compareTo(newest) > 0)) {
             newest = token;
@@ -58,11 +59,11 @@ final class Holders {
                 .filter(other -> !(holder.shared && other.shared))
                 .mapToInt(Holder::weight)
                 .sum();
-        if (taken + holder.weight > most && holder.valid.getAsBoolean()) {
-            wrong = name + " has " + (taken + holder.weight) + " valid holders, but the limit is " + most;
+        if (taken + holder.weight > limit && holder.valid.getAsBoolean()) {
+            violation = name + " has " + (taken + holder.weight) + " valid holders, but the limit is " + limit;
         }
         holders.add(holder);
-        return wrong;
+        return violation;
     }
 
     synchronized void leave(Holder holder) {

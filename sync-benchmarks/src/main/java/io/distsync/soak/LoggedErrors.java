@@ -12,18 +12,18 @@ final class LoggedErrors extends AppenderBase<ILoggingEvent> implements AutoClos
 
     private static final String LIBRARY = "io.distsync";
 
-    private final Alarm alarm;
+    private final Violations violations;
     private final Logger logger = (Logger) LoggerFactory.getLogger(LIBRARY);
 
-    private LoggedErrors(Alarm alarm) {
-        this.alarm = alarm;
+    private LoggedErrors(Violations violations) {
+        this.violations = violations;
     }
 
     /**
      * Attaches an appender until it is closed. Also silences the Kafka clients' warnings about an unavailable broker.
      */
-    static LoggedErrors to(Alarm alarm) {
-        LoggedErrors errors = new LoggedErrors(alarm);
+    static LoggedErrors to(Violations violations) {
+        LoggedErrors errors = new LoggedErrors(violations);
         errors.setContext(errors.logger.getLoggerContext());
         errors.start();
         errors.logger.addAppender(errors);
@@ -38,7 +38,7 @@ final class LoggedErrors extends AppenderBase<ILoggingEvent> implements AutoClos
                     ? ""
                     : ": " + Objects.requireNonNull(event.getThrowableProxy()).getClassName() + ", "
                             + event.getThrowableProxy().getMessage();
-            alarm.raise("The library logged an error: " + event.getFormattedMessage() + thrown);
+            violations.report("The library logged an error: " + event.getFormattedMessage() + thrown);
         }
     }
 

@@ -27,7 +27,7 @@ final class Names {
             SINGLE + MANY + REGISTERS + ROOMS + LOCKS + SHARED_LOCKS + 2 * GUARDED + SEMAPHORES + COUNTERS + ELECTIONS;
 
     static final String SERVICE = "soak-service";
-    static final String UNDER_WAY = "soak-under-way";
+    static final String LEASED_COUNTER = "soak-leased";
 
     /** A short retention, so that logs are full before the baseline sample. */
     static final Retention RETENTION = Retention.changes(256);
@@ -48,8 +48,8 @@ final class Names {
 
         static final Count NONE = new Count(0, "");
 
-        Count next(String member) {
-            return new Count(value + 1, member);
+        Count next(String node) {
+            return new Count(value + 1, node);
         }
     }
 

@@ -6,24 +6,24 @@ import java.util.Map;
 /**
  * The result of a run.
  *
- * @param closed the resources that remained after all nodes were closed
- * @param wrong the violations, excluding exceeded bounds
+ * @param leaks the resources that remained after all nodes were closed
+ * @param violations the violations, excluding exceeded bounds
  */
 record Outcome(
         Plan plan,
         String store,
-        Tally operations,
-        Tally faults,
-        Tally told,
+        EventCounts operations,
+        EventCounts faults,
+        EventCounts observations,
         Map<String, Integer> threads,
-        List<Reading> readings,
+        List<Sample> samples,
         List<Bound> bounds,
-        List<String> closed,
-        List<String> wrong) {
+        List<String> leaks,
+        List<String> violations) {
 
-    boolean isGood() {
-        return wrong.isEmpty()
-                && closed.isEmpty()
+    boolean passed() {
+        return violations.isEmpty()
+                && leaks.isEmpty()
                 && !bounds.isEmpty()
                 && bounds.stream().allMatch(Bound::holds);
     }

@@ -7,7 +7,7 @@ import java.time.Duration;
  *
  * @param length the duration of the load, including the warm-up but excluding the two idle phases
  * @param warmUp the duration of the load before the baseline sample
- * @param members the number of nodes
+ * @param nodes the number of nodes
  * @param workers the number of worker threads per node
  * @param actions the maximum number of actions per worker and second
  * @param sampling the pause between samples
@@ -21,7 +21,7 @@ record Plan(
         Mode mode,
         Duration length,
         Duration warmUp,
-        int members,
+        int nodes,
         int workers,
         int actions,
         Duration sampling,
@@ -83,12 +83,12 @@ record Plan(
     }
 
     /** Returns settings with shorter pauses, for a run of seconds. */
-    Plan hurried() {
+    Plan accelerated() {
         return new Plan(
                 mode,
                 length,
                 length.dividedBy(4),
-                members - 1,
+                nodes - 1,
                 workers,
                 2 * actions,
                 Duration.ofSeconds(1),

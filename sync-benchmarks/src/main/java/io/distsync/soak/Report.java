@@ -29,9 +29,9 @@ final class Report {
         Files.createDirectories(folder);
         Files.writeString(
                 folder.resolve(name + ".csv"),
-                outcome.readings().stream()
-                        .map(Reading::csv)
-                        .collect(Collectors.joining("\n", Reading.HEADER + "\n", "\n")));
+                outcome.samples().stream()
+                        .map(Sample::csv)
+                        .collect(Collectors.joining("\n", Sample.HEADER + "\n", "\n")));
         Files.writeString(folder.resolve(name + ".svg"), Chart.of(outcome));
         Path document = folder.resolveSibling(folder.getFileName() + ".md");
         String picture = "![Heap, threads and keys over time](" + folder.getFileName() + "/" + name + ".svg)";
@@ -54,9 +54,9 @@ final class Report {
                 Locale.ROOT,
                 "**%s.** %d minutes of load, %d nodes with %d workers each; %s; %s %s, JDK %s, %d processors, heap of at"
                         + " most %d MB; seed %d.\n\n",
-                outcome.isGood() ? "Passed" : "Failed",
+                outcome.passed() ? "Passed" : "Failed",
                 plan.length().toMinutes(),
-                plan.members(),
+                plan.nodes(),
                 plan.workers(),
                 outcome.store(),
                 System.getProperty("os.name"),
@@ -68,25 +68,26 @@ final class Report {
         text.append("| resource while idle | after warm-up | at the end | limit | |\n|---|---|---|---|---|\n");
         outcome.bounds().forEach(bound -> text.append(bound.row()).append('\n'));
         text.append("| left after closing all nodes: threads, connections, unexpected keys | | ")
-                .append(outcome.closed().size())
+                .append(outcome.leaks().size())
                 .append(" | 0 | ")
-                .append(outcome.closed().isEmpty() ? "met" : "**exceeded**")
+                .append(outcome.leaks().isEmpty() ? "met" : "**exceeded**")
                 .append(" |\n\n");
-        outcome.closed().forEach(left -> text.append("- Leaked: ").append(left).append('\n'));
-        outcome.wrong()
-                .forEach(wrong ->
-                        text.append("- Violation: ").append(firstLine(wrong)).append('\n'));
+        outcome.leaks().forEach(left -> text.append("- Leaked: ").append(left).append('\n'));
+        outcome.violations()
+                .forEach(violations -> text.append("- Violation: ")
+                        .append(firstLine(violations))
+                        .append('\n'));
         text.append("| operation | done | not applied | unknown |\n|---|---|---|---|\n");
-        outcome.operations().all().forEach((kind, ends) -> row(text, kind, ends));
+        outcome.operations().all().forEach((kind, results) -> row(text, kind, results));
         row(text, "all", new long[] {
-            outcome.operations().total(Tally.End.DONE),
-            outcome.operations().total(Tally.End.NOT_APPLIED),
-            outcome.operations().total(Tally.End.UNKNOWN)
+            outcome.operations().total(EventCounts.Result.DONE),
+            outcome.operations().total(EventCounts.Result.NOT_APPLIED),
+            outcome.operations().total(EventCounts.Result.UNKNOWN)
         });
         text.append("\n| fault | count |\n|---|---|\n");
         counts(text, outcome.faults());
         text.append("\n| observed event | count |\n|---|---|\n");
-        counts(text, outcome.told());
+        counts(text, outcome.observations());
         text.append("\nThreads in the final idle phase: ")
                 .append(outcome.threads().entrySet().stream()
                         .map(each -> each.getValue() + " `" + each.getKey() + "`")
@@ -95,12 +96,12 @@ final class Report {
         return text.toString();
     }
 
-    private static void row(StringBuilder text, String kind, long[] ends) {
-        text.append(String.format(Locale.ROOT, "| %s | %,d | %,d | %,d |\n", kind, ends[0], ends[1], ends[2]));
+    private static void row(StringBuilder text, String kind, long[] results) {
+        text.append(String.format(Locale.ROOT, "| %s | %,d | %,d | %,d |\n", kind, results[0], results[1], results[2]));
     }
 
-    private static void counts(StringBuilder text, Tally tally) {
-        for (Map.Entry<String, long[]> each : tally.all().entrySet()) {
+    private static void counts(StringBuilder text, EventCounts counts) {
+        for (Map.Entry<String, long[]> each : counts.all().entrySet()) {
             text.append(String.format(Locale.ROOT, "| %s | %,d |\n", each.getKey(), each.getValue()[0]));
         }
     }

@@ -23,13 +23,13 @@ final class Run {
      * checks and take samples. These threads exit before the phase ends.
      */
 
-    private static final Duration ENDING = Duration.ofSeconds(30);
-    private static final int COLLECT_EACH = 6;
+    private static final Duration SHUTDOWN_TIMEOUT = Duration.ofSeconds(30);
+    private static final int SAMPLES_PER_GC = 6;
     private static final long PAUSE_NANOS = Duration.ofMillis(100).toNanos();
 
-    private static final double HEAP_SHARE = 1.1;
+    private static final double HEAP_FACTOR = 1.1;
     private static final double HEAP_SLACK = 6;
-    private static final double REDIS_SHARE = 2;
+    private static final double REDIS_FACTOR = 2;
     private static final double REDIS_SLACK = 16;
 
     private static final Pattern TOPIC = Pattern.compile("\\{(.*)}");
@@ -43,107 +43,114 @@ final class Run {
     }
 
     static Outcome of(Plan plan) throws InterruptedException {
-        return new Run(plan).play();
+        return new Run(plan).execute();
     }
 
-    private Outcome play() throws InterruptedException {
-        try (Site site = Site.start(plan.mode())) {
-            World world = new World(plan, site);
+    private Outcome execute() throws InterruptedException {
+        try (Servers servers = Servers.start(plan.mode())) {
+            RunContext context = new RunContext(plan, servers);
             List<Bound> bounds = new ArrayList<>();
-            List<String> left = new ArrayList<>();
-            Set<Thread> before = new HashSet<>(Gauge.threads());
-            Gauge gauge = new Gauge(world);
+            List<String> leaks = new ArrayList<>();
+            Set<Thread> before = new HashSet<>(Sampler.threads());
+            Sampler sampler = new Sampler(context);
             Map<String, Integer> threads;
-            LoggedErrors errors = LoggedErrors.to(world.alarm());
+            LoggedErrors errors = LoggedErrors.to(context.violations());
             try {
-                try (Cast cast = new Cast(world, random)) {
-                    Checks checks = new Checks(world, cast, random);
-                    Faults faults = new Faults(world, cast, random);
-                    prepare(world, cast.members().get(0));
-                    load(world, cast, checks, faults, gauge, plan.warmUp());
-                    Reading first = quiet(cast, checks, gauge);
-                    load(world, cast, checks, faults, gauge, plan.length().minus(plan.warmUp()));
-                    Reading last = quiet(cast, checks, gauge);
-                    threads = Gauge.kinds();
+                try (Cluster cluster = new Cluster(context, random)) {
+                    Checks checks = new Checks(context, cluster, random);
+                    Faults faults = new Faults(context, cluster, random);
+                    prepare(context, cluster.nodes().get(0));
+                    load(context, cluster, checks, faults, sampler, plan.warmUp());
+                    Sample first = idle(cluster, checks, sampler);
+                    load(
+                            context,
+                            cluster,
+                            checks,
+                            faults,
+                            sampler,
+                            plan.length().minus(plan.warmUp()));
+                    Sample last = idle(cluster, checks, sampler);
+                    threads = Sampler.kinds();
                     bounds.addAll(bounds(plan, first, last));
                 }
-                if (!world.alarm().isRaised()) {
-                    left.addAll(left(world, gauge, before));
+                if (!context.violations().hasAny()) {
+                    leaks.addAll(leaks(context, sampler, before));
                 }
             } finally {
                 errors.close();
             }
             return new Outcome(
                     plan,
-                    "Redis " + version(site),
-                    world.operations(),
-                    world.faults(),
-                    world.told(),
+                    "Redis " + version(servers),
+                    context.operations(),
+                    context.faults(),
+                    context.observations(),
                     threads,
-                    gauge.readings(),
+                    sampler.samples(),
                     bounds,
-                    left,
-                    world.alarm().reasons());
+                    leaks,
+                    context.violations().reasons());
         }
     }
 
-    private static String version(Site site) {
-        Matcher version = Pattern.compile("redis_version:(\\S+)").matcher(String.valueOf(site.ask("INFO", "server")));
+    private static String version(Servers servers) {
+        Matcher version =
+                Pattern.compile("redis_version:(\\S+)").matcher(String.valueOf(servers.query("INFO", "server")));
         return version.find() ? version.group(1) : "?";
     }
 
     // --- phases -----------------------------------------------------------------------------------------------------
 
     /** Creates all topics up front, so that the key count of the baseline is comparable with the final count. */
-    private static void prepare(World world, Member member) throws InterruptedException {
+    private static void prepare(RunContext context, Node node) throws InterruptedException {
         for (int i = 0; i < Names.ROOMS; i++) {
             Topic<Count> room = Names.room(i);
-            insist(() -> member.service().optimisticUpdate(room, state -> state.next("start")));
+            retry(() -> node.service().optimisticUpdate(room, state -> state.next("start")));
         }
         for (int i = 0; i < Names.REGISTERS; i++) {
             Topic<String> register = Names.register(i);
-            insist(() -> member.service().send(register, "start"));
+            retry(() -> node.service().send(register, "start"));
         }
         for (int i = 0; i < Names.GUARDED; i++) {
             Topic<String> guarded = Names.guarded(i);
-            insist(() -> member.service().send(guarded, ""));
-            lock(member, Names.guard(i));
+            retry(() -> node.service().send(guarded, ""));
+            lock(node, Names.guard(i));
         }
         for (int i = 0; i < Names.LOCKS; i++) {
-            lock(member, Names.lock(i));
+            lock(node, Names.lock(i));
         }
         for (int i = 0; i < Names.SHARED_LOCKS; i++) {
-            lock(member, Names.sharedLock(i));
+            lock(node, Names.sharedLock(i));
         }
         for (int i = 0; i < Names.SEMAPHORES; i++) {
             String name = Names.semaphore(i);
-            insist(() -> member.semaphores()
+            retry(() -> node.semaphores()
                     .semaphore(name, Names.PERMITS)
-                    .withPermit(Checks.PATIENCE, permit -> permit.name()));
+                    .withPermit(Checks.TIMEOUT, permit -> permit.name()));
         }
         for (int i = 0; i < Names.COUNTERS; i++) {
             String name = Names.counter(i);
-            world.count("increment of a counter", name, () -> {
-                long unused = member.counters().counter(name).increment();
+            context.count("increment of a counter", name, () -> {
+                long unused = node.counters().counter(name).increment();
             });
         }
-        new StateWork(world, member, new Random(0), opened -> {}).countEverything();
-        insist(() -> member.texts().put("d0", "start"));
-        insist(() -> member.line().put("first", "start"));
-        insist(() -> member.entries().put("first", 1L));
-        insist(() -> member.balances().commit(commit -> commit.add("a0", -1).add("b0", 1)));
+        new StateWorkload(context, node, new Random(0), opened -> {}).countEverything();
+        retry(() -> node.texts().put("d0", "start"));
+        retry(() -> node.line().put("first", "start"));
+        retry(() -> node.entries().put("first", 1L));
+        retry(() -> node.balances().commit(commit -> commit.add("a0", -1).add("b0", 1)));
     }
 
-    private static void lock(Member member, String name) {
-        insist(() -> member.locks().withLock(name, Checks.PATIENCE, grant -> grant.name()));
+    private static void lock(Node node, String name) {
+        retry(() -> node.locks().withLock(name, Checks.TIMEOUT, grant -> grant.name()));
     }
 
     /** Retries until the store replies, because the store may be slow at start-up. */
-    private static void insist(Supplier<?> asking) {
-        long end = System.nanoTime() + Checks.PATIENCE.toNanos();
+    private static void retry(Supplier<?> request) {
+        long end = System.nanoTime() + Checks.TIMEOUT.toNanos();
         while (true) {
             try {
-                var unused = asking.get();
+                var unused = request.get();
                 return;
             } catch (SyncException e) {
                 if (System.nanoTime() - end > 0) {
@@ -153,60 +160,61 @@ final class Run {
         }
     }
 
-    private void load(World world, Cast cast, Checks checks, Faults faults, Gauge gauge, Duration length)
+    private void load(
+            RunContext context, Cluster cluster, Checks checks, Faults faults, Sampler sampler, Duration length)
             throws InterruptedException {
-        Alarm alarm = world.alarm();
-        if (alarm.isRaised()) {
+        Violations violations = context.violations();
+        if (violations.hasAny()) {
             return;
         }
-        cast.startWork();
-        Repeating breaking = new Repeating("faults", plan.faults(), alarm, faults::playNext);
-        Repeating turning = new Repeating("turnover", plan.turnover(), alarm, cast::turnOver);
-        Repeating checking = new Repeating("checks", plan.checks(), alarm, checks::whileItGoesOn);
-        Repeating measuring = new Repeating("gauge", plan.sampling(), alarm, () -> {
-            var unused = gauge.read("load", cast.members(), gauge.taken() % COLLECT_EACH == 0);
+        cluster.startWork();
+        PeriodicTask faultTask = new PeriodicTask("faults", plan.faults(), violations, faults::injectNext);
+        PeriodicTask turnoverTask = new PeriodicTask("turnover", plan.turnover(), violations, cluster::replaceNode);
+        PeriodicTask checkTask = new PeriodicTask("checks", plan.checks(), violations, checks::checkUnderLoad);
+        PeriodicTask samplingTask = new PeriodicTask("gauge", plan.sampling(), violations, () -> {
+            var unused = sampler.read("load", cluster.nodes(), sampler.taken() % SAMPLES_PER_GC == 0);
         });
         try {
-            boolean unused = alarm.await(length.toMillis());
+            boolean unused = violations.await(length.toMillis());
         } finally {
-            breaking.close(); // waits until the current fault is repaired
-            turning.close();
-            cast.stopWork();
-            checking.close();
-            measuring.close();
+            faultTask.close(); // waits until the current fault is repaired
+            turnoverTask.close();
+            cluster.stopWork();
+            checkTask.close();
+            samplingTask.close();
         }
     }
 
-    private Reading quiet(Cast cast, Checks checks, Gauge gauge) {
-        checks.inQuiet();
+    private Sample idle(Cluster cluster, Checks checks, Sampler sampler) {
+        checks.checkWhileIdle();
         LockSupport.parkNanos(plan.settling().toNanos());
-        return gauge.read("quiet", cast.members(), true);
+        return sampler.read("quiet", cluster.nodes(), true);
     }
 
     // --- verdict ----------------------------------------------------------------------------------------------------
 
-    static List<Bound> bounds(Plan plan, Reading first, Reading last) {
-        double heap = Reading.megabytes(first.heap());
-        double redis = Reading.megabytes(first.redis());
-        long topics = first.keys() - first.memories(); // an upper bound: each topic has at least one key
+    static List<Bound> bounds(Plan plan, Sample first, Sample last) {
+        double heap = Sample.megabytes(first.heap());
+        double redis = Sample.megabytes(first.redis());
+        long topics = first.keys() - first.oldRequestKeys(); // an upper bound: each topic has at least one key
         return List.of(
                 new Bound(
                         "heap after garbage collection, MB",
                         heap,
-                        Reading.megabytes(last.heap()),
-                        heap * HEAP_SHARE + HEAP_SLACK,
+                        Sample.megabytes(last.heap()),
+                        heap * HEAP_FACTOR + HEAP_SLACK,
                         "+10 % and 6 MB"),
                 new Bound(
                         "library threads",
-                        first.ours(),
-                        last.ours(),
-                        first.ours() + (plan.isSettled() ? 4L : 10L) * plan.members(),
+                        first.libraryThreads(),
+                        last.libraryThreads(),
+                        first.libraryThreads() + (plan.isSettled() ? 4L : 10L) * plan.nodes(),
                         "margin per node for active dispatchers"),
                 new Bound(
                         "threads, drivers included",
                         first.threads(),
                         last.threads(),
-                        first.threads() + (plan.isSettled() ? 8L : 14L) * plan.members(),
+                        first.threads() + (plan.isSettled() ? 8L : 14L) * plan.nodes(),
                         "margin per node for lazily started driver threads"),
                 new Bound(
                         "kinds of threads",
@@ -224,57 +232,57 @@ final class Run {
                         "open file descriptors",
                         first.descriptors(),
                         last.descriptors(),
-                        first.descriptors() + 8L * plan.members(),
+                        first.descriptors() + 8L * plan.nodes(),
                         "+8 per node for event loops"),
                 new Bound(
                         "keys in Redis, excluding keys for old request ids",
-                        first.keys() - first.memories(),
-                        last.keys() - last.memories(),
+                        first.keys() - first.oldRequestKeys(),
+                        last.keys() - last.oldRequestKeys(),
                         topics,
                         "no growth"),
                 new Bound(
                         "keys for old request ids",
-                        first.memories(),
-                        last.memories(),
+                        first.oldRequestKeys(),
+                        last.oldRequestKeys(),
                         topics,
                         "one per topic whose log has filled"),
                 new Bound(
                         "Redis memory, MB",
                         redis,
-                        Reading.megabytes(last.redis()),
-                        redis * REDIS_SHARE + REDIS_SLACK,
+                        Sample.megabytes(last.redis()),
+                        redis * REDIS_FACTOR + REDIS_SLACK,
                         "+100 % and 16 MB while logs fill"),
                 new Bound(
                         "topics known to nodes",
                         first.topics(),
                         last.topics(),
-                        (double) Names.TOPICS * plan.members(),
+                        (double) Names.TOPICS * plan.nodes(),
                         "all topics on every node"));
     }
 
     /** Waits for the closed nodes to free their resources and returns any that remain. */
-    private static List<String> left(World world, Gauge gauge, Set<Thread> before) {
-        List<String> left = List.of();
-        long end = System.nanoTime() + ENDING.toNanos();
+    private static List<String> leaks(RunContext context, Sampler sampler, Set<Thread> before) {
+        List<String> leaks = List.of();
+        long end = System.nanoTime() + SHUTDOWN_TIMEOUT.toNanos();
         do {
             LockSupport.parkNanos(PAUSE_NANOS);
-            left = leftNow(world, before);
-        } while (!left.isEmpty() && System.nanoTime() - end < 0);
-        var unused = gauge.read("closed", List.of(), true);
-        return left;
+            leaks = currentLeaks(context, before);
+        } while (!leaks.isEmpty() && System.nanoTime() - end < 0);
+        var unused = sampler.read("closed", List.of(), true);
+        return leaks;
     }
 
-    private static List<String> leftNow(World world, Set<Thread> before) {
-        List<String> left = new ArrayList<>();
-        Gauge.threads().stream()
+    private static List<String> currentLeaks(RunContext context, Set<Thread> before) {
+        List<String> leaks = new ArrayList<>();
+        Sampler.threads().stream()
                 .filter(thread -> !before.contains(thread))
-                .forEach(thread -> left.add("thread " + thread.getName()));
-        long connections = world.site().info("clients", "connected_clients") - 1;
+                .forEach(thread -> leaks.add("thread " + thread.getName()));
+        long connections = context.servers().info("clients", "connected_clients") - 1;
         if (connections > 0) {
-            left.add(connections + " connections to Redis");
+            leaks.add(connections + " connections to Redis");
         }
-        world.site().keys("*").stream().filter(key -> !isExpected(key)).forEach(key -> left.add("key " + key));
-        return left;
+        context.servers().keys("*").stream().filter(key -> !isExpected(key)).forEach(key -> leaks.add("key " + key));
+        return leaks;
     }
 
     /** Returns whether a key is global or belongs to a topic that outlives the nodes. */

@@ -41,12 +41,12 @@ public final class Soak {
         }
         Plan plan = Plan.of(mode, length, seed);
         System.out.println("seed " + seed);
-        Outcome outcome = Run.of(length.compareTo(Duration.ofMinutes(2)) < 0 ? plan.hurried() : plan);
+        Outcome outcome = Run.of(length.compareTo(Duration.ofMinutes(2)) < 0 ? plan.accelerated() : plan);
         Report report = new Report(outcome);
         report.write(to);
         System.out.println(report.markdown());
-        outcome.wrong().forEach(System.out::println);
-        System.exit(outcome.isGood() ? 0 : 1);
+        outcome.violations().forEach(System.out::println);
+        System.exit(outcome.passed() ? 0 : 1);
     }
 
     private static Plan.Mode mode(String value) {

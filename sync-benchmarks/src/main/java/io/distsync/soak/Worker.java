@@ -13,34 +13,34 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 
 /** Runs random actions on a node at a limited rate and keeps recently opened resources open. */
-final class Worker implements Runnable, Keeper {
+final class Worker implements Runnable, DeferredCloser {
 
     /*
      * Threads. Only the worker's thread accesses the open resources. Other threads request the stop and read busySince.
      */
 
-    private static final int KEPT = 6;
+    private static final int MAX_OPEN_RESOURCES = 6;
 
     /** An action and its relative frequency. */
-    record Job(int weight, World.Action action) {}
+    record Job(int weight, RunContext.Action action) {}
 
-    private final World world;
+    private final RunContext context;
     private final String name;
     private final Random random;
     private final List<Job> jobs = new ArrayList<>();
     private final int weights;
-    private final Deque<Closing> kept = new ArrayDeque<>();
+    private final Deque<Resource> openResources = new ArrayDeque<>();
     private final CountDownLatch stopped = new CountDownLatch(1);
     private final Thread thread;
     private volatile long busySince = System.nanoTime();
 
-    Worker(World world, Member member, String name, Random random) {
-        this.world = world;
+    Worker(RunContext context, Node node, String name, Random random) {
+        this.context = context;
         this.name = name;
         this.random = random;
-        jobs.addAll(new StateWork(world, member, random, this).jobs());
-        jobs.addAll(new MapWork(world, member, random, this).jobs());
-        jobs.addAll(new HoldWork(world, member, random, this).jobs());
+        jobs.addAll(new StateWorkload(context, node, random, this).jobs());
+        jobs.addAll(new MapWorkload(context, node, random, this).jobs());
+        jobs.addAll(new RecipeWorkload(context, node, random, this).jobs());
         weights = jobs.stream().mapToInt(Job::weight).sum();
         thread = new Thread(this, "soak-" + name);
     }
@@ -71,8 +71,8 @@ final class Worker implements Runnable, Keeper {
 
     /** Closes the resource when newer resources displace it or the worker stops. */
     @Override
-    public void keep(Closing opened) {
-        kept.add(opened);
+    public void closeLater(Resource opened) {
+        openResources.add(opened);
     }
 
     @Override
@@ -81,14 +81,14 @@ final class Worker implements Runnable, Keeper {
             while (!stopped.await(pause(), TimeUnit.MICROSECONDS)) {
                 busySince = System.nanoTime();
                 choose().action().run();
-                if (kept.size() > KEPT) {
+                if (openResources.size() > MAX_OPEN_RESOURCES) {
                     closeOldest();
                 }
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         } finally {
-            while (!kept.isEmpty()) {
+            while (!openResources.isEmpty()) {
                 busySince = System.nanoTime();
                 closeOldest();
             }
@@ -97,7 +97,7 @@ final class Worker implements Runnable, Keeper {
 
     /** Returns a pause in microseconds, with jitter so that workers do not run in lockstep. */
     private long pause() {
-        long mean = TimeUnit.SECONDS.toMicros(1) / world.plan().actions();
+        long mean = TimeUnit.SECONDS.toMicros(1) / context.plan().actions();
         return mean / 2 + (long) (random.nextDouble() * mean);
     }
 
@@ -113,12 +113,12 @@ final class Worker implements Runnable, Keeper {
     }
 
     private void closeOldest() {
-        Closing oldest = kept.poll();
+        Resource oldest = openResources.poll();
         try {
             Objects.requireNonNull(oldest).close();
-            world.operations().add("close");
+            context.operations().add("close");
         } catch (Exception e) {
-            world.alarm().raise("close", e);
+            context.violations().report("close", e);
         }
     }
 

@@ -13,29 +13,29 @@ class AxisTest {
     private static final Offset<Double> CLOSE = within(1e-6);
 
     @Test
-    void valuesOfOneSizeStandOnALineThatBeginsWithZero() {
+    void narrowRangeGetsALinearAxisFromZero() {
         Axis axis = Axis.of(12, 93, 100, 200);
 
         assertThat(axis.isLogarithmic()).isFalse();
         assertThat(axis.ticks()).containsExactly(0.0, 20.0, 40.0, 60.0, 80.0, 100.0);
-        assertThat(axis.place(25)).isEqualTo(125, CLOSE);
+        assertThat(axis.coordinate(25)).isEqualTo(125, CLOSE);
     }
 
     @Test
-    void valuesThatDifferByPowersStandOnALogarithmicLine() {
+    void wideRangeGetsALogarithmicAxis() {
         Axis axis = Axis.of(30, 200_000, 400, 0);
 
         assertThat(axis.isLogarithmic()).isTrue();
         assertThat(axis.ticks())
                 .usingElementComparator(AxisTest::compare)
                 .containsExactly(10.0, 100.0, 1e3, 1e4, 1e5, 1e6);
-        assertThat(axis.place(10)).isEqualTo(400, CLOSE);
-        assertThat(axis.place(1e3)).isEqualTo(240, CLOSE);
-        assertThat(axis.place(1e6)).isEqualTo(0, CLOSE);
+        assertThat(axis.coordinate(10)).isEqualTo(400, CLOSE);
+        assertThat(axis.coordinate(1e3)).isEqualTo(240, CLOSE);
+        assertThat(axis.coordinate(1e6)).isEqualTo(0, CLOSE);
     }
 
     @Test
-    void shortLogarithmicLineHasMoreMarksAndNoneItDoesNotNeed() {
+    void shortLogarithmicAxisHasIntermediateTicksAndTightEnds() {
         assertThat(Axis.of(3, 101, 0, 1).ticks())
                 .usingElementComparator(AxisTest::compare)
                 .containsExactly(2.0, 5.0, 10.0, 20.0, 50.0, 100.0, 200.0);
@@ -45,23 +45,23 @@ class AxisTest {
     }
 
     @Test
-    void everyValueHasAPlaceBetweenTheEnds() {
-        for (double least = 0.7; least < 1e7; least *= 3.1) {
-            for (double greatest = least; greatest < 1e10; greatest *= 2.3) {
-                Axis axis = Axis.of(least, greatest, 10, 20);
-                assertThat(axis.place(least)).as(least + " of " + greatest).isBetween(10 - 1e-6, 20 + 1e-6);
-                assertThat(axis.place(greatest)).as(greatest + " of " + least).isBetween(10 - 1e-6, 20 + 1e-6);
+    void everyValueLiesWithinTheAxis() {
+        for (double min = 0.7; min < 1e7; min *= 3.1) {
+            for (double max = min; max < 1e10; max *= 2.3) {
+                Axis axis = Axis.of(min, max, 10, 20);
+                assertThat(axis.coordinate(min)).as(min + " of " + max).isBetween(10 - 1e-6, 20 + 1e-6);
+                assertThat(axis.coordinate(max)).as(max + " of " + min).isBetween(10 - 1e-6, 20 + 1e-6);
             }
         }
     }
 
     @Test
-    void onlyPlaceStandsInTheMiddle() {
-        assertThat(Axis.at(List.of(5.0), 0, 10).place(5)).isEqualTo(5, CLOSE);
+    void singleTickIsCentred() {
+        assertThat(Axis.at(List.of(5.0), 0, 10).coordinate(5)).isEqualTo(5, CLOSE);
     }
 
     @Test
-    void zeroIsRefused() {
+    void zeroIsRejected() {
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> Axis.of(0, 1, 0, 1))
                 .withMessageContaining("0.0 to 1.0");

@@ -22,7 +22,7 @@ class ChartTest {
     private static final Comparator<Spread> LESS_IS_BETTER = Comparator.comparingDouble(Spread::median);
 
     @Test
-    void rowsAreSortedAndSayWhatTheyShow() throws Exception {
+    void rowsAreSortedAndLabelled() throws Exception {
         Document drawn = rows(
                 series("slow <&>", Family.REDISSON, Map.of(1, new Spread(3_000, 2_000, 5_000))),
                 series("fast", Family.REDIS_MODE, Map.of(1, new Spread(1_000, 1_000, 1_000))));
@@ -33,7 +33,7 @@ class ChartTest {
     }
 
     @Test
-    void spreadReachesFromTheSmallestToTheGreatestAndThePointIsTheMedian() throws Exception {
+    void errorBarSpansMinToMaxAndPointMarksTheMedian() throws Exception {
         Document drawn = rows(series("one", Family.HAZELCAST, Map.of(1, new Spread(3_000, 2_000, 5_000))));
 
         Element spread = elements(drawn, "line")
@@ -73,7 +73,7 @@ class ChartTest {
     }
 
     @Test
-    void legendsOfLinesThatEndTogetherDoNotCoverEachOther() throws Exception {
+    void legendLabelsDoNotOverlap() throws Exception {
         Document drawn = lines(IntStream.range(0, 9)
                 .mapToObj(i -> series(
                         "line " + i, Family.BY_HAND, Map.of(1, new Spread(10, 10, 10), 2, new Spread(500, 500, 500))))
@@ -92,7 +92,7 @@ class ChartTest {
     }
 
     @Test
-    void readersWithADarkPageHaveOtherColours() throws Exception {
+    void darkSchemeHasItsOwnColours() throws Exception {
         String style = elements(rows(series("one", Family.KAFKA, Map.of(1, new Spread(3, 2, 5)))), "style")
                 .findFirst()
                 .orElseThrow()

@@ -7,12 +7,12 @@ import org.junit.jupiter.api.Test;
 
 class FindingsTest {
 
-    private static final Side.Gauge UNUSED = (lasting, point, span) -> {
+    private static final Competitor.Gauge UNUSED = (sharedServers, point, timing) -> {
         throw new AssertionError("not measured");
     };
 
-    private final Side one = new Side("one", Family.LOCAL_MODE, List.of(1, 5, 50), UNUSED);
-    private final Side other = new Side("other", Family.REDISSON, List.of(1), UNUSED);
+    private final Competitor one = new Competitor("one", Family.LOCAL_MODE, List.of(1, 5, 50), UNUSED);
+    private final Competitor other = new Competitor("other", Family.REDISSON, List.of(1), UNUSED);
     private final Question question = new Question(
             "name",
             "A title",
@@ -34,7 +34,7 @@ class FindingsTest {
     }
 
     @Test
-    void tableHasMediansWithTheirSpreadAndNothingWhereNothingWasMeasured() {
+    void tableShowsSpreadsAndLeavesUnmeasuredCellsEmpty() {
         assertThat(findings.markdown("folder")).isEqualTo("""
                 ### A title
 
@@ -50,17 +50,15 @@ class FindingsTest {
     }
 
     @Test
-    void bestRowComesFirstAndLinesAreForThoseThatGrow() {
-        assertThat(findings.pictures()).containsOnlyKeys("overview-name-1.svg", "overview-name.svg");
-        assertThat(findings.pictures().get("overview-name-1.svg"))
+    void bestRowComesFirstAndSinglePointsGetNoLine() {
+        assertThat(findings.charts()).containsOnlyKeys("overview-name-1.svg", "overview-name.svg");
+        assertThat(findings.charts().get("overview-name-1.svg"))
                 .containsSubsequence("A title: #1 threads", "Higher is better", ">one<", ">other<");
-        assertThat(findings.pictures().get("overview-name.svg"))
-                .contains(">one<")
-                .doesNotContain(">other<");
+        assertThat(findings.charts().get("overview-name.svg")).contains(">one<").doesNotContain(">other<");
     }
 
     @Test
-    void everyValueIsKept() {
+    void csvContainsEveryValue() {
         assertThat(findings.csv()).isEqualTo("""
                 name;one;1;PER_SECOND;1;3000000.0
                 name;one;1;PER_SECOND;2;1000000.0
@@ -72,7 +70,7 @@ class FindingsTest {
     }
 
     @Test
-    void valuesAreWrittenForPeople() {
+    void valuesAreFormattedWithAScaleSuffix() {
         assertThat(Unit.NANOS.format(new Spread(367_000, 12.3, 4_560_000))).isEqualTo("367 µs (12.3 ns … 4.56 ms)");
         assertThat(Unit.NANOS.format(2.5e9)).isEqualTo("2.5 s");
         assertThat(Unit.PER_SECOND.format(999)).isEqualTo("999");

@@ -10,15 +10,15 @@ class HoldsTest {
     private final Holds holds = new Holds(7_000, List.of(new long[] {5_000, 1_000, 3_000}, new long[] {2_000}));
 
     @Test
-    void whatAProcessSaysIsWhatItHad() {
-        Holds told = Holds.parse(holds.toString());
+    void textFormRoundTrips() {
+        Holds parsed = Holds.parse(holds.toString());
 
-        assertThat(told.end()).isEqualTo(7_000);
-        assertThat(told.waits()).usingRecursiveComparison().isEqualTo(holds.waits());
+        assertThat(parsed.end()).isEqualTo(7_000);
+        assertThat(parsed.waits()).usingRecursiveComparison().isEqualTo(holds.waits());
     }
 
     @Test
-    void waitsAreThoseOfAllThreadsOfAllProcesses() {
+    void mergeKeepsTheWaitsOfAllProcesses() {
         Holds both = holds.and(new Holds(9_000, List.of(new long[] {4_000, 4_000})));
 
         assertThat(both.end()).isEqualTo(9_000);
@@ -27,7 +27,7 @@ class HoldsTest {
     }
 
     @Test
-    void leastShareIsThatOfTheThreadThatHeldALockLeast() {
+    void leastShareIsTheLowestCountDividedByTheMean() {
         assertThat(holds.leastShare()).isEqualTo(0.5);
     }
 }

@@ -20,17 +20,17 @@ import org.junit.jupiter.api.TestFactory;
 @FullBuildTest
 class OverviewSmokeTest {
 
-    private static final Span MOMENT = new Span(0, 20);
+    private static final Timing BRIEF = new Timing(0, 20);
 
     /** Skipped because it repeats another question with more clients. */
-    private static final String LEFT_OUT = "told-nodes";
+    private static final String SKIPPED = "told-nodes";
 
     private static KafkaBroker kafka;
     private static ZooKeeperProcess zooKeeper;
 
     @BeforeAll
     static void startServers() {
-        kafka = EmbeddedKafka.launch(Contender.PATIENT);
+        kafka = EmbeddedKafka.launch(Contender.LONG_SESSION_TIMEOUT);
         zooKeeper = ZooKeeperProcess.launch();
     }
 
@@ -40,45 +40,46 @@ class OverviewSmokeTest {
         kafka.close();
     }
 
-    private static Lasting lasting() {
-        return new Lasting(kafka.bootstrapServers(), zooKeeper.address());
+    private static SharedServers sharedServers() {
+        return new SharedServers(kafka.bootstrapServers(), zooKeeper.address());
     }
 
     @TestFactory
-    Stream<DynamicTest> everySideEndsWithTheOutcomeItExpects() {
+    Stream<DynamicTest> everyCompetitorPassesItsChecks() {
         return Question.all().stream()
-                .filter(question -> !question.name().equals(LEFT_OUT))
-                .flatMap(question -> question.sides().stream()
-                        .map(side -> DynamicTest.dynamicTest(
-                                question.name() + ": " + side.label(), () -> measure(question, side))));
+                .filter(question -> !question.name().equals(SKIPPED))
+                .flatMap(question -> question.competitors().stream()
+                        .map(competitor -> DynamicTest.dynamicTest(
+                                question.name() + ": " + competitor.label(), () -> measure(question, competitor))));
     }
 
-    private static void measure(Question question, Side side) {
+    private static void measure(Question question, Competitor competitor) {
         int last = question.quick().get(question.quick().size() - 1);
 
-        assertThat(side.gauge().measure(lasting(), last, MOMENT)).isPositive();
+        assertThat(competitor.gauge().measure(sharedServers(), last, BRIEF)).isPositive();
     }
 
     @Test
-    void sideIsMeasuredInAProcessOfItsOwn() {
+    void competitorIsMeasuredInAChildProcess() {
         Question read = Overview.chosen(List.of("read")).get(0);
-        Side atomic = read.sides().stream()
-                .filter(side -> side.family() == Family.ATOMIC_REFERENCE)
+        Competitor atomic = read.competitors().stream()
+                .filter(competitor -> competitor.family() == Family.ATOMIC_REFERENCE)
                 .findAny()
                 .orElseThrow();
 
-        try (SideProcess process = SideProcess.start(read, atomic, lasting())) {
-            assertThat(process.measure(1, MOMENT)).isPositive();
-            assertThat(process.measure(1, MOMENT)).isPositive();
+        try (CompetitorProcess process = CompetitorProcess.start(read, atomic, sharedServers())) {
+            assertThat(process.measure(1, BRIEF)).isPositive();
+            assertThat(process.measure(1, BRIEF)).isPositive();
         }
     }
 
     @Test
-    void processThatEndsWithAnErrorEndsTheRun() {
+    void failingChildProcessFailsTheRun() {
         Question read = Overview.chosen(List.of("read")).get(0);
-        Side unknown = new Side("unknown", Family.BY_HAND, List.of(1), (lasting, point, span) -> 0);
+        Competitor unknown = new Competitor("unknown", Family.BY_HAND, List.of(1), (sharedServers, point, timing) -> 0);
 
-        assertThatThrownBy(() -> SideProcess.start(read, unknown, lasting()).close())
+        assertThatThrownBy(() ->
+                        CompetitorProcess.start(read, unknown, sharedServers()).close())
                 .isInstanceOf(IllegalStateException.class)
                 .hasMessageContaining("exited without reporting completion");
     }

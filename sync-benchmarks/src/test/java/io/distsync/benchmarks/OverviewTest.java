@@ -9,22 +9,22 @@ import org.junit.jupiter.api.Test;
 class OverviewTest {
 
     @Test
-    void sidesAreToldApartAndHaveThePointsAtWhichTheyAreCompared() {
+    void competitorsAreUniqueAndCoverTheComparedPoints() {
         for (Question question : Question.all()) {
-            assertThat(question.sides())
+            assertThat(question.competitors())
                     .as(question.name())
                     .doesNotHaveDuplicates()
-                    .allSatisfy(side -> assertThat(side.points())
+                    .allSatisfy(competitor -> assertThat(competitor.points())
                             .isSorted()
                             .containsAll(question.compared())
                             .containsAll(question.quick()));
-            assertThat(question.sides().stream().map(Side::label)).doesNotHaveDuplicates();
+            assertThat(question.competitors().stream().map(Competitor::label)).doesNotHaveDuplicates();
         }
         assertThat(Question.all().stream().map(Question::name)).doesNotHaveDuplicates();
     }
 
     @Test
-    void unknownQuestionIsRefused() {
+    void unknownQuestionIsRejected() {
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> Overview.chosen(List.of("read", "write")))
                 .withMessageContaining("threads")

@@ -13,26 +13,26 @@ class SectionTest {
     private final Section section = new Section("part");
 
     @Test
-    void whatStandsBetweenTheMarksIsReplacedAndNothingElse() {
+    void replacesOnlyTheTextBetweenTheMarkers() {
         String replaced = section.replacedIn(BEFORE + "\nold\n\nolder\n" + AFTER, "\nnew $1 \\n\n\nnewer\n\n");
 
         assertThat(replaced).isEqualTo(BEFORE + "\nnew $1 \\n\n\nnewer\n" + AFTER);
     }
 
     @Test
-    void replacingItAgainChangesNothing() {
+    void replacementIsIdempotent() {
         String once = section.replacedIn(BEFORE + AFTER, "new");
 
         assertThat(section.replacedIn(once, "new")).isEqualTo(once);
     }
 
     @Test
-    void whatIsWrittenAloneCanBeReplaced() {
+    void standaloneSectionCanBeReplaced() {
         assertThat(section.replacedIn(section.alone("old"), "new")).isEqualTo(section.alone("new"));
     }
 
     @Test
-    void documentWithoutTheMarksOnceAndInOrderIsRefused() {
+    void missingDuplicateOrSwappedMarkersAreRejected() {
         for (String document :
                 new String[] {"", BEFORE, AFTER, AFTER + BEFORE, BEFORE + BEFORE + AFTER, BEFORE + AFTER + AFTER}) {
             assertThatIllegalArgumentException()

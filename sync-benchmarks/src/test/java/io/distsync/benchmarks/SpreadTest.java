@@ -33,7 +33,7 @@ class SpreadTest {
     }
 
     @Test
-    void verdictIsThatOfTheMedianAndTellsAMissThatNotEveryPairShares() {
+    void verdictJudgesTheMedianAndDistinguishesMissesWithinTheSpread() {
         assertThat(Goal.atLeast(0.5).verdict(new Spread(0.5, 0.1, 0.6))).isEqualTo("met");
         assertThat(Goal.atLeast(0.5).verdict(new Spread(0.4, 0.1, 0.6))).isEqualTo("missed within the spread");
         assertThat(Goal.atLeast(0.5).verdict(new Spread(0.4, 0.1, 0.49))).isEqualTo("missed");

@@ -29,22 +29,22 @@ import org.openjdk.jmh.runner.options.VerboseMode;
 class SuiteSmokeTest {
 
     /** Skipped because they are too large for a smoke run or repeat another suite. */
-    private static final List<String> LEFT_OUT = List.of("hot-key-batch", "idle-topics", "redis-hot-key-small");
+    private static final List<String> SKIPPED = List.of("hot-key-batch", "idle-topics", "redis-hot-key-small");
 
     /** Shared by all benchmarks, because a broker takes seconds to start. */
     private static KafkaBroker kafka;
 
     @TestFactory
-    Stream<DynamicTest> everyBenchmarkEndsWithTheOutcomeItExpects() {
+    Stream<DynamicTest> everyBenchmarkPassesItsChecks() {
         return Suite.all().stream()
-                .filter(suite -> !LEFT_OUT.contains(suite.name()))
+                .filter(suite -> !SKIPPED.contains(suite.name()))
                 .flatMap(suite -> suite.cases().stream()
                         .map(each -> DynamicTest.dynamicTest(suite.name() + ": " + each.label(), () -> run(each))));
     }
 
     @BeforeAll
     static void startBroker() {
-        kafka = EmbeddedKafka.launch(Contender.PATIENT);
+        kafka = EmbeddedKafka.launch(Contender.LONG_SESSION_TIMEOUT);
     }
 
     @AfterAll

@@ -17,60 +17,62 @@ import org.junit.jupiter.api.io.TempDir;
 /** Verifies that a contender with a wrong outcome fails the run before any report is written. */
 class WrongContenderTest {
 
-    private static final Span SHORT = new Span(5, 5);
-    private static final Lasting NO_SERVERS = new Lasting("none", "none");
+    private static final Timing SHORT = new Timing(5, 5);
+    private static final SharedServers NO_SERVERS = new SharedServers("none", "none");
 
     @TempDir
     Path directory;
 
     @Test
-    void rightOneIsMeasured() {
+    void correctContenderIsMeasured() {
         assertThat(UpdateRate.measure(new Counting(), 2, SHORT)).isPositive();
-        assertThat(telling(new Counting())).isPositive();
+        assertThat(propagation(new Counting())).isPositive();
         assertThat(reading(new Counting())).isPositive();
         assertThat(topics(counter -> counter)).isPositive();
     }
 
     @Test
-    void lostUpdate() {
+    void lostUpdateFailsTheRun() {
         assertThatThrownBy(() -> UpdateRate.measure(Counting.losing(1), 2, SHORT))
                 .hasMessageStartingWith("Check failed: counter ");
-        assertThatThrownBy(() -> telling(Counting.losing(1))).hasMessageStartingWith("Check failed: counter ");
+        assertThatThrownBy(() -> propagation(Counting.losing(1))).hasMessageStartingWith("Check failed: counter ");
         assertThatThrownBy(() -> reading(Counting.losing(1))).hasMessage("Check failed: counter is 2, expected 3");
     }
 
     @Test
-    void stateToldTwice() {
+    void duplicateDeliveryFailsTheRun() {
         Counting repeating = new Counting();
-        repeating.told = counter -> counter == 3 ? 2 : counter;
+        repeating.distortion = counter -> counter == 3 ? 2 : counter;
 
-        assertThatThrownBy(() -> telling(repeating)).hasMessageEndingWith("received 2 after 2");
+        assertThatThrownBy(() -> propagation(repeating)).hasMessageEndingWith("received 2 after 2");
     }
 
     @Test
-    void stateLeftOut() {
+    void skippedDeliveryFailsTheRun() {
         Counting skipping = new Counting();
-        skipping.told = counter -> counter >= 3 ? counter + 1 : counter;
+        skipping.distortion = counter -> counter >= 3 ? counter + 1 : counter;
 
-        assertThatThrownBy(() -> telling(skipping)).hasMessageEndingWith("received 4 after 2");
+        assertThatThrownBy(() -> propagation(skipping)).hasMessageEndingWith("received 4 after 2");
         assertThatThrownBy(() -> topics(counter -> counter >= 3 ? counter + 1 : counter))
                 .hasMessageEndingWith("received 4 after 2");
     }
 
     @Test
-    void wrongStateRead() {
+    void wrongReadFailsTheRun() {
         Counting changing = new Counting();
         AtomicLong reads = new AtomicLong();
 
-        assertThatThrownBy(() -> Reading.measure(
-                        changing, () -> reads.incrementAndGet() < 5 ? changing.shown() : changing.shown() - 1, SHORT))
+        assertThatThrownBy(() -> ReadLatency.measure(
+                        changing,
+                        () -> reads.incrementAndGet() < 5 ? changing.localCounter() : changing.localCounter() - 1,
+                        SHORT))
                 .hasMessageStartingWith("Check failed: sum of all counters read");
     }
 
     @Test
-    void runWithAWrongContenderSaysWhoItWasAndWritesNothing() throws Exception {
-        Side right = side("right", 0);
-        Side wrong = side("wrong", 1);
+    void failedRunNamesTheContenderAndWritesNothing() throws Exception {
+        Competitor right = competitor("right", 0);
+        Competitor wrong = competitor("wrong", 1);
         Path document = directory.resolve("benchmarks.md");
         Files.writeString(document, Overview.SECTION.alone("before"));
         Overview overview = new Overview(List.of(question(right, wrong)), 1, true);
@@ -84,10 +86,10 @@ class WrongContenderTest {
     }
 
     @Test
-    void runOfRightContendersIsWrittenBetweenTheMarks() throws Exception {
+    void successfulRunIsWrittenBetweenTheMarkers() throws Exception {
         Path document = directory.resolve("benchmarks.md");
         Files.writeString(document, "before\n" + Overview.SECTION.alone("old") + "after\n");
-        Overview overview = new Overview(List.of(question(side("right", 0))), 1, true);
+        Overview overview = new Overview(List.of(question(competitor("right", 0))), 1, true);
 
         List<Findings> findings = overview.measure(NO_SERVERS);
         overview.write(directory, findings);
@@ -104,27 +106,27 @@ class WrongContenderTest {
         assertThat(directory.resolve("benchmarks/overview.csv")).content().contains("name;right;2;PER_SECOND;1;");
     }
 
-    private static double telling(Counting state) {
-        return Telling.ofState(state, List.of(state), 2, 10, SHORT);
+    private static double propagation(Counting state) {
+        return PropagationLatency.ofState(state, List.of(state), 2, 10, SHORT);
     }
 
     private static double reading(Counting state) {
-        return Reading.measure(state, state::shown, SHORT);
+        return ReadLatency.measure(state, state::localCounter, SHORT);
     }
 
-    private static double topics(LongUnaryOperator told) {
-        try (CountingTopics topics = new CountingTopics(told)) {
-            return Telling.ofTopics(topics, topics, 2, SHORT);
+    private static double topics(LongUnaryOperator distortion) {
+        try (CountingTopics topics = new CountingTopics(distortion)) {
+            return PropagationLatency.ofTopics(topics, topics, 2, SHORT);
         }
     }
 
-    private static Side side(String label, int lost) {
-        return new Side(label, Family.BY_HAND, List.of(1, 2), (lasting, point, span) -> {
-            return UpdateRate.measure(Counting.losing(point == 2 ? lost : 0), point, span);
+    private static Competitor competitor(String label, int lost) {
+        return new Competitor(label, Family.BY_HAND, List.of(1, 2), (sharedServers, point, timing) -> {
+            return UpdateRate.measure(Counting.losing(point == 2 ? lost : 0), point, timing);
         });
     }
 
-    private static Question question(Side... sides) {
+    private static Question question(Competitor... competitors) {
         return new Question(
                 "name",
                 "A title",
@@ -133,7 +135,7 @@ class WrongContenderTest {
                 point -> "#" + point,
                 List.of(),
                 List.of(1, 2),
-                List.of(sides));
+                List.of(competitors));
     }
 
     /** A fake state that notifies synchronously and can lose updates or deliver wrong counters. */
@@ -141,7 +143,7 @@ class WrongContenderTest {
 
         private final AtomicLong counter = new AtomicLong();
         private long lost;
-        private LongUnaryOperator told = counter -> counter;
+        private LongUnaryOperator distortion = counter -> counter;
         private LongConsumer listener = counter -> {};
 
         static Counting losing(long lost) {
@@ -152,11 +154,11 @@ class WrongContenderTest {
 
         @Override
         public void increment() {
-            listener.accept(told.applyAsLong(counter.incrementAndGet()));
+            listener.accept(distortion.applyAsLong(counter.incrementAndGet()));
         }
 
         @Override
-        public void annotate(String note) {
+        public void incrementWithNote(String note) {
             increment();
         }
 
@@ -166,13 +168,13 @@ class WrongContenderTest {
         }
 
         @Override
-        public long shown() {
+        public long localCounter() {
             return counter.get() - lost;
         }
 
         @Override
         public void check(long updates) {
-            Checks.same("counter", shown(), updates);
+            Checks.requireEqual("counter", localCounter(), updates);
         }
 
         @Override
@@ -184,23 +186,23 @@ class WrongContenderTest {
 
         private final long[] counters = new long[2];
         private final Listener[] listeners = {(topic, counter) -> {}, (topic, counter) -> {}};
-        private final LongUnaryOperator told;
+        private final LongUnaryOperator distortion;
 
-        CountingTopics(LongUnaryOperator told) {
-            this.told = told;
+        CountingTopics(LongUnaryOperator distortion) {
+            this.distortion = distortion;
         }
 
         @Override
         public CompletionStage<?> increment(int topic) {
             counters[topic]++;
-            listeners[topic].told(topic, told.applyAsLong(counters[topic]));
+            listeners[topic].onState(topic, distortion.applyAsLong(counters[topic]));
             return CompletableFuture.completedFuture(null);
         }
 
         @Override
         public CompletionStage<?> follow(int topic, Listener listener) {
             listeners[topic] = listener;
-            listener.told(topic, counters[topic]);
+            listener.onState(topic, counters[topic]);
             return CompletableFuture.completedFuture(null);
         }
 

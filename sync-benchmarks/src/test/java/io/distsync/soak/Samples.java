@@ -9,19 +9,19 @@ final class Samples {
 
     private Samples() {}
 
-    static Reading reading(long second, int megabytes, int keys) {
-        return new Reading(
+    static Sample sample(long second, int megabytes, int keys) {
+        return new Sample(
                 second, "load", (long) megabytes << 20, true, 40, 30, 10, 8, 60, keys, 5, 1 << 20, 100, 1_000, 3, 2);
     }
 
-    static Outcome outcome(Plan.Mode mode, Reading first, Reading last) {
+    static Outcome outcome(Plan.Mode mode, Sample first, Sample last) {
         Plan plan = Plan.of(mode, Duration.ofMinutes(60), 1);
         return new Outcome(
                 plan,
                 "Redis 7",
-                new Tally(),
-                new Tally(),
-                new Tally(),
+                new EventCounts(),
+                new EventCounts(),
+                new EventCounts(),
                 Map.of("main", 1),
                 List.of(first, last),
                 Run.bounds(plan, first, last),

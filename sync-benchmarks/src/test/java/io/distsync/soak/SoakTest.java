@@ -25,23 +25,23 @@ class SoakTest {
     @ParameterizedTest
     @EnumSource(Plan.Mode.class)
     @Timeout(300)
-    void aShortRunFindsNothingWrong(Plan.Mode mode) throws Exception {
-        Outcome outcome = Run.of(Plan.of(mode, LENGTH, 1).hurried());
+    void shortRunPasses(Plan.Mode mode) throws Exception {
+        Outcome outcome = Run.of(Plan.of(mode, LENGTH, 1).accelerated());
 
-        assertThat(outcome.wrong()).isEmpty();
-        assertThat(outcome.closed()).isEmpty();
+        assertThat(outcome.violations()).isEmpty();
+        assertThat(outcome.leaks()).isEmpty();
         assertThat(outcome.bounds())
                 .isNotEmpty()
                 .allSatisfy(bound -> assertThat(bound.holds()).as(bound.row()).isTrue());
-        assertThat(outcome.isGood()).isTrue();
-        assertThat(outcome.operations().total(Tally.End.DONE)).isGreaterThan(500);
-        assertThat(outcome.faults().total(Tally.End.DONE)).isGreaterThan(5);
+        assertThat(outcome.passed()).isTrue();
+        assertThat(outcome.operations().total(EventCounts.Result.DONE)).isGreaterThan(500);
+        assertThat(outcome.faults().total(EventCounts.Result.DONE)).isGreaterThan(5);
     }
 
     @ParameterizedTest
     @EnumSource(Plan.Mode.class)
-    void theResultGoesBetweenTheMarks(Plan.Mode mode) throws Exception {
-        Outcome outcome = Samples.outcome(mode, Samples.reading(0, 20, 100), Samples.reading(60, 21, 100));
+    void reportIsWrittenBetweenTheMarkers(Plan.Mode mode) throws Exception {
+        Outcome outcome = Samples.outcome(mode, Samples.sample(0, 20, 100), Samples.sample(60, 21, 100));
         Path document = folder.resolve("soak.md");
         Files.writeString(
                 document,
@@ -58,7 +58,7 @@ class SoakTest {
                 .doesNotContain("yesterday")
                 .containsOnlyOnce("### " + mode.title());
         assertThat(Files.readString(folder.resolve("soak").resolve(mode.argument() + ".csv")))
-                .startsWith(Reading.HEADER + "\n0,load,20.0,");
+                .startsWith(Sample.HEADER + "\n0,load,20.0,");
         assertThat(Files.readString(folder.resolve("soak").resolve(mode.argument() + ".svg")))
                 .startsWith("<svg ")
                 .endsWith("</svg>\n");

@@ -1,0 +1,141 @@
+package io.distsync.soak;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.distsync.Delivery;
+import io.distsync.Versioned;
+import io.distsync.lease.FencingToken;
+import io.distsync.soak.Holders.Holder;
+import io.distsync.version.Version;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.junit.jupiter.api.Test;
+
+/** Verifies that the soak checks detect each kind of violation. */
+class ViolationDetectionTest {
+
+    private static final Holder VALID = new Holder(() -> true, false, 1);
+
+    @Test
+    void detectsResourceGrowth() {
+        Sample first = Samples.sample(0, 20, 100);
+
+        assertThat(Samples.outcome(Plan.Mode.REDIS, first, Samples.sample(60, 27, 100))
+                        .passed())
+                .isTrue();
+        assertThat(Samples.outcome(Plan.Mode.REDIS, first, Samples.sample(60, 29, 100))
+                        .passed())
+                .isFalse();
+        assertThat(Samples.outcome(Plan.Mode.REDIS, first, Samples.sample(60, 20, 101))
+                        .passed())
+                .isFalse();
+    }
+
+    @Test
+    void detectsTwoHolders() {
+        Holders holders = new Holders("lock", 1);
+        AtomicBoolean first = new AtomicBoolean(true);
+
+        assertThat(holders.enter(new Holder(first::get, false, 1), new FencingToken(1, 1)))
+                .isNull();
+        assertThat(holders.enter(VALID, new FencingToken(1, 2))).contains("2 valid holders");
+    }
+
+    @Test
+    void detectsNonIncreasingToken() {
+        Holders holders = new Holders("lock", 1);
+        AtomicBoolean first = new AtomicBoolean(true);
+        assertThat(holders.enter(new Holder(first::get, false, 1), new FencingToken(1, 2)))
+                .isNull();
+        first.set(false);
+
+        assertThat(holders.enter(VALID, new FencingToken(1, 2))).contains("granted before");
+        assertThat(holders.enter(new Holder(() -> false, false, 1), new FencingToken(1, 1)))
+                .as("a holder that expired before it was notified")
+                .isNull();
+    }
+
+    @Test
+    void detectsTooManyPermits() {
+        Holders holders = new Holders("semaphore", 3);
+
+        assertThat(holders.enter(new Holder(() -> true, false, 2), null)).isNull();
+        assertThat(holders.enter(VALID, null)).isNull();
+        assertThat(holders.enter(VALID, null)).contains("4 valid holders");
+    }
+
+    @Test
+    void detectsWriterAmongReaders() {
+        Holders holders = new Holders("shared lock", 1);
+
+        assertThat(holders.enter(new Holder(() -> true, true, 1), null)).isNull();
+        assertThat(holders.enter(new Holder(() -> true, true, 1), null)).isNull();
+        assertThat(holders.enter(VALID, null)).contains("3 valid holders");
+    }
+
+    @Test
+    void detectsLostOrDuplicateIncrements() {
+        ExpectedCount sum = new ExpectedCount("counter");
+        for (int i = 0; i < 5; i++) {
+            sum.begin();
+        }
+        sum.acknowledge();
+        sum.acknowledge();
+        sum.markNotApplied();
+
+        assertThat(sum.check(() -> 1)).isNotNull();
+        assertThat(sum.check(() -> 2)).isNull();
+        assertThat(sum.check(() -> 4)).isNull();
+        assertThat(sum.check(() -> 5)).isNotNull();
+    }
+
+    @Test
+    void detectsSkippedChanges() {
+        assertThat(violations(Delivery.EVERY, 1, 2, 3)).isEmpty();
+        assertThat(violations(Delivery.LATEST, 1, 3)).isEmpty();
+        assertThat(violations(Delivery.EVERY, 1, 3)).isNotEmpty();
+    }
+
+    @Test
+    void detectsDuplicateOrReorderedChanges() {
+        assertThat(violations(Delivery.EVERY, 1, 1)).isNotEmpty();
+        assertThat(violations(Delivery.LATEST, 3, 2)).isNotEmpty();
+    }
+
+    @Test
+    void detectsVersionRegression() {
+        RunContext context = context();
+        context.recordVersion("topic", Version.ABSENT, new Version(1, 5, 0));
+        assertThat(context.violations().reasons()).isEmpty();
+
+        context.recordVersion("topic", context.newest("topic"), new Version(1, 4, 0));
+
+        assertThat(context.violations().reasons()).hasSize(1);
+    }
+
+    @Test
+    void detectsUnexpectedException() throws Exception {
+        RunContext context = context();
+
+        var unused = context.act("action", () -> {
+            throw new IllegalStateException("unexpected");
+        });
+
+        assertThat(context.violations().reasons()).singleElement().asString().contains("unexpected");
+    }
+
+    private static List<String> violations(Delivery delivery, long... revisions) {
+        RunContext context = context();
+        StateVerifier<Long> verifier = new StateVerifier<>(context, "listener", delivery, count -> count);
+        for (long revision : revisions) {
+            verifier.onChange(new Versioned<>(revision, new Version(1, revision, 0), true));
+        }
+        return context.violations().reasons();
+    }
+
+    @SuppressWarnings("NullAway") // these tests need no servers
+    private static RunContext context() {
+        return new RunContext(Plan.of(Plan.Mode.REDIS, Duration.ofMinutes(1), 1), null);
+    }
+}
