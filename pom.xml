@@ -73,7 +73,7 @@
     <nullaway.version>0.14.3</nullaway.version>
     <palantir-java-format.version>2.103.0</palantir-java-format.version>
 
-    <!-- A tag for each parameter is not asked for: it would repeat the sentence above it. -->
+    <!-- Parameter tags are optional, because they often repeat the description. -->
     <doclint>all,-missing</doclint>
 
     <!-- Lint categories that only newer compilers know; set by the profile of the JDK. -->
@@ -93,11 +93,11 @@
     <test.with-servers>server &amp; !full</test.with-servers>
     <test.servers-allowed>false</test.servers-allowed>
     <test.forks>2</test.forks>
-    <!-- More than processors on a small machine, because tests with servers wait a lot. -->
+    <!-- More JVMs than processors, because tests with servers often wait. -->
     <test.server-forks>3</test.server-forks>
     <skipTests>false</skipTests>
 
-    <!-- What is published must converge; modules which are not published say so in their own POM. -->
+    <!-- Dependencies of published modules must converge. Other modules override these properties. -->
     <convergence.skip>false</convergence.skip>
     <maven.deploy.skip>false</maven.deploy.skip>
   </properties>
@@ -242,7 +242,7 @@
             <skip>${maven.deploy.skip}</skip>
             <doclint>${doclint}</doclint>
             <failOnWarnings>true</failOnWarnings>
-            <!-- On the class path. A module that is one by its manifest only would have to be patched, and its links get lost. -->
+            <!-- Uses the class path, because Javadoc loses links for automatic modules. -->
             <legacyMode>true</legacyMode>
             <bottom>Apache License 2.0</bottom>
             <quiet>true</quiet>
@@ -361,7 +361,7 @@
             <forkCount>${test.server-forks}</forkCount>
             <skipTests>${skipTests}</skipTests>
             <forkedProcessTimeoutInSeconds>3600</forkedProcessTimeoutInSeconds>
-            <!-- By their tags, not by their names. -->
+            <!-- Tags select the tests, not class names. -->
             <includes>
               <include>**/*Test.java</include>
             </includes>
@@ -483,7 +483,7 @@
 
   <profiles>
     <profile>
-      <!-- For the first command of the README: runs the sample without what only a build needs. -->
+      <!-- For the first command of the README: runs the sample without tests and checks. -->
       <id>sample</id>
       <properties>
         <maven.test.skip>true</maven.test.skip>
@@ -492,7 +492,7 @@
       </properties>
     </profile>
     <profile>
-      <!-- Everything with the oldest Spring Boot that is supported, and with the libraries that it manages. -->
+      <!-- Builds with the oldest supported Spring Boot and its managed dependencies. -->
       <id>spring-boot-4.0</id>
       <properties>
         <spring-boot.version>4.0.8</spring-boot.version>
@@ -500,7 +500,7 @@
       </properties>
     </profile>
     <profile>
-      <!-- What Maven Central asks for beside the jars: their sources and their Javadoc. -->
+      <!-- Adds the source and Javadoc jars that Maven Central requires. -->
       <id>release</id>
       <build>
         <plugins>
@@ -519,15 +519,14 @@
         <jdk>[21,)</jdk>
       </activation>
       <properties>
-        <!-- JDK 17 neither knows this category nor accepts its name. Left on, -Werror would judge the same source
-             differently on each JDK. -->
+        <!-- JDK 17 does not have this category. Disabling it gives -Werror the same result on every JDK. -->
         <lint.jdk>,-this-escape</lint.jdk>
         <!-- Mockito and Lincheck attach an agent at run time. -->
         <test.jdk.args>-XX:+EnableDynamicAgentLoading</test.jdk.args>
       </properties>
     </profile>
     <profile>
-      <!-- Every test, those annotated with @FullBuildTest included, on a JVM as applications have it, and the coverage. -->
+      <!-- Runs every test with default JVM options, and measures coverage. -->
       <id>full</id>
       <properties>
         <jacoco.skip>false</jacoco.skip>

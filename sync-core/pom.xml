@@ -39,7 +39,7 @@
       <artifactId>lettuce-core</artifactId>
       <optional>true</optional>
     </dependency>
-    <!-- For the Kafka backend, likewise. -->
+    <!-- For the Kafka backend; the application provides the client. -->
     <dependency>
       <groupId>org.apache.kafka</groupId>
       <artifactId>kafka-clients</artifactId>
@@ -107,7 +107,7 @@
   <build>
     <plugins>
       <plugin>
-        <!-- Lincheck transforms every loaded class forth and back: in a JVM that has loaded a Redis client that takes minutes. -->
+        <!-- Lincheck instruments every loaded class, which takes minutes in a JVM that has loaded a Redis client. -->
         <artifactId>maven-surefire-plugin</artifactId>
         <executions>
           <execution>
@@ -198,7 +198,7 @@
       </properties>
     </profile>
     <profile>
-      <!-- -Dtest=... chooses among all tests; they are not to be run by both executions. -->
+      <!-- Prevents both executions from running the tests that -Dtest selects. -->
       <id>chosen-tests</id>
       <activation>
         <property>

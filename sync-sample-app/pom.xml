@@ -68,7 +68,7 @@
       <groupId>io.micrometer</groupId>
       <artifactId>micrometer-registry-prometheus</artifactId>
     </dependency>
-    <!-- Traces, for the ids in the log; where they are to be sent is up to who runs it. -->
+    <!-- Adds trace ids to the log. The sample configures no exporter. -->
     <dependency>
       <groupId>org.springframework.boot</groupId>
       <artifactId>spring-boot-micrometer-tracing-opentelemetry</artifactId>

@@ -162,7 +162,7 @@
       <artifactId>spring-boot-web-server</artifactId>
       <scope>test</scope>
     </dependency>
-    <!-- A tracer; the one with Brave was not published for this version. -->
+    <!-- A tracer for tests. The Brave variant is not published for this version. -->
     <dependency>
       <groupId>org.springframework.boot</groupId>
       <artifactId>spring-boot-micrometer-tracing-opentelemetry</artifactId>
@@ -173,7 +173,7 @@
       <artifactId>micrometer-tracing-bridge-otel</artifactId>
       <scope>test</scope>
     </dependency>
-    <!-- For tests on Redis and Kafka in containers; where Docker does not answer they are skipped. -->
+    <!-- For the container tests, which are skipped without Docker. -->
     <dependency>
       <groupId>org.springframework.boot</groupId>
       <artifactId>spring-boot-testcontainers</artifactId>
@@ -189,7 +189,7 @@
       <artifactId>testcontainers-kafka</artifactId>
       <scope>test</scope>
     </dependency>
-    <!-- For the names that docs/metrics.md tells. -->
+    <!-- Checks the Prometheus names in docs/metrics.md. -->
     <dependency>
       <groupId>io.micrometer</groupId>
       <artifactId>micrometer-registry-prometheus</artifactId>
@@ -211,7 +211,7 @@
       <artifactId>resilience4j-timelimiter</artifactId>
       <scope>test</scope>
     </dependency>
-    <!-- The other client of Spring Data Redis, which is refused. -->
+    <!-- Tests that the starter rejects Jedis. -->
     <dependency>
       <groupId>redis.clients</groupId>
       <artifactId>jedis</artifactId>
@@ -228,8 +228,7 @@
     <pluginManagement>
       <plugins>
         <plugin>
-          <!-- Links into the Javadoc of the core, where it is read once both are published; used with -Prelease,
-               and managed here only: declared below, every build would make it. -->
+          <!-- Links to the published Javadoc of the core. Only -Prelease activates this plugin. -->
           <artifactId>maven-javadoc-plugin</artifactId>
           <configuration>
             <offlineLinks>

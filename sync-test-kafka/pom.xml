@@ -11,7 +11,7 @@
 
   <artifactId>sync-test-kafka</artifactId>
   <name>sync-test-kafka</name>
-  <description>A Kafka broker for the tests of the other modules; apart from the others' helpers for what it brings.</description>
+  <description>A Kafka broker for the tests of the other modules. It is a separate module because of its many dependencies.</description>
 
   <properties>
     <!-- Not published: it serves this build only, so it may mix versions and is never deployed. -->
@@ -36,7 +36,7 @@
       <groupId>org.apache.kafka</groupId>
       <artifactId>kafka_2.13</artifactId>
     </dependency>
-    <!-- The little that the broker says by Log4j goes where its SLF4J goes. With log4j-core there would be two. -->
+    <!-- Routes the broker's Log4j output to SLF4J. -->
     <dependency>
       <groupId>org.apache.logging.log4j</groupId>
       <artifactId>log4j-to-slf4j</artifactId>
