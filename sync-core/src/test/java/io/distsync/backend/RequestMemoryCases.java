@@ -206,7 +206,7 @@ abstract class RequestMemoryCases {
 
         Committed retried = topic.committed(copy(commit));
 
-        assertThat(retried.selected().entries()).extracting(Entry::key).contains("a");
+        assertThat(retried.selected().entries()).extracting(Entry::key).containsExactly("a", "b");
     }
 
     @Test
