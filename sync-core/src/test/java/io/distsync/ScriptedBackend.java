@@ -1,7 +1,6 @@
 package io.distsync;
 
 import io.distsync.backend.BackendInfo;
-import io.distsync.backend.Change;
 import io.distsync.backend.ChangeListener;
 import io.distsync.backend.Commit;
 import io.distsync.backend.CommitResult;
@@ -285,7 +284,7 @@ final class ScriptedBackend implements SyncBackend {
 
     @Override
     public Subscription follow(String topic, Version after, Scope scope, ChangeListener listener) {
-        ScriptedFeed feed = new ScriptedFeed(topic, after, scope, listener);
+        ScriptedFeed feed = new ScriptedFeed(store, topic, after, scope, listener, feeds::remove);
         synchronized (this) {
             feeds.add(feed);
             feed.hold(held);
@@ -342,7 +341,7 @@ final class ScriptedBackend implements SyncBackend {
                 commit.headers());
     }
 
-    private static Page serialized(Page page) {
+    static Page serialized(Page page) {
         List<Entry> entries = page.entries().stream()
                 .map(entry -> new Entry(entry.key(), serialized(entry.payload()), entry.version(), entry.leaseId()))
                 .toList();
@@ -351,135 +350,5 @@ final class ScriptedBackend implements SyncBackend {
 
     private static Payload serialized(Payload payload) {
         return Payload.ofBytes(payload.bytes());
-    }
-
-    /**
-     * One subscription of a {@link ScriptedBackend}. It tracks its position, so it can resume after a broken
-     * connection.
-     */
-    private final class ScriptedFeed implements Subscription, ChangeListener {
-
-        private final String topic;
-        private final Scope scope;
-        private final ChangeListener listener;
-        private final Deque<Runnable> buffer = new ArrayDeque<>();
-        private @Nullable Thread delivering;
-        private boolean held;
-        private boolean closed;
-        private volatile Version position;
-        private volatile boolean complete;
-        private volatile Subscription connection = () -> {};
-
-        ScriptedFeed(String topic, Version after, Scope scope, ChangeListener listener) {
-            this.topic = topic;
-            this.position = after;
-            this.complete = !after.isAbsent();
-            this.scope = scope;
-            this.listener = listener;
-        }
-
-        void connect() {
-            report(FeedState.RESYNCING);
-            // A snapshot of an empty topic has no position, so the feed resumes at the beginning of the log.
-            boolean fromTheBeginning = complete && position.isAbsent();
-            connection = store.follow(topic, position, fromTheBeginning ? Scope.log() : scope, this);
-        }
-
-        void cut() {
-            connection.close();
-            report(FeedState.STALE);
-        }
-
-        void report(FeedState state) {
-            deliver(() -> listener.onState(state));
-        }
-
-        void hold(boolean hold) {
-            synchronized (buffer) {
-                held = hold;
-            }
-            drain(Integer.MAX_VALUE, false);
-        }
-
-        void deliverOne() {
-            drain(1, true);
-        }
-
-        @Override
-        public void onSnapshot(Page page) {
-            position = page.head();
-            complete = !page.more();
-            deliver(() -> listener.onSnapshot(serialized(page)));
-        }
-
-        @Override
-        public void onChanges(List<Change> changes) {
-            position = changes.get(changes.size() - 1).version();
-            deliver(() -> listener.onChanges(changes));
-        }
-
-        @Override
-        public void onReset(Version from, Version to) {
-            position = to;
-            deliver(() -> listener.onReset(from, to));
-        }
-
-        @Override
-        public void onState(FeedState state) {
-            report(state);
-        }
-
-        private void deliver(Runnable call) {
-            synchronized (buffer) {
-                if (closed) {
-                    return;
-                }
-                buffer.add(call);
-            }
-            drain(Integer.MAX_VALUE, false);
-        }
-
-        /** Delivers buffered events on one thread at a time. */
-        private void drain(int limit, boolean evenIfHeld) {
-            for (int i = 0; i < limit; i++) {
-                Runnable call;
-                synchronized (buffer) {
-                    if (delivering != null || (held && !evenIfHeld)) {
-                        return;
-                    }
-                    call = buffer.poll();
-                    if (call == null) {
-                        return;
-                    }
-                    delivering = Thread.currentThread();
-                }
-                try {
-                    call.run();
-                } finally {
-                    synchronized (buffer) {
-                        delivering = null;
-                        buffer.notifyAll();
-                    }
-                }
-            }
-        }
-
-        @Override
-        public void close() {
-            feeds.remove(this);
-            connection.close();
-            synchronized (buffer) {
-                closed = true;
-                buffer.clear();
-                while (delivering != null && delivering != Thread.currentThread()) {
-                    try {
-                        buffer.wait();
-                    } catch (InterruptedException e) {
-                        Thread.currentThread().interrupt();
-                        return;
-                    }
-                }
-            }
-        }
     }
 }
