@@ -3,6 +3,7 @@ package io.distsync;
 import io.distsync.backend.CommitResult.Committed;
 import io.distsync.backend.LeaseRule;
 import io.distsync.backend.Payload;
+import io.distsync.error.NotAppliedException;
 import io.distsync.error.SyncException;
 import io.distsync.version.Version;
 import java.util.Objects;
@@ -173,7 +174,7 @@ final class Operations {
                     draft.put(entry, pipeline().format().payload(value, previous), lease);
                 }
                 return null;
-            } catch (IllegalArgumentException e) {
+            } catch (IllegalArgumentException | NotAppliedException e) {
                 return e;
             }
         }
