@@ -154,6 +154,7 @@ final class DefaultSyncMap<V> implements SyncMap<V> {
     }
 
     @Override
+    @Deprecated
     public CompletableFuture<CommitOutcome<V>> commitAsync(Consumer<CommitBuilder<V>> commit, Executor executor) {
         return commitOperation(commit).start(executor);
     }
@@ -176,6 +177,7 @@ final class DefaultSyncMap<V> implements SyncMap<V> {
     }
 
     @Override
+    @Deprecated
     public CompletableFuture<MapPage<V>> readAsync(Selection selection, Executor executor) {
         return readOperation(selection).start(executor);
     }
@@ -204,6 +206,7 @@ final class DefaultSyncMap<V> implements SyncMap<V> {
     }
 
     @Override
+    @Deprecated
     public CompletableFuture<List<Lease>> keepAliveAsync(Collection<Lease> leases, Executor executor) {
         return renewOperation(leases).start(executor);
     }

@@ -74,12 +74,14 @@ public interface SyncMap<V> extends AutoCloseable {
     CompletableFuture<CommitOutcome<V>> commitAsync(Consumer<CommitBuilder<V>> commit);
 
     /**
-     * The same for those who have a thread at hand, a waiting one for instance.
+     * Commits, and uses the executor to process the store's reply and to complete the future.
      *
-     * @param executor gets what is left to be done when the store has answered, and what depends on the future. Threads that
-     *     others depend on hand it over, so the executor must neither run it at once nor refuse it; until it is run, other
-     *     commits to the topic wait
+     * @param executor receives tasks from I/O threads, so it must neither run a task inline nor reject it. Other
+     *     commits to the topic wait until the task has run
+     * @deprecated An unsuitable executor blocks the topic. Use {@link #commitAsync(Consumer)}, and pass the executor to
+     *     a dependent stage such as {@code thenApplyAsync}.
      */
+    @Deprecated
     CompletableFuture<CommitOutcome<V>> commitAsync(Consumer<CommitBuilder<V>> commit, Executor executor);
 
     /** Reads entries from the store at a single point in time (linearizable). */
@@ -87,7 +89,12 @@ public interface SyncMap<V> extends AutoCloseable {
 
     CompletableFuture<MapPage<V>> readAsync(Selection selection);
 
-    /** The same; the executor gets what depends on the future, as that of {@link #commitAsync(Consumer, Executor)}. */
+    /**
+     * Reads entries, and completes the future on the executor, which must neither run a task inline nor reject it.
+     *
+     * @deprecated Use {@link #readAsync(Selection)}, and pass the executor to a dependent stage.
+     */
+    @Deprecated
     CompletableFuture<MapPage<V>> readAsync(Selection selection, Executor executor);
 
     /**
@@ -107,7 +114,12 @@ public interface SyncMap<V> extends AutoCloseable {
 
     CompletableFuture<List<Lease>> keepAliveAsync(Collection<Lease> leases);
 
-    /** The same; the executor gets what depends on the future, as that of {@link #commitAsync(Consumer, Executor)}. */
+    /**
+     * Renews leases, and completes the future on the executor, which must neither run a task inline nor reject it.
+     *
+     * @deprecated Use {@link #keepAliveAsync(Collection)}, and pass the executor to a dependent stage.
+     */
+    @Deprecated
     CompletableFuture<List<Lease>> keepAliveAsync(Collection<Lease> leases, Executor executor);
 
     /**

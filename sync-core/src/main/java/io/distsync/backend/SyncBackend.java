@@ -61,13 +61,14 @@ public interface SyncBackend extends AutoCloseable {
     CompletionStage<List<Lease>> keepAlive(Collection<Lease> leases);
 
     /**
-     * The version that a mutation of a commit is going to have if the commit is the next thing to happen to a topic whose
-     * newest version is {@code head}, and each of its mutations has an effect; or {@code null} if that cannot be told. A
-     * commit can so be built on one that is under way: no history but the foreseen one ever has that version, so a check
-     * of it fails unless things went as foreseen. Must not block.
+     * Predicts the version of a mutation, assuming that the commit directly follows {@code head} and that each of its
+     * mutations has an effect. No other history produces the same version. Must not block.
      *
-     * @param mutation its place in the commit, from 0
+     * @param mutation the index of the mutation in the commit, from 0
+     * @return the version, or {@code null} if the backend cannot predict it
+     * @deprecated The service does not call this method, so a backend need not implement it. There is no replacement.
      */
+    @Deprecated
     default @Nullable Version foresee(Version head, Commit commit, int mutation) {
         return null;
     }
