@@ -16,6 +16,8 @@ import java.util.List;
 import java.util.Objects;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
@@ -66,7 +68,8 @@ final class CommitScript implements SharedState {
 
     private static String text(String script) {
         String hex = IntStream.range(0, 256).mapToObj("%02x"::formatted).collect(Collectors.joining());
-        return script.replaceAll("(?m)^.* -- @broadcast\n", "") // only Kafka mode needs these lines
+        return expandIncludes(script)
+                .replaceAll("(?m)^.* -- @broadcast\n", "") // only Kafka mode needs these lines
                 .replace("@incarnation@", "benchmark")
                 .replace("@former@", "")
                 .replace("@pattern@", "benchmark")
@@ -75,6 +78,16 @@ final class CommitScript implements SharedState {
                 .replace("@hex@", hex)
                 .replace("@publish@", "PUBLISH")
                 .replace("@followed@", "NUMSUB");
+    }
+
+    /** Replaces each include line with its section of {@code common.lua}, as the backend does. */
+    private static String expandIncludes(String script) {
+        String sections = resource("common.lua");
+        return Pattern.compile("-- @include (\\S+)").matcher(script).replaceAll(include -> {
+            int start = sections.indexOf("-- @section " + include.group(1) + "\n");
+            String section = sections.substring(start, sections.indexOf("-- @end", start));
+            return Matcher.quoteReplacement(expandIncludes(section));
+        });
     }
 
     private static String resource(String name) {
