@@ -1,27 +1,28 @@
--- Names topics in which something is due, oldest first: those whose leases end and, if all of these fit, others. The topics of a
--- list that is full are put off for a while, so that other nodes take the next ones. Unless they are swept, they are due again then.
+-- Lists the topics that are due for a sweep, oldest first. Topics with ended leases come first, and other topics follow
+-- only if all of those fit. If an index fills the page, the script postpones the listed topics, so that other nodes get
+-- the next ones. A postponed topic becomes due again unless it is swept.
 --
 -- KEYS     topics with leases, due topics
--- ARGV     most topics of each list, for how long in ms they are put off
--- Reply    when to ask again: 0 at once, because there may be more; else in how many ms; -1 if nothing will be due. Then the names.
+-- ARGV     maximum number of topics from each index, postponement in ms
+-- Reply    delay of the next call in ms (0: more topics may be due, -1: no topic is scheduled), then the topic names
 
 if #KEYS == 0 then
   return '@incarnation@'
 end
 local clock = redis.call('TIME')
 local now = clock[1] * 1000 + math.floor(clock[2] / 1000)
-local most = tonumber(ARGV[1])
-local reply, named = {-1}, {}
+local limit = tonumber(ARGV[1])
+local reply, listed = {-1}, {}
 for i = 1, #KEYS do
-  local topics = redis.call('ZRANGEBYSCORE', KEYS[i], '-inf', string.format('%.0f', now), 'LIMIT', 0, most)
+  local topics = redis.call('ZRANGEBYSCORE', KEYS[i], '-inf', string.format('%.0f', now), 'LIMIT', 0, limit)
   for j = 1, #topics do
-    if not named[topics[j]] then
-      named[topics[j]] = true
+    if not listed[topics[j]] then
+      listed[topics[j]] = true
       reply[#reply + 1] = topics[j]
     end
   end
-  if #topics == most then
-    for j = 1, most do
+  if #topics == limit then
+    for j = 1, limit do
       redis.call('ZADD', KEYS[i], string.format('%.0f', now + ARGV[2]), topics[j])
     end
     reply[1] = 0

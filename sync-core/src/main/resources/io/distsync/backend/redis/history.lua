@@ -1,58 +1,58 @@
--- Reads the log after a position: whole commits, oldest first; the first may have changes before the position.
+-- Reads whole commits from the log after a position, oldest first. The first commit may contain changes up to the
+-- position. This script starts with topic.lua.
 --
--- ARGV[2..]  epoch, revision and version of the position, most changes
--- Reply H(istory), head, entries of the stream
---       G(one), oldest position from which the log can be read, head
+-- ARGV[2..]  epoch, revision and version of the position, maximum number of changes
+-- Reply      H(istory), head, stream entries
+--            G(one), oldest readable position, head
 
-local LARGEST_PAGE = 4194304
-local SMALLEST_CHUNK, LARGEST_CHUNK = 4, 64 -- commits, of one change or of hundreds
+local MAX_PAGE_BYTES = 4194304
+local SMALLEST_CHUNK, LARGEST_CHUNK = 4, 64 -- in commits, each of which may have hundreds of changes
 
-local wrong = touched(S.stream, 'stream', 'XLEN')
-if wrong then
-  return wrong
+local typeError = checkType(S.stream, 'stream', 'XLEN')
+if typeError then
+  return typeError
 end
 local after, limit = ARGV[4], tonumber(ARGV[5])
-if S.fresh then
-  return after == S.nothing and {'H', S.nothing, {}} or {'G', S.nothing, S.nothing}
+if S.missing then
+  return after == S.absent and {'H', S.absent, {}} or {'G', S.absent, S.absent}
 end
-if after == S.top then
+if after == S.head then
   return {'H', after, {}}
 end
 
--- Where the log begins.
 local oldest = redis.call('XRANGE', S.stream, '-', '+', 'COUNT', 1)[1]
-local begins = oldest and match(oldest[2][2], '^%a+ %x+ %S+ %d+ (%S+)') or S.top
+local logStart = oldest and match(oldest[2][2], '^%a+ %x+ %S+ %d+ (%S+)') or S.head
 
--- The beginning of a history is a position, too, whatever its epoch.
+-- The start of a history is a valid position in any epoch.
 local from, id = '-', ARGV[2] .. '-' .. ARGV[3]
-if after ~= begins and not (after == S.nothing and select(2, parsed(begins)) == 0) then
+if after ~= logStart and not (after == S.absent and select(2, parseVersion(logStart)) == 0) then
   local commit = redis.call('XRANGE', S.stream, id, '+', 'COUNT', 1)[1]
   local operations, hash = match(commit and commit[2][2] or '', '^(%a+) (%x+)')
-  local epoch, last = parsed(commit and commit[1] or after)
+  local epoch, last = parseVersion(commit and commit[1] or after)
   local index = #(operations or '') - 1 - (last - tonumber(ARGV[3]))
   if text(epoch) ~= ARGV[2] or index < 0 or id .. '-' .. hash .. format('%02x', index) ~= after then
-    return {'G', begins, S.top}
+    return {'G', logStart, S.head}
   end
   from = commit[1] == id and '(' .. id or commit[1]
-elseif after ~= S.nothing then
+elseif after ~= S.absent then
   from = '(' .. id
 end
 
--- Up to the last commit that ends within the limit; the first one always, however long it is.
+-- Collects the commits that fit the limit. The first commit is always included, whatever its size.
 local commits, changes, bytes, size = {}, 0, 0, SMALLEST_CHUNK
 while true do
   local chunk = redis.call('XRANGE', S.stream, from, '+', 'COUNT', size)
   for i = 1, #chunk do
     local record = chunk[i][2][2]
-    changes = changes + #(match(record, '^%a+') or '') -- what is not ours is passed over by who asks
-    if #commits > 0 and (changes > limit or bytes > LARGEST_PAGE) then
-      return {'H', S.top, commits}
+    changes = changes + #(match(record, '^%a+') or '') -- the client skips malformed entries
+    if #commits > 0 and (changes > limit or bytes > MAX_PAGE_BYTES) then
+      return {'H', S.head, commits}
     end
     bytes = bytes + #record
     commits[#commits + 1] = chunk[i]
   end
   if #chunk < size then
-    return {'H', S.top, commits}
+    return {'H', S.head, commits}
   end
   size = math.min(2 * size, LARGEST_CHUNK)
   from = '(' .. commits[#commits][1]

@@ -1,14 +1,14 @@
--- The common read at full speed: of a topic that is as it should be, in which nothing is due. Leaves the topic as read.lua
--- would.
+-- The fast script for small reads. It requires an intact topic without ended leases, and has the same effect as
+-- read.lua.
 --
 -- KEYS     state, leases, names, due topics
 -- ARGV     topic, then
 --          for keys: k, each key
---          for a range without the empty key: r, command, both ends in its order, limit
--- Reply P(age), as of read.lua
---       G(eneral): read.lua has to decide; nothing was written
+--          for a range without the empty key: r, command, both bounds in the order of the command, limit
+-- Reply    P(age), as in read.lua
+--          G(eneral): the client must run read.lua; nothing was written
 --
--- No functions, for the reason put.lua gives.
+-- This script defines no functions; put.lua explains why.
 
 if #KEYS == 0 then
   return '@incarnation@'
@@ -20,20 +20,20 @@ local stored = redis.pcall('HMGET', kv, 'head', 'info')
 if not stored[1] or not stored[2] then
   return {'G'}
 end
-local grace, gracious, longest, idle = match(stored[2], '^1 %S+ %S+ %d+ (%d+) (%S+) (%d+) (%d+) %d$')
-if not longest or gracious ~= '@incarnation@' and (longest ~= '0' or idle ~= '0') then
-  return {'G'} -- another incarnation, and something may be due
+local grace, graceIncarnation, longestTtl, idle = match(stored[2], '^1 %S+ %S+ %d+ (%d+) (%S+) (%d+) (%d+) %d$')
+if not longestTtl or graceIncarnation ~= '@incarnation@' and (longestTtl ~= '0' or idle ~= '0') then
+  return {'G'} -- the new incarnation needs a grace period first
 end
 local now, leased
-if longest ~= '0' or idle ~= '0' then
+if longestTtl ~= '0' or idle ~= '0' then
   local clock = redis.call('TIME')
   now = clock[1] * 1000 + math.floor(clock[2] / 1000)
 end
-if longest ~= '0' then
+if longestTtl ~= '0' then
   local earliest = redis.pcall('ZRANGE', KEYS[2], '0', '0', 'WITHSCORES')
   leased = earliest[2]
   if earliest.err or leased and tonumber(leased) <= now then
-    return {'G'} -- something is due
+    return {'G'} -- a lease has ended
   end
 end
 
@@ -54,11 +54,11 @@ local page = {stored[1], #keys > limit and 1 or 0}
 local count, bytes, at, entries = math.min(#keys, limit), 0, 2
 for i = 1, count do
   if bytes > 4194304 and kind == 'r' then
-    page[2] = 1 -- not full, but large enough
+    page[2] = 1 -- the page has reached its size limit
     break
   end
   local n = (i - 1) % 16 * 2 + 1
-  if n == 1 then -- not all at once: payloads may be large, and it may be the end before
+  if n == 1 then -- reads 16 entries at a time, because large payloads may end the page early
     local fields = {'HMGET', kv}
     for j = i, math.min(i + 15, count) do
       local m = 2 * (j - i) + 3
@@ -79,7 +79,7 @@ for i = 1, count do
     at = at + 4
     bytes = bytes + #content
   elseif kind == 'r' then
-    return {'G'} -- a name without an entry
+    return {'G'} -- the name index lists a missing entry
   end
 end
 if idle ~= '0' then

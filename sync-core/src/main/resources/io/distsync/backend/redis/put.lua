@@ -1,21 +1,21 @@
--- The common commit at full speed: puts of entries that have no lease, compared by version, to a topic that is as it should
--- be. Leaves the topic as commit.lua would.
+-- The fast script for puts without leases, with version checks only. It requires an intact topic, and has the same
+-- effect as commit.lua. The included sections are in common.lua.
 --
--- KEYS     state, log, requests (younger generation), requests (older); outbox, if another system broadcasts
--- ARGV     topic, request, digest, known epoch, known revision, retained changes (0: all)
---          an operation for each put (W, or K if the log has no payloads), number of the last arguments that are pieces
---          number of keys that are put, in the order of their first puts, each: key, place of its last put, which of the
---          arguments is the value of that
---          number of checks, each: key, version
+-- KEYS     state, log, requests (younger generation), requests (older generation); with a broadcaster also the outbox
+-- ARGV     topic, request id, digest, known epoch, known revision, retained changes (0: all)
+--          one operation letter for each put (W, or K if the log has no payloads), number of pieces
+--          number of distinct keys; for each, in the order of first put: key, position of its last put, index of
+--            its value in ARGV
+--          number of checks; for each: key, version
 --          values that are not logged
---          pieces of what is logged behind the header, in MessagePack: a logged value is a piece
--- Reply C(ommitted), head, version before, the version before of each key
---       X (conflict), head, {check counted from 0, version, payload, lease} for each that failed, {}
---       G(eneral): commit.lua has to decide; nothing of the topic was changed
+--          pieces of the MessagePack body of the log record; each logged final value is a separate piece
+-- Reply    C(ommitted), head, previous head, previous version of each key
+--          X (conflict), head, {index from 0, version, payload, lease} for each failed check, {}
+--          G(eneral): the client must run commit.lua; the topic is unchanged
 --
--- No functions, and no tables it can do without: making them costs as much as the commands. For the same reason the first
--- key's version is read together with the head. Lua reads each string it makes from end to end, so payloads are put into
--- one only, which is both the record of the log and the message on the channel.
+-- This script avoids functions and tables, because creating them costs as much as the commands. To save a command, it
+-- reads the version of the first key together with the head. Lua hashes each new string in full, so payloads are copied
+-- into only one string, which serves as log record and as channel message.
 
 if #KEYS == 0 then
   return '@incarnation@'
@@ -30,25 +30,25 @@ if not head or not stored[2] then
 end
 local horizon, generation = match(stored[2], '^1 @pattern@ (%S+) (%d+) %d+ @pattern@ %d+ 0 %d$')
 if not horizon then
-  return {'G'} -- another incarnation, leases, or idle times
+  return {'G'} -- the topic has another incarnation or an idle time
 end
 -- @include admit
 
-local nothing = '0-0-0000000000000000'
+local absent = '0-0-0000000000000000'
 local count, keys = #operations, tonumber(ARGV[9])
-local firstKey, ofFirst = ARGV[10], stored[3] or nothing
+local firstKey, firstVersion = ARGV[10], stored[3] or absent
 local at, passed, failed = 11 + 3 * keys, {}, nil
 for i = 0, tonumber(ARGV[at - 1]) - 1 do
   local key = ARGV[at]
-  local found = key == firstKey and ofFirst or redis.call('HGET', kv, 'v' .. key) or nothing
+  local found = key == firstKey and firstVersion or redis.call('HGET', kv, 'v' .. key) or absent
   if found == ARGV[at + 1] then
     passed[key] = found
   else
     if match(found, ' ') then
-      return {'G'} -- leased
+      return {'G'} -- the entry has a lease
     end
     failed = failed or {}
-    failed[#failed + 1] = found == nothing and {i} or {i, found, redis.call('HGET', kv, 'p' .. key), ''}
+    failed[#failed + 1] = found == absent and {i} or {i, found, redis.call('HGET', kv, 'p' .. key), ''}
   end
   at = at + 2
 end
@@ -61,18 +61,18 @@ for i = 1, keys do
   local key = ARGV[7 + 3 * i]
   local found = passed[key]
   if not found then
-    found = i == 1 and ofFirst or redis.call('HGET', kv, 'v' .. key) or nothing
+    found = i == 1 and firstVersion or redis.call('HGET', kv, 'v' .. key) or absent
     if match(found, ' ') then
-      return {'G'} -- leased
+      return {'G'} -- the entry has a lease
     end
   end
-  if key ~= '' and found == nothing then
-    return {'G'} -- to be listed among the names
+  if key ~= '' and found == absent then
+    return {'G'} -- a new key must be added to the name index
   end
   reply[3 + i] = found
 end
 
-local from = retained > 0 and revision + count - retained + 1 or 0 -- the first revision the log has to keep
+local from = retained > 0 and revision + count - retained + 1 or 0 -- the first revision to keep in the log
 local trims = from > 1 and (revision + count) % 128 < count
 
 local pieces = #ARGV - ARGV[8] + 1
@@ -86,9 +86,9 @@ local replaced = keys == 1 and reply[4] or table.concat(reply, ' ', 4)
 -- @include append
 
 for i = 10, 7 + 3 * keys, 3 do
-  local key, place = ARGV[i], tonumber(ARGV[i + 1])
-  local written = place == count and version
-    or epoch .. '-' .. format('%d', revision + place) .. mark .. sub(hex, 2 * place - 1, 2 * place)
+  local key, position = ARGV[i], tonumber(ARGV[i + 1])
+  local written = position == count and version
+    or epoch .. '-' .. format('%d', revision + position) .. mark .. sub(hex, 2 * position - 1, 2 * position)
   redis.call('HSET', kv, 'head', version, 'v' .. key, written, 'p' .. key, ARGV[tonumber(ARGV[i + 2])])
 end
 -- @include finish

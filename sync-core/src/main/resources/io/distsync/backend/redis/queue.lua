@@ -1,20 +1,20 @@
--- The common commits of a queue at full speed: certain versions of entries are deleted, then entries with leases are put under
--- sequential keys; then the last entries under a prefix are read. For a topic that is as it should be, in which nothing is due.
--- Leaves the topic as commit.lua would.
+-- The fast script for queue commits. It deletes given versions of entries, puts leased entries under sequential keys,
+-- and reads the last entries under a prefix. It requires an intact topic without ended leases, and has the same effect
+-- as commit.lua. The included sections are in common.lua.
 --
--- KEYS     state, log, requests (younger generation), requests (older), leases, names, due topics, topics with leases; outbox, if
---          another system broadcasts
--- ARGV     topic, request, digest, known epoch, known revision, retained changes (0: all), idle time in ms (0: never)
---          operation of a put: W, or K if the log has no payloads
---          what is to be read, from the last one down: both ends, limit (0: nothing is read)
---          prefix of the keys that are put
---          number of deletions, each: key, version
+-- KEYS     state, log, requests (younger generation), requests (older generation), leases, names, due topics,
+--          topics with leases; with a broadcaster also the outbox
+-- ARGV     topic, request id, digest, known epoch, known revision, retained changes (0: all), idle time in ms (0: never)
+--          operation letter of a put: W, or K if the log has no payloads
+--          descending range to read: both bounds, limit (0: no read)
+--          prefix of the new keys
+--          number of deletions; for each: key, version
 --          for each put: payload, time to live in ms, lease id
---          headers of the mutations, if there are any
--- Reply C(ommitted), head, version before, page
---       G(eneral): commit.lua has to decide; nothing of the topic was changed
+--          mutation headers, if there are any
+-- Reply    C(ommitted), head, previous head, page
+--          G(eneral): the client must run commit.lua; the topic is unchanged
 --
--- No functions, for the reason put.lua gives.
+-- This script defines no functions; put.lua explains why.
 
 if #KEYS == 0 then
   return '@incarnation@'
@@ -32,20 +32,20 @@ if deletions == 0 then
 elseif deletions == 1 then
   stored = redis.pcall('HMGET', kv, 'head', 'info', 'v' .. ARGV[14])
 else
-  local asked = {'HMGET', kv, 'head', 'info'}
+  local command = {'HMGET', kv, 'head', 'info'}
   for i = 1, deletions do
-    asked[4 + i] = 'v' .. ARGV[12 + 2 * i]
+    command[4 + i] = 'v' .. ARGV[12 + 2 * i]
   end
-  stored = redis.pcall(unpack(asked))
+  stored = redis.pcall(unpack(command))
 end
 local head = stored[1]
 if not head or not stored[2] then
   return {'G'}
 end
-local horizon, generation, grace, longest, idle =
+local horizon, generation, grace, longestTtl, idle =
   match(stored[2], '^1 @pattern@ (%S+) (%d+) (%d+) @pattern@ (%d+) (%d+) %d$')
 if idle ~= ARGV[7] then
-  return {'G'} -- another incarnation, or idle times
+  return {'G'} -- the topic has another incarnation or another idle time
 end
 -- @include admit
 
@@ -54,50 +54,49 @@ local time = clock[1] .. format('%03d', clock[2] / 1000)
 local now = tonumber(time)
 local earliest = redis.pcall('ZRANGE', KEYS[5], '0', deletions, 'WITHSCORES')
 if earliest.err or earliest[2] and tonumber(earliest[2]) <= now then
-  return {'G'} -- something is due
+  return {'G'} -- a lease has ended
 end
 
--- What is deleted, and what is put; both also as the log has it.
+-- Checks the deletions and puts, and collects the body of the log record.
 local contents, replaced, deleted = {}, nil, {}
 for i = 1, deletions do
-  local key, wanted = ARGV[12 + 2 * i], ARGV[13 + 2 * i]
+  local key, expected = ARGV[12 + 2 * i], ARGV[13 + 2 * i]
   local version, leased = match(stored[2 + i] or '', '^(%S+)( ?)')
-  if version ~= wanted or leased ~= '' and not earliest[2] then
-    return {'G'} -- a conflict, or leases that were lost
+  if version ~= expected or leased ~= '' and not earliest[2] then
+    return {'G'} -- the check fails, or the lease index is lost
   end
   contents[2 * i - 1], contents[2 * i] = key, ''
-  replaced = replaced and replaced .. ' ' .. wanted or wanted
+  replaced = replaced and replaced .. ' ' .. expected or expected
   deleted[key] = true
 end
 local due, bytes = nil, 0
 for i = 1, puts do
   local at = putsAt + 3 * i - 3
   local ttl = ARGV[at + 1] + 0
-  if ttl > longest + 0 then
-    return {'G'} -- to be noted
+  if ttl > longestTtl + 0 then
+    return {'G'} -- the topic must store a new longest time to live
   end
   due = due and due < now + ttl and due or now + ttl
   bytes = bytes + #ARGV[at]
   local key = prefix .. format('%019d', revision + deletions + i)
   if deleted[key] then
-    return {'G'} -- an entry that was not put under a sequential key has the name of the next one
+    return {'G'} -- a plain put has taken the next sequential key
   end
   contents[2 * (deletions + i) - 1] = key
   contents[2 * (deletions + i)] = ARGV[8] == 'W' and ARGV[at] or ''
   replaced = replaced and replaced .. ' 0-0-0000000000000000' or '0-0-0000000000000000'
 end
-
--- What there will be: the entries that are put are the last ones, and what is deleted is none of them.
 contents[2 * count + 1] = ARGV[putsAt + 3 * puts]
 
+-- Reads the page as it will be after the commit: the new entries sort last, and the deleted entries are left out.
 local limit = tonumber(ARGV[11])
 local page = {}
 if limit > 0 then
-  local left = limit - puts
-  if left < 0 then
+  local remaining = limit - puts
+  if remaining < 0 then
     return {'G'}
   end
-  local names = redis.pcall('ZREVRANGEBYLEX', KEYS[6], ARGV[9], ARGV[10], 'LIMIT', '0', left + 1 + deletions)
+  local names = redis.pcall('ZREVRANGEBYLEX', KEYS[6], ARGV[9], ARGV[10], 'LIMIT', '0', remaining + 1 + deletions)
   if names.err then
     return {'G'}
   end
@@ -106,7 +105,7 @@ if limit > 0 then
     local number = sub(last, #prefix + 1)
     if sub(last, 1, #prefix) ~= prefix or #number ~= 19 or match(number, '%D')
       or number >= format('%019d', revision + deletions + 1) then
-      return {'G'} -- not put under a sequential key
+      return {'G'} -- the last key is not sequential, so the new keys may not sort last
     end
   end
   local fields = {'HMGET', kv}
@@ -114,7 +113,7 @@ if limit > 0 then
   for i = 1, #names do
     local name = names[i]
     if not deleted[name] then
-      if found == left then
+      if found == remaining then
         more = 1
         break
       end
@@ -137,24 +136,24 @@ if limit > 0 then
     end
   end
   if bytes > 4194304 then
-    return {'G'} -- a page that is not full, but large enough
+    return {'G'} -- the page exceeds its size limit
   end
 elseif type(redis.pcall('ZCARD', KEYS[6])) ~= 'number' then
   return {'G'}
 end
 
 local lastRevision = revision + count
-local from = retained > 0 and lastRevision - retained + 1 or 0 -- the first revision the log has to keep
+local from = retained > 0 and lastRevision - retained + 1 or 0 -- the first revision to keep in the log
 local trims = false
 if from > 1 then
   trims = lastRevision % 128 < count
-  if not trims and longest ~= '0' and lastRevision % 16 < count then
+  if not trims and longestTtl ~= '0' and lastRevision % 16 < count then
     local length = redis.pcall('XLEN', stream)
     trims = type(length) == 'number' and length + 1 > retained + 128
   end
 end
 
--- The topic is due when the first lease ends that will be there; without one, when it has been idle for long enough.
+-- The topic is due when its first remaining lease ends. Without leases, it is due after its idle time.
 for i = 1, #earliest, 2 do
   if not deleted[earliest[i]] then
     due = math.min(due or earliest[i + 1], earliest[i + 1])
@@ -180,17 +179,17 @@ local state = {'HSET', kv, 'head', version}
 if puts > 0 then
   local leases, names = {'ZADD', KEYS[5]}, {'ZADD', KEYS[6]}
   for i = 1, puts do
-    local at, place = putsAt + 3 * i - 3, deletions + i
-    local key, payload, ttl, lease = contents[2 * place - 1], ARGV[at], ARGV[at + 1], ARGV[at + 2]
-    local put = place == count and version
-      or epoch .. '-' .. format('%d', revision + place) .. mark .. sub(hex, 2 * place - 1, 2 * place)
+    local at, position = putsAt + 3 * i - 3, deletions + i
+    local key, payload, ttl, lease = contents[2 * position - 1], ARGV[at], ARGV[at + 1], ARGV[at + 2]
+    local put = position == count and version
+      or epoch .. '-' .. format('%d', revision + position) .. mark .. sub(hex, 2 * position - 1, 2 * position)
     leases[2 * i + 1], leases[2 * i + 2] = format('%.0f', now + ttl), key
     names[2 * i + 1], names[2 * i + 2] = '0', key
     state[4 * i + 1], state[4 * i + 2] = 'v' .. key, put .. ' ' .. ttl .. ' ' .. lease
     state[4 * i + 3], state[4 * i + 4] = 'p' .. key, payload
     if limit > 0 then
-      local slot = 2 + 4 * (puts - i)
-      page[slot + 1], page[slot + 2], page[slot + 3], page[slot + 4] = key, put, payload, lease
+      local offset = 2 + 4 * (puts - i)
+      page[offset + 1], page[offset + 2], page[offset + 3], page[offset + 4] = key, put, payload, lease
     end
   end
   redis.call(unpack(leases))

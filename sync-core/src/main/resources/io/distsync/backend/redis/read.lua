@@ -1,24 +1,24 @@
--- Reads entries as of one moment.
+-- Reads a consistent snapshot of entries. This script starts with topic.lua.
 --
 -- ARGV[2..]  a selection
--- Reply P(age), {head or nothing if nobody ever wrote, more, and key, version, payload, lease of each entry}
+-- Reply      P(age), {head (absent for an unwritten topic), more, then key, version, payload and lease of each entry}
 
-if S.fresh and not leftovers() then
-  return {'P', {S.nothing, 0}}
+if S.missing and not hasLeftovers() then
+  return {'P', {S.absent, 0}}
 end
-if S.fresh then
-  local wrong = touched(S.floor, 'string', 'STRLEN')
-  if wrong then
-    return wrong
+if S.missing then
+  local typeError = checkType(S.floor, 'string', 'STRLEN')
+  if typeError then
+    return typeError
   end
-  begin(0)
+  startHistory(0)
   save(true)
 end
-local wrong = S.idle > 0 and ARGV[2] ~= 'n' and dueTouched()
-if wrong then
-  return wrong
+local typeError = S.idle > 0 and ARGV[2] ~= 'n' and checkExpiryTypes()
+if typeError then
+  return typeError
 end
-local page = ARGV[2] == 'n' and {S.top, 0} or selected(2)
+local page = ARGV[2] == 'n' and {S.head, 0} or readPage(2)
 if next(S.changed) or (S.idle > 0 and ARGV[2] ~= 'n') then
   save(true)
 end

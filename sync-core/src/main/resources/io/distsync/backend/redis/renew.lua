@@ -1,9 +1,9 @@
--- The common renewal at full speed: of leases that are not due, of topics that are in order; many topics of one slot at once.
--- Leaves the topics as keepalive.lua would.
+-- The fast script for renewals. It renews unexpired leases of many intact topics in one slot, and has the same effect
+-- as keepalive.lua.
 --
 -- KEYS     due topics, topics with leases; state and leases of each topic
--- ARGV     topic, key and lease id of each
--- Reply K, for each: 1 renewed, or 0: keepalive.lua has to decide
+-- ARGV     topic, key and lease id of each lease
+-- Reply    K, then for each lease 1 (renewed) or 0 (the client must run keepalive.lua)
 
 if #KEYS == 0 then
   return '@incarnation@'

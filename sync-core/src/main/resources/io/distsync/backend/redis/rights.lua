@@ -1,29 +1,30 @@
--- Names what this user may not do although the library does it. Sent once to each connected server: a script that lacks a
--- right would end in the middle, and Redis does not roll back.
+-- Lists the permissions that the library needs and this user lacks. The script runs once in each handshake, because a
+-- missing permission would abort a commit halfway and Redis does not roll back.
 --
--- ARGV[1]  prefix of keys
--- ARGV[2]  prefix of channels
--- ARGV[3]  command that publishes
--- ARGV[4]  subcommand of PUBSUB that counts followers
--- ARGV[5]  'yes' if another system broadcasts, so that there is an outbox
--- ARGV[6]  'yes' on a cluster, where there is a list of slots
--- Reply: what is missing, separated by commas
+-- ARGV[1]  key prefix
+-- ARGV[2]  channel prefix
+-- ARGV[3]  publish command
+-- ARGV[4]  PUBSUB subcommand that counts subscribers
+-- ARGV[5]  'yes' with a broadcaster, which needs the outbox
+-- ARGV[6]  'yes' on a cluster, which needs the slot list
+-- Reply    the missing permissions, separated by commas
 --
--- A server from 7.0 on can be asked. An older one is tried: on keys that nobody has, with arguments that have no effect.
+-- Redis 7.0 and later can check a permission. On older servers the script tries each command on an unused key, with
+-- arguments that have no effect.
 
-local asks = redis.acl_check_cmd
-local suffix = asks and '' or ':rights'
+local aclCheck = redis.acl_check_cmd
+local suffix = aclCheck and '' or ':rights'
 
 local function allows(...)
-  if asks then
-    local known, allowed = pcall(asks, ...) -- fails for a command that the server does not have
+  if aclCheck then
+    local known, allowed = pcall(aclCheck, ...) -- fails for a command that the server does not have
     return known and allowed
   end
-  local answer = redis.pcall(...)
-  return type(answer) ~= 'table' or not answer.err or not string.find(answer.err, 'The user executing the script', 1, true)
+  local reply = redis.pcall(...)
+  return type(reply) ~= 'table' or not reply.err or not string.find(reply.err, 'The user executing the script', 1, true)
 end
 
-local refused, allowed, any = {}, {}, false
+local denied, allowed, any = {}, {}, false
 
 local function need(name, ...)
   local key = ARGV[1] .. name .. suffix
@@ -31,7 +32,7 @@ local function need(name, ...)
     if allows(command[1], key, unpack(command, 2)) then
       allowed[command[1]], allowed[key], any = true, true, true
     else
-      refused[#refused + 1] = {command[1], key}
+      denied[#denied + 1] = {command[1], key}
     end
   end
 end
@@ -56,15 +57,15 @@ if ARGV[6] == 'yes' then
   need('slots', {'SADD', 'm'}, {'SMEMBERS'}, {'SREM', 'm'})
 end
 
-local missing, named = {}, {}
+local missing, listed = {}, {}
 local function name(text)
-  if not named[text] then
-    named[text] = true
+  if not listed[text] then
+    listed[text] = true
     missing[#missing + 1] = text
   end
 end
 
-for _, pair in ipairs(refused) do
+for _, pair in ipairs(denied) do
   local command, key = pair[1], pair[2]
   if not any then
     name('any command on keys ' .. ARGV[1] .. '*')
