@@ -21,7 +21,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.zip.CRC32C;
 
-/** The arguments of the scripts, in the order their heads describe. */
+/** Encodes script arguments. The header comment of each script describes their order. */
 final class Arguments {
 
     private static final byte[] ZERO = {'0'};
@@ -45,7 +45,7 @@ final class Arguments {
         return arguments.toArray();
     }
 
-    /** Of a commit that only puts, compares versions and selects nothing. */
+    /** Returns the arguments of {@code put.lua}. */
     static byte[][] put(Commit commit) {
         boolean logsPayloads = commit.options().logPayloads();
         List<Mutation> puts = commit.mutations();
@@ -63,7 +63,7 @@ final class Arguments {
             boolean isLast = Objects.equals(lastPuts.get(put.key()), i);
             logged.add(KeyText.encode(put.key()));
             if (logsPayloads && isLast) {
-                valuesAt.put(put.key(), logged.addApart(payload));
+                valuesAt.put(put.key(), logged.addAsPiece(payload));
             } else {
                 logged.add(logsPayloads ? payload : EMPTY);
             }
@@ -83,9 +83,9 @@ final class Arguments {
         arguments.add((logsPayloads ? "W" : "K").repeat(puts.size()));
         arguments.add(logged.count());
         arguments.add(lastPuts.size());
-        lastPuts.forEach((key, place) -> {
+        lastPuts.forEach((key, index) -> {
             arguments.add(key);
-            arguments.add(place + 1);
+            arguments.add(index + 1);
             arguments.add(firstValue + Objects.requireNonNull(valuesAt.get(key)));
         });
         arguments.add(commit.checks().size());
@@ -98,7 +98,7 @@ final class Arguments {
         return arguments.toArray();
     }
 
-    /** Of a commit that is common for a queue: those who leave, and those who come. */
+    /** Returns the arguments of {@code queue.lua}. */
     static byte[][] queue(Commit commit) {
         List<Mutation> mutations = commit.mutations();
         int deletions = commit.checks().size();
@@ -108,7 +108,7 @@ final class Arguments {
         arguments.add(idle(commit.options()));
         arguments.add(commit.options().logPayloads() ? "W" : "K");
         if (commit.selection() instanceof Selection.Range range) {
-            arguments.addEnds(range);
+            arguments.addBounds(range);
         } else {
             arguments.list.addAll(List.of(EMPTY, EMPTY, ZERO));
         }
@@ -136,7 +136,7 @@ final class Arguments {
         return commit.headers().isEmpty() ? EMPTY : HeaderText.bytes(commit.headers());
     }
 
-    /** What the commit is about: checks and mutations. */
+    /** Encodes the checks and mutations, which the digest covers. */
     private static Arguments content(Commit commit) {
         Arguments content = new Arguments(
                 2 + 3 * commit.checks().size() + 3 * commit.mutations().size());
@@ -162,13 +162,13 @@ final class Arguments {
         return arguments.toArray();
     }
 
-    /** Of a read that is common. */
+    /** Returns the arguments of {@code page.lua}. */
     static byte[][] page(String topic, Selection selection) {
         Arguments arguments = new Arguments(8);
         arguments.add(topic);
         if (selection instanceof Selection.Range range) {
             arguments.add("r");
-            arguments.addWay(range);
+            arguments.addRangeQuery(range);
         } else {
             arguments.add("k");
             ((Selection.Keys) selection).keys().forEach(arguments::add);
@@ -196,7 +196,7 @@ final class Arguments {
         return arguments.toArray();
     }
 
-    /** @param leases all of the topic */
+    /** Returns the arguments of {@code keepalive.lua}. All leases must belong to the topic. */
     static byte[][] keepAlive(String topic, List<Lease> leases) {
         Arguments arguments = new Arguments(1 + 2 * leases.size());
         arguments.add(topic);
@@ -207,9 +207,11 @@ final class Arguments {
         return arguments.toArray();
     }
 
-    /** @param absence how long nobody has to follow an idle topic before it is dropped */
-    static byte[][] sweep(String topic, Duration absence) {
-        return new byte[][] {KeyText.encode(topic), ascii(absence.toMillis())};
+    /**
+     * Returns the arguments of {@code sweep.lua}. An idle topic is dropped after the grace time without subscribers.
+     */
+    static byte[][] sweep(String topic, Duration subscriberGrace) {
+        return new byte[][] {KeyText.encode(topic), ascii(subscriberGrace.toMillis())};
     }
 
     private void add(TopicOptions options) {
@@ -285,45 +287,45 @@ final class Arguments {
     }
 
     private void add(Selection.Range range) {
-        boolean down = range.order() == Selection.Order.DESCENDING;
+        boolean descending = range.order() == Selection.Order.DESCENDING;
         add("r");
-        list.add(lowest(range));
-        list.add(highest(range));
+        list.add(lowerBound(range));
+        list.add(upperBound(range));
         add(range.limit());
-        add(down ? "d" : "a");
+        add(descending ? "d" : "a");
         String after = range.after();
-        boolean emptyKey = range.prefix().isEmpty() && (after == null || (down && !after.isEmpty()));
+        boolean emptyKey = range.prefix().isEmpty() && (after == null || (descending && !after.isEmpty()));
         list.add(emptyKey ? ONE : ZERO);
     }
 
-    /** How the store finds it: command, both ends in its order, limit. */
-    private void addWay(Selection.Range range) {
+    /** Adds the range command, both bounds in the order of that command, and the limit. */
+    private void addRangeQuery(Selection.Range range) {
         add(range.order() == Selection.Order.DESCENDING ? "ZREVRANGEBYLEX" : "ZRANGEBYLEX");
-        addEnds(range);
+        addBounds(range);
     }
 
-    private void addEnds(Selection.Range range) {
-        boolean down = range.order() == Selection.Order.DESCENDING;
-        list.add(down ? highest(range) : lowest(range));
-        list.add(down ? lowest(range) : highest(range));
+    private void addBounds(Selection.Range range) {
+        boolean descending = range.order() == Selection.Order.DESCENDING;
+        list.add(descending ? upperBound(range) : lowerBound(range));
+        list.add(descending ? lowerBound(range) : upperBound(range));
         add(range.limit());
     }
 
-    private static byte[] lowest(Selection.Range range) {
+    private static byte[] lowerBound(Selection.Range range) {
         String prefix = range.prefix();
         String after = range.after();
-        boolean up = range.order() == Selection.Order.ASCENDING;
-        return up && after != null && after.compareTo(prefix) >= 0
+        boolean ascending = range.order() == Selection.Order.ASCENDING;
+        return ascending && after != null && after.compareTo(prefix) >= 0
                 ? bound('(', KeyText.encode(after))
                 : prefix.isEmpty() ? ascii("-") : bound('[', KeyText.encode(prefix));
     }
 
-    /** No byte of a key is 0xFF: what follows the prefix with it follows everything that begins with the prefix. */
-    private static byte[] highest(Selection.Range range) {
+    /** No encoded key contains 0xFF, so the prefix followed by 0xFF sorts after every key with that prefix. */
+    private static byte[] upperBound(Selection.Range range) {
         String prefix = range.prefix();
         String after = range.after();
-        boolean down = range.order() == Selection.Order.DESCENDING;
-        if (down && after != null && (after.startsWith(prefix) || after.compareTo(prefix) < 0)) {
+        boolean descending = range.order() == Selection.Order.DESCENDING;
+        if (descending && after != null && (after.startsWith(prefix) || after.compareTo(prefix) < 0)) {
             return bound('(', KeyText.encode(after));
         }
         return prefix.isEmpty() ? ascii("+") : bound('(', KeyText.encode(prefix), (byte) 0xFF);
@@ -337,7 +339,7 @@ final class Arguments {
         return bound;
     }
 
-    /** Tells this content from another one that carries the same request id by mistake. */
+    /** Returns a checksum that detects the reuse of a request id for a different commit. */
     private byte[] digest() {
         CRC32C crc = new CRC32C();
         long bytes = 0;

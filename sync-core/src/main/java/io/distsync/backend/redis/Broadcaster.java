@@ -4,29 +4,29 @@ import io.distsync.backend.Change;
 import java.util.List;
 
 /**
- * Another system that carries the changes of a store to its followers, and to whoever else reads it there. With one, a
- * commit puts its id into the store's {@link Outbox} in the same step, and followers are told over Redis only that there
- * is something new.
+ * An external system, such as Kafka, that delivers changes to subscriptions and to other consumers. With a broadcaster,
+ * each commit atomically adds its id to the {@link Outbox}, and Redis publishes only the new head.
  *
- * <p>The methods are called from any thread and must not block.
+ * <p>Any thread may call the methods. They must not block.
  */
 public interface Broadcaster {
 
     /**
-     * Whether it can take commits now. While it cannot, nobody is asked to broadcast on this node's behalf, and what is in
-     * the outbox stays there for others.
+     * Returns whether the broadcaster currently accepts commits. While it does not, this node leaves overdue commits in
+     * the outbox for other nodes.
      */
     boolean isAble();
 
     /**
-     * Whether it is about to bring changes of a topic to this node by itself. If so, followers wait for a change they heard
-     * of for up to a second; if not, they read it from the log at once.
+     * Returns whether the broadcaster currently delivers the changes of the topic to this node. If so, subscriptions
+     * wait up to a second for an announced change. Otherwise they read it from the log immediately.
      */
     boolean brings(String topic);
 
     /**
-     * Takes a commit whose broadcast is late: whoever committed it is gone, or nobody did, as with expiries. It may be
-     * under way, or done. What is done has to be told to {@link Outbox#confirm}.
+     * Broadcasts an overdue commit. Its sender may have stopped, or it has no sender, as with an expiry. Another
+     * broadcast of the commit may be in flight or complete. The broadcaster must report success to {@link
+     * Outbox#confirm}.
      */
     void broadcast(String topic, List<Change> commit);
 }

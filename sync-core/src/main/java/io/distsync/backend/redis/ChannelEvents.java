@@ -6,7 +6,7 @@ import io.lettuce.core.pubsub.RedisPubSubAdapter;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
-/** Names the channel of each event of a connection for channels. Sharded channels, those of a cluster, are treated like others. */
+/** Forwards the pub/sub events of a connection with decoded channel names, for both plain and sharded channels. */
 final class ChannelEvents extends RedisPubSubAdapter<byte[], byte[]> {
 
     private final BiConsumer<String, byte[]> messages;
@@ -39,7 +39,7 @@ final class ChannelEvents extends RedisPubSubAdapter<byte[], byte[]> {
         subscribed(channel, count);
     }
 
-    /** Not for other channels: only the server ends the subscription to a sharded one, when it hands over the slot. */
+    /** A server ends a sharded subscription when the slot moves. It never ends a plain subscription by itself. */
     @Override
     public void sunsubscribed(byte[] channel, long count) {
         unsubscribed.accept(new String(channel, US_ASCII));

@@ -26,52 +26,53 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The masters of a Redis Cluster, each with connections of its own. The map of slots is read anew every half minute, and
- * soon after anything suggests that it has changed: a refusal, or a server that cannot be reached.
+ * The topology of a Redis Cluster, with one {@link Server} for each primary. It reads the slot map every 30 seconds,
+ * and soon after a redirection or a connection failure.
  */
 final class Cluster implements Topology {
 
     /*
-     * Threads. The map is read by the driver and taken over on the scheduler's thread, the only one that makes and closes
-     * servers. `slots` is replaced as a whole; callers read it.
+     * Threads. The driver reads the slot map. The scheduler thread applies it, and only that thread adds and removes
+     * servers. It replaces `slots` as a whole, so callers read the array without a lock.
      */
 
     private static final Logger log = LoggerFactory.getLogger(Cluster.class);
 
-    private static final Duration REFRESH = Duration.ofSeconds(30);
-    private static final Duration SOON = Duration.ofMillis(100);
-    private static final Duration WHILE_UNREACHABLE = Duration.ofMillis(500);
+    private static final Duration REFRESH_INTERVAL = Duration.ofSeconds(30);
+    private static final Duration REFRESH_DELAY = Duration.ofMillis(100);
+    private static final Duration OUTAGE_REFRESH_INTERVAL = Duration.ofMillis(500);
 
     private final RedisClusterClient client;
     private final RedisURI template;
-    private final Function<RedisURI, Server> make;
-    private final Runnable changed;
+    private final Function<RedisURI, Server> serverFactory;
+    private final Runnable onSlotMap;
     private final Scheduler scheduler;
     private final Instant startedAt;
 
     private final AtomicBoolean refreshing = new AtomicBoolean();
-    private final CompletableFuture<Void> known = new CompletableFuture<>();
+    private final CompletableFuture<Void> initialized = new CompletableFuture<>();
     private volatile @Nullable Server[] slots = new Server[SlotHash.SLOT_COUNT];
     private volatile Map<String, Server> servers = Map.of();
-    private volatile @Nullable Throwable unreadable;
+    private volatile @Nullable Throwable refreshFailure;
     private volatile boolean closed;
 
     /**
-     * @param template how nodes are spoken to
-     * @param make makes a server that is not yet started
-     * @param changed called after slots have moved
+     * Creates a topology that is not started yet.
+     *
+     * @param template the connection settings for all servers
+     * @param onSlotMap runs after each slot map is applied
      */
     Cluster(
             RedisClusterClient client,
             RedisURI template,
-            Function<RedisURI, Server> make,
-            Runnable changed,
+            Function<RedisURI, Server> serverFactory,
+            Runnable onSlotMap,
             Scheduler scheduler,
             TimeSource time) {
         this.client = client;
         this.template = template;
-        this.make = make;
-        this.changed = changed;
+        this.serverFactory = serverFactory;
+        this.onSlotMap = onSlotMap;
         this.scheduler = scheduler;
         startedAt = time.instant();
     }
@@ -79,7 +80,7 @@ final class Cluster implements Topology {
     @Override
     public void start() {
         scheduler.schedule(this::refresh, Duration.ZERO);
-        scheduler.schedule(this::refreshRegularly, WHILE_UNREACHABLE);
+        scheduler.schedule(this::refreshRegularly, OUTAGE_REFRESH_INTERVAL);
     }
 
     @Override
@@ -88,21 +89,22 @@ final class Cluster implements Topology {
     }
 
     @Override
-    public CompletionStage<Void> known() {
-        return known;
+    public CompletionStage<Void> initialized() {
+        return initialized;
     }
 
     @Override
-    public void misled() {
+    public void refreshSoon() {
         if (!closed && refreshing.compareAndSet(false, true)) {
-            scheduler.schedule(this::refreshNow, SOON);
+            scheduler.schedule(this::refreshNow, REFRESH_DELAY);
         }
     }
 
     private void refreshRegularly() {
         if (!closed) {
             refresh();
-            scheduler.schedule(this::refreshRegularly, unreachableSince() == null ? REFRESH : WHILE_UNREACHABLE);
+            scheduler.schedule(
+                    this::refreshRegularly, unreachableSince() == null ? REFRESH_INTERVAL : OUTAGE_REFRESH_INTERVAL);
         }
     }
 
@@ -118,24 +120,24 @@ final class Cluster implements Topology {
                 () -> {
                     refreshing.set(false);
                     if (failure == null) {
-                        unreadable = null;
-                        adopt(client.getPartitions());
+                        refreshFailure = null;
+                        applySlotMap(client.getPartitions());
                     } else {
-                        notRead(Failures.unwrap(failure));
+                        onRefreshFailure(Failures.unwrap(failure));
                     }
-                    known.complete(null);
+                    initialized.complete(null);
                 },
                 Duration.ZERO));
     }
 
-    private void notRead(Throwable failure) {
-        log.debug("the cluster's map cannot be read", failure);
-        Throwable[] ofNodes = failure.getSuppressed(); // Lettuce reports one exception for all nodes
-        Throwable cause = Failures.ofMap(ofNodes.length == 0 ? failure : ofNodes[0]);
-        if (unreadable == null && servers.isEmpty()) {
+    private void onRefreshFailure(Throwable failure) {
+        log.debug("Failed to read the slot map of the cluster", failure);
+        Throwable[] nodeFailures = failure.getSuppressed(); // Lettuce reports one exception for all nodes
+        Throwable cause = Failures.ofSlotMap(nodeFailures.length == 0 ? failure : nodeFailures[0]);
+        if (refreshFailure == null && servers.isEmpty()) {
             SessionManager.logUnreachable(name(), cause);
         }
-        unreadable = cause;
+        refreshFailure = cause;
     }
 
     private String name() {
@@ -144,17 +146,17 @@ final class Cluster implements Topology {
 
     @Override
     public NotAppliedException unavailable(int slot) {
-        Throwable cause = unreadable;
+        Throwable cause = refreshFailure;
         return cause == null ? Topology.super.unavailable(slot) : Failures.ofServer(name(), cause);
     }
 
-    /** Takes the map over: connects to new masters, and leaves those that are none any more. */
-    private void adopt(Partitions partitions) {
+    /** Applies a slot map. Connects to new primaries and closes the servers that no longer own slots. */
+    private void applySlotMap(Partitions partitions) {
         if (closed) {
             return;
         }
-        @Nullable Server[] now = new Server[SlotHash.SLOT_COUNT];
-        Map<String, Server> kept = new HashMap<>();
+        @Nullable Server[] newSlots = new Server[SlotHash.SLOT_COUNT];
+        Map<String, Server> primaries = new HashMap<>();
         Set<Server> added = new HashSet<>();
         for (RedisClusterNode node : partitions) {
             if (node.hasNoSlots() || node.is(RedisClusterNode.NodeFlag.FAIL)) {
@@ -163,28 +165,28 @@ final class Cluster implements Topology {
             RedisURI uri = RedisURI.builder(template).build();
             uri.setHost(node.getUri().getHost());
             uri.setPort(node.getUri().getPort());
-            Server server = kept.computeIfAbsent(uri.getHost() + ":" + uri.getPort(), name -> {
+            Server server = primaries.computeIfAbsent(uri.getHost() + ":" + uri.getPort(), name -> {
                 Server existing = servers.get(name);
                 if (existing != null) {
                     return existing;
                 }
-                Server made = make.apply(uri);
-                added.add(made);
-                return made;
+                Server created = serverFactory.apply(uri);
+                added.add(created);
+                return created;
             });
-            node.forEachSlot(slot -> now[slot] = server);
+            node.forEachSlot(slot -> newSlots[slot] = server);
         }
         Map<String, Server> before = servers;
-        servers = Map.copyOf(kept);
-        slots = now;
+        servers = Map.copyOf(primaries);
+        slots = newSlots;
         if (closed) {
-            return; // close() may have missed those that are new; they were not started
+            return; // close() may have missed the new servers, but they were never started
         }
         added.forEach(Server::start);
-        changed.run();
+        onSlotMap.run();
         before.forEach((name, server) -> {
-            if (!kept.containsKey(name)) {
-                LogEvent.STORE_DEMOTED.on(log).log("Redis at {} is no master of the cluster any more", name);
+            if (!primaries.containsKey(name)) {
+                LogEvent.STORE_DEMOTED.on(log).log("Redis at {} is no longer a primary of the cluster", name);
                 var unused = server.close();
             }
         });
@@ -214,7 +216,7 @@ final class Cluster implements Topology {
     @Override
     public CompletableFuture<Void> close() {
         closed = true;
-        known.complete(null);
+        initialized.complete(null);
         return CompletableFuture.allOf(
                 servers.values().stream().map(Server::close).toArray(CompletableFuture[]::new));
     }

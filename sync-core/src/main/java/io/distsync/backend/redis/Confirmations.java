@@ -9,31 +9,29 @@ import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Asks how many replicas have what was committed on one server, on a connection of its own. One round of that is under way
- * at a time; everything that was committed meanwhile shares the next one. So nothing but commits waits for replicas, and
- * no commit for longer than two rounds.
+ * Waits for Redis replicas to confirm the commits of one server, on a separate connection (ADR 0014). One round of WAIT
+ * is in flight at a time, and all later commits share the next round. A commit therefore waits for at most two rounds,
+ * and other requests do not wait.
  */
 final class Confirmations {
 
     /*
-     * Threads. confirm() is called by those of the driver which bring the answers to commits, and possibly by callers; the
-     * answers to a round come on the driver's thread of this connection, which begins the next round and then completes
-     * what waited for this one. `asking` and `next` are guarded by the monitor. It is held neither while commands are
-     * sent nor while stages are completed.
+     * Threads. Driver threads, and sometimes callers, call confirm(). The driver thread of this connection receives the
+     * reply to a round, starts the next round and then completes the finished one. The monitor guards `roundInFlight`
+     * and `next`. No thread holds it while it sends commands or completes stages.
      */
 
-    private static final long MARK_MILLIS = 60_000;
+    private static final long MARKER_TTL_MILLIS = 60_000;
 
-    private record Round(String mark, CompletableFuture<Long> count) {}
+    private record Round(String markerKey, CompletableFuture<Long> count) {}
 
     private final StatefulRedisConnection<byte[], byte[]> connection;
     private final int replicas;
     private final Duration timeout;
 
-    private boolean asking;
+    private boolean roundInFlight;
     private @Nullable Round next;
 
-    /** @param replicas how many are waited for, at most for the timeout */
     Confirmations(StatefulRedisConnection<byte[], byte[]> connection, int replicas, Duration timeout) {
         this.connection = connection;
         this.replicas = replicas;
@@ -45,9 +43,10 @@ final class Confirmations {
     }
 
     /**
-     * How many replicas have all that the server did before this call. Fails if they cannot be asked.
+     * Returns the number of Redis replicas that have every write that preceded this call. The result fails if WAIT
+     * fails.
      *
-     * @param key of what was committed; it has to be in a slot of the server
+     * @param key a key of the commit; its slot must belong to the server
      */
     CompletionStage<Long> confirm(byte[] key) {
         Round joined;
@@ -56,28 +55,29 @@ final class Confirmations {
                 return next.count();
             }
             joined = new Round(new String(key, StandardCharsets.US_ASCII) + ":wait", new CompletableFuture<>());
-            if (asking) {
+            if (roundInFlight) {
                 next = joined;
                 return joined.count();
             }
-            asking = true;
+            roundInFlight = true;
         }
-        ask(joined);
+        startRound(joined);
         return joined.count();
     }
 
-    /** Behind a write, because from Redis 7.2 on WAIT is about the connection's own writes. */
-    private void ask(Round round) {
+    /** Writes a marker first, because from Redis 7.2 on WAIT covers only the writes of its own connection. */
+    private void startRound(Round round) {
         CompletionStage<Long> counted;
         try {
             RedisAsyncCommands<byte[], byte[]> commands = connection.async();
-            counted = commands.psetex(round.mark().getBytes(StandardCharsets.US_ASCII), MARK_MILLIS, new byte[0])
+            counted = commands.psetex(
+                            round.markerKey().getBytes(StandardCharsets.US_ASCII), MARKER_TTL_MILLIS, new byte[0])
                     .thenCombine(commands.waitForReplication(replicas, timeout.toMillis()), (written, count) -> count);
         } catch (RuntimeException e) {
             counted = CompletableFuture.failedFuture(e);
         }
         counted.whenComplete((count, failure) -> {
-            askNext();
+            startNextRound();
             if (failure == null) {
                 round.count().complete(count);
             } else {
@@ -86,15 +86,15 @@ final class Confirmations {
         });
     }
 
-    private void askNext() {
+    private void startNextRound() {
         Round waiting;
         synchronized (this) {
             waiting = next;
             next = null;
-            asking = waiting != null;
+            roundInFlight = waiting != null;
         }
         if (waiting != null) {
-            ask(waiting);
+            startRound(waiting);
         }
     }
 }

@@ -8,13 +8,13 @@ import io.lettuce.core.pubsub.StatefulRedisPubSubConnection;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Connections to a server at an address, or to the one the sentinels name at the moment.
+ * Opens connections to a fixed address, or to the primary that the sentinels currently report.
  *
- * @param check for every server that is connected to
+ * @param check the check that each handshake runs
  */
 record Connector(RedisClient client, RedisURI uri, ServerCheck check) {
 
-    /** For commands, and for confirmations. */
+    /** Opens a connection for commands or for {@link Confirmations}. */
     CompletionStage<StatefulRedisConnection<byte[], byte[]>> commands() {
         return client.connectAsync(ByteArrayCodec.INSTANCE, uri);
     }
@@ -23,7 +23,7 @@ record Connector(RedisClient client, RedisURI uri, ServerCheck check) {
         return client.connectPubSubAsync(ByteArrayCodec.INSTANCE, uri);
     }
 
-    /** For messages; no credentials. */
+    /** Returns the name of the server for messages. It contains no credentials. */
     String name() {
         if (uri.getSentinelMasterId() != null) {
             return "sentinel master " + uri.getSentinelMasterId();

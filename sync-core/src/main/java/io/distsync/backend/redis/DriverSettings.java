@@ -12,23 +12,25 @@ import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The settings of Lettuce that a backend depends on. The application may have chosen others for its own commands, which are
- * short and may fail one by one. Here one command that fails can make the outcome of a commit unknown.
+ * The Lettuce settings that a backend requires. An application may use other settings for its own commands, which are
+ * short and fail independently. In a backend, one failed command can make the outcome of a commit unknown.
  */
 final class DriverSettings {
 
-    /** Time for everything after the socket is open: TLS, authentication, the check of the server, the scripts. */
-    static final Duration HANDSHAKE = Duration.ofSeconds(5);
+    /**
+     * The time for all steps after the socket is open: TLS, authentication, the server check and loading the scripts.
+     */
+    static final Duration HANDSHAKE_TIMEOUT = Duration.ofSeconds(5);
 
-    /** Replaces Lettuce's default of 10 s, which is long for a server that is tried again and again. */
-    private static final Duration SOCKET = Duration.ofSeconds(2);
+    /** Replaces the Lettuce default of 10 s, which is too long for a connection attempt that is retried. */
+    private static final Duration SOCKET_TIMEOUT = Duration.ofSeconds(2);
 
     private DriverSettings() {}
 
     /**
-     * The same options, except for what a backend depends on.
+     * Returns a copy of the options with the required settings.
      *
-     * @param connectTimeout for opening a socket; if {@code null}, that of the options
+     * @param connectTimeout the socket timeout, or {@code null} to take it from the options
      */
     static ClientOptions options(ClientOptions given, @Nullable Duration connectTimeout) {
         return given.mutate()
@@ -36,7 +38,7 @@ final class DriverSettings {
                 .disconnectedBehavior(DisconnectedBehavior.REJECT_COMMANDS)
                 .protocolVersion(ProtocolVersion.RESP3) // RESP2 mixes messages and replies on one connection
                 .timeoutOptions(
-                        TimeoutOptions.builder().timeoutCommands(false).build()) // heartbeats find a silent server
+                        TimeoutOptions.builder().timeoutCommands(false).build()) // heartbeats detect a silent server
                 .requestQueueSize(ClientOptions.DEFAULT_REQUEST_QUEUE_SIZE)
                 .scriptCharset(StandardCharsets.UTF_8)
                 .socketOptions(given.getSocketOptions()
@@ -47,8 +49,9 @@ final class DriverSettings {
     }
 
     /**
-     * The given client, or one with its resources if its options do not suit a backend. That one is never closed: the
-     * backend closes its connections, and closing the client as well would end event loops while sockets are being opened.
+     * Returns the client if its options are suitable, or else a new client on the same resources. The new client is
+     * never closed. The backend closes its connections, and closing the client would stop event loops while sockets are
+     * still opening.
      */
     static RedisClient suitableClient(RedisClient client, @Nullable Duration connectTimeout) {
         ClientOptions options = client.getOptions();
@@ -60,7 +63,6 @@ final class DriverSettings {
         return suitable;
     }
 
-    /** Whether connections of a client with these options can be used as they are. */
     private static boolean areSuitable(ClientOptions given, @Nullable Duration connectTimeout) {
         return !given.isAutoReconnect()
                 && given.getDisconnectedBehavior() != DisconnectedBehavior.ACCEPT_COMMANDS
@@ -75,12 +77,12 @@ final class DriverSettings {
 
     private static Duration connectTimeout(ClientOptions given) {
         Duration chosen = given.getSocketOptions().getConnectTimeout();
-        return chosen.equals(SocketOptions.DEFAULT_CONNECT_TIMEOUT_DURATION) ? SOCKET : chosen;
+        return chosen.equals(SocketOptions.DEFAULT_CONNECT_TIMEOUT_DURATION) ? SOCKET_TIMEOUT : chosen;
     }
 
     /**
-     * A copy of an address. Lettuce limits the whole handshake by the timeout of the address, which applications choose for
-     * their commands.
+     * Returns a copy of the address with the given timeout. Lettuce applies that timeout to the whole handshake, but
+     * applications choose it for their commands.
      */
     static RedisURI address(RedisURI given, Duration timeout) {
         RedisURI.Builder copy = RedisURI.builder(given);
@@ -91,7 +93,7 @@ final class DriverSettings {
             copy.withSentinel(RedisURI.builder(sentinel).build());
         }
         RedisURI address = copy.withTimeout(timeout).build();
-        // Sentinels are asked one after the other, so a silent one must leave time for the next.
+        // Lettuce queries the sentinels in sequence, so a silent sentinel must leave time for the next.
         address.getSentinels().forEach(sentinel -> sentinel.setTimeout(timeout.dividedBy(3)));
         return address;
     }

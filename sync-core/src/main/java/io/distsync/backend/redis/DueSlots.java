@@ -22,22 +22,21 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The slots in which something may be due. A cluster may have thousands of them, too many to ask for in each round of the sweep.
- * A round takes those that are known to have something due, and some of the others in rotation.
+ * Selects the slots for each round of the sweep. A cluster may use thousands of slots, which is too many for one round.
+ * A round covers the slots that are known to be due, and some of the others in rotation.
  */
 final class DueSlots {
 
     /*
-     * Threads. Rounds begin on the scheduler, to which `lastInTurn` belongs. Callers announce slots, and the driver's threads
-     * report what they contain.
+     * Threads. Rounds start on the scheduler thread, and only that thread accesses `lastRotated`. Callers announce
+     * slots. Driver threads report when a slot is due.
      */
 
     private static final Logger log = LoggerFactory.getLogger(DueSlots.class);
 
-    private static final int OTHERS_A_ROUND = 256;
+    private static final int ROTATED_SLOTS_PER_ROUND = 256;
 
-    /** After so many rounds the list of slots is read again. */
-    private static final int ROUNDS_A_LIST = 8;
+    private static final int ROUNDS_PER_LIST_READ = 8;
 
     private static final CompletionStage<Void> ANNOUNCED = CompletableFuture.completedFuture(null);
 
@@ -48,41 +47,44 @@ final class DueSlots {
     private final Set<Integer> announced = ConcurrentHashMap.newKeySet();
     private final ConcurrentSkipListSet<Integer> slots = new ConcurrentSkipListSet<>();
 
-    /** The rounds in which something is due in a slot, as far as they are known. */
+    /** The next round in which each slot is known to be due. */
     private final ConcurrentHashMap<Integer, Long> dueRounds = new ConcurrentHashMap<>();
 
     private volatile long round;
-    private @Nullable Integer lastInTurn;
+    private @Nullable Integer lastRotated;
 
-    /** @param interval from one round to the next */
+    /** @param interval the time between two rounds */
     DueSlots(Topology topology, Names names, Duration interval) {
         this.topology = topology;
         this.names = names;
         this.roundMillis = interval.toMillis();
         if (!names.isCluster()) {
-            slots.add(names.slotOfSlots());
+            slots.add(names.slotOfSlotList());
         }
     }
 
-    /** Makes a slot known to all nodes, before something can be due in it for the first time. */
+    /**
+     * Adds a slot to the shared slot list, so that all nodes sweep it. This must precede the first lease in the slot.
+     */
     CompletionStage<Void> announce(int slot) {
         if (!names.isCluster() || announced.contains(slot)) {
             return ANNOUNCED;
         }
         byte[] number = Arguments.ascii(slot);
-        return topology.on(names.slotOfSlots(), server -> server.call(commands -> commands.sadd(names.slots(), number)))
+        return topology.on(
+                        names.slotOfSlotList(), server -> server.call(commands -> commands.sadd(names.slots(), number)))
                 .thenAccept(added -> {
                     announced.add(slot);
                     slots.add(slot);
                 });
     }
 
-    /** Notes that something is due in the slot after this time, so that the round of then takes it. */
+    /** Schedules the slot for the round that runs after the given delay. */
     void expect(int slot, long millis) {
         dueRounds.merge(slot, round + Math.max(1, millis / roundMillis), Math::min);
     }
 
-    /** In how many ms something is due in the topic if nothing else happens there, or {@link Long#MAX_VALUE} for never. */
+    /** Returns the milliseconds until the commit can make its topic due, or {@link Long#MAX_VALUE} if it cannot. */
     static long dueWithin(Commit commit) {
         long due = commit.options().idleMillis();
         for (Mutation mutation : commit.mutations()) {
@@ -93,63 +95,61 @@ final class DueSlots {
         return due;
     }
 
-    /** Begins a round, and returns the slots that it takes. */
+    /** Starts a round and returns its slots. */
     Collection<Integer> nextRound() {
         long now = round + 1;
         round = now;
-        if (names.isCluster() && now % ROUNDS_A_LIST == 1) {
+        if (names.isCluster() && now % ROUNDS_PER_LIST_READ == 1) {
             readList();
         }
-        Set<Integer> taken = new LinkedHashSet<>();
+        Set<Integer> selected = new LinkedHashSet<>();
         dueRounds.forEach((slot, due) -> {
             if (due <= now && dueRounds.remove(slot, due)) {
-                taken.add(slot);
+                selected.add(slot);
             }
         });
-        Integer next = lastInTurn;
-        for (int i = Math.min(slots.size(), OTHERS_A_ROUND); i > 0; i--) {
+        Integer next = lastRotated;
+        for (int i = Math.min(slots.size(), ROTATED_SLOTS_PER_ROUND); i > 0; i--) {
             next = next == null ? null : slots.higher(next);
             next = next == null ? slots.first() : next;
-            taken.add(next);
+            selected.add(next);
         }
-        lastInTurn = next;
-        return taken;
+        lastRotated = next;
+        return selected;
     }
 
     private void readList() {
-        Server server = topology.at(names.slotOfSlots());
+        Server server = topology.at(names.slotOfSlotList());
         if (server != null && server.isConnected()) {
             server.call(commands -> commands.smembers(names.slots())).whenComplete((found, failure) -> {
                 if (failure == null) {
-                    learn(server, found);
+                    mergeList(server, found);
                 }
             });
         }
     }
 
-    /** Removes from the list what is no slot, because no node could sweep it. */
-    private void learn(Server server, Set<byte[]> found) {
-        List<Integer> learned = new ArrayList<>(found.size());
+    /** Merges the shared slot list into the local one. Removes invalid members, because no node can sweep them. */
+    private void mergeList(Server server, Set<byte[]> found) {
+        List<Integer> listed = new ArrayList<>(found.size());
         for (byte[] number : found) {
             try {
-                learned.add(slot(number));
+                listed.add(slot(number));
             } catch (MalformedDataException e) {
                 LogEvent.SWEEP_SLOT_FOREIGN
                         .on(log)
-                        .log(
-                                "among the slots in which something may be due is none, which is removed: {}",
-                                e.getMessage());
+                        .log("Removed invalid member from the slot list: {}", e.getMessage());
                 var unused = server.call(commands -> commands.srem(names.slots(), number));
             }
         }
-        slots.addAll(learned);
-        announced.retainAll(learned); // what the list has lost is announced again
+        slots.addAll(listed);
+        announced.retainAll(listed); // slots that the list has lost are announced again
     }
 
     private static int slot(byte[] number) {
         String text = KeyText.decode(number);
         if (!text.matches("[0-9]{1,5}") || Integer.parseInt(text) >= SlotHash.SLOT_COUNT) {
-            throw new MalformedDataException("no slot: '" + text + "'");
+            throw new MalformedDataException("invalid slot number: '" + text + "'");
         }
         return Integer.parseInt(text);
     }

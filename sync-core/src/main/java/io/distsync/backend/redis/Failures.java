@@ -15,11 +15,14 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Says of what went wrong whether it may have had an effect. */
+/**
+ * Classifies driver failures and translates them to SPI exceptions, which state whether a request may have been
+ * applied.
+ */
 final class Failures {
 
-    /** The server refused for a reason that passes, before it did anything. */
-    private static final Set<String> PASSING = Set.of(
+    /** Error codes of temporary conditions. The server has not run the request. */
+    private static final Set<String> TRANSIENT = Set.of(
             "BUSY",
             "MASTERDOWN",
             "CLUSTERDOWN",
@@ -31,19 +34,19 @@ final class Failures {
             "NOREPLICAS",
             "NOSCRIPT");
 
-    /** The server is not the one that holds the slot, or does not know who does. */
-    private static final Set<String> ELSEWHERE = Set.of("MOVED", "ASK", "CLUSTERDOWN", "READONLY");
+    /** Error codes that suggest an outdated slot map. */
+    private static final Set<String> WRONG_SERVER = Set.of("MOVED", "ASK", "CLUSTERDOWN", "READONLY");
 
     private static final Set<String> CLUSTER = Set.of("CROSSSLOT", "MOVED", "ASK", "CLUSTERDOWN");
 
     private static final String WRONG_TYPE = "WRONGTYPE";
 
-    /** The server refused, and will do so again. */
-    private static final Set<String> LASTING = Set.of("NOAUTH", "WRONGPASS", "NOPERM", "CROSSSLOT", WRONG_TYPE);
+    /** Error codes that a retry would receive again. */
+    private static final Set<String> PERMANENT = Set.of("NOAUTH", "WRONGPASS", "NOPERM", "CROSSSLOT", WRONG_TYPE);
 
     private Failures() {}
 
-    /** What a stage failed with, without what stages put around it. */
+    /** Removes the {@link CompletionException} wrappers from a failure. */
     static Throwable unwrap(Throwable failure) {
         Throwable cause = failure;
         while (cause instanceof CompletionException && cause.getCause() != null) {
@@ -65,22 +68,25 @@ final class Failures {
         return new ServiceClosedException("the backend is closed");
     }
 
-    /** A commit that failed. */
+    /**
+     * Translates the failure of a commit. The outcome is unknown unless the server rejected the commit before running
+     * it.
+     */
     static RuntimeException ofCommit(String topic, Throwable failure) {
         Throwable cause = unwrap(failure);
         if (cause instanceof SyncException || cause instanceof IllegalArgumentException) {
             return (RuntimeException) cause;
         }
-        RuntimeException refusal = refusal(topic, cause);
-        boolean inTheMiddle = code(cause).equals("NOPERM")
+        RuntimeException rejection = rejection(topic, cause);
+        boolean abortedScript = code(cause).equals("NOPERM")
                 && String.valueOf(cause.getMessage()).contains("script");
-        return refusal != null && !inTheMiddle
-                ? refusal
+        return rejection != null && !abortedScript
+                ? rejection
                 : new OutcomeUnknownException(
-                        "no answer of Redis to a commit to topic '" + topic + "': " + cause.getMessage(), cause);
+                        "no valid reply from Redis to a commit to topic '" + topic + "': " + cause.getMessage(), cause);
     }
 
-    /** Something failed that changes nothing. */
+    /** Translates the failure of a request that applies no commit. */
     static RuntimeException ofRead(String topic, Throwable failure) {
         Throwable cause = unwrap(failure);
         if (cause instanceof SyncException || cause instanceof IllegalArgumentException) {
@@ -88,16 +94,17 @@ final class Failures {
         }
         if (cause instanceof MalformedDataException) {
             return new RejectedException(
-                    "topic '" + topic + "' cannot be read, it holds what is not ours: " + cause.getMessage(), cause);
+                    "topic '" + topic + "' cannot be read because it contains malformed data: " + cause.getMessage(),
+                    cause);
         }
-        RuntimeException refusal = refusal(topic, cause);
-        return refusal != null
-                ? refusal
+        RuntimeException rejection = rejection(topic, cause);
+        return rejection != null
+                ? rejection
                 : new BackendUnavailableException(
-                        "no answer of Redis for topic '" + topic + "': " + cause.getMessage(), cause);
+                        "no valid reply from Redis for topic '" + topic + "': " + cause.getMessage(), cause);
     }
 
-    /** The innermost reason. Lettuce wraps it in exceptions that name only the failed connection. */
+    /** Returns the message of the root cause. Lettuce wraps it in exceptions that name only the failed connection. */
     static String reason(Throwable failure) {
         Throwable cause = failure;
         while (!(cause instanceof SyncException) && cause.getCause() != null) {
@@ -106,12 +113,12 @@ final class Failures {
         return cause.getMessage() == null ? cause.toString() : cause.getMessage();
     }
 
-    /** A server that cannot be used: out of reach, or it will not have us. */
+    /** Translates a connection failure. The server is unreachable, is unsuitable, or rejects this client. */
     static NotAppliedException ofServer(String name, @Nullable Throwable failure) {
         String why = failure == null ? "the connection was lost" : reason(failure);
         for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
             boolean rejected = cause instanceof RejectedException;
-            if ((rejected || isErrorReply(cause)) && isLasting(cause)) {
+            if ((rejected || isErrorReply(cause)) && isPermanent(cause)) {
                 return new RejectedException("Redis at " + name + " refuses this client: " + cause.getMessage(), cause);
             }
             if (rejected) {
@@ -124,13 +131,13 @@ final class Failures {
                 : new BackendUnavailableException(message, failure);
     }
 
-    private static boolean isLasting(Throwable cause) {
-        return LASTING.contains(code(cause))
+    private static boolean isPermanent(Throwable cause) {
+        return PERMANENT.contains(code(cause))
                 || String.valueOf(cause.getMessage()).contains("DB index is out of range");
     }
 
-    /** A map of a cluster that cannot be read. */
-    static Throwable ofMap(Throwable failure) {
+    /** Translates a failure to read the slot map of a cluster. */
+    static Throwable ofSlotMap(Throwable failure) {
         return String.valueOf(failure.getMessage()).contains("cluster support disabled")
                 ? new RejectedException(
                         "the server is not a node of a Redis Cluster; use RedisSyncBackend.builder(RedisURI), or"
@@ -149,7 +156,7 @@ final class Failures {
         return isErrorReply(failure) && ServerCondition.anyHasErrorCode(code(failure));
     }
 
-    static boolean isMissingRight(Throwable failure) {
+    static boolean isPermissionDenied(Throwable failure) {
         return code(unwrap(failure)).equals("NOPERM");
     }
 
@@ -157,33 +164,36 @@ final class Failures {
         return String.valueOf(unwrap(failure).getMessage()).startsWith("ERR unknown command");
     }
 
-    /** Whether only a node of a cluster fails like this. */
-    static boolean isOfACluster(Throwable failure) {
+    /** Returns whether the error can only come from a server in a cluster. */
+    static boolean isClusterError(Throwable failure) {
         return CLUSTER.contains(code(unwrap(failure)));
     }
 
-    /** Whether another server of a cluster has to be asked. */
-    static boolean isElsewhere(Throwable failure) {
-        return ELSEWHERE.contains(code(failure));
+    /** Returns whether another server may be responsible for the request. */
+    static boolean isWrongServer(Throwable failure) {
+        return WRONG_SERVER.contains(code(failure));
     }
 
-    private static @Nullable RuntimeException refusal(String topic, Throwable cause) {
+    private static @Nullable RuntimeException rejection(String topic, Throwable cause) {
         if (!isErrorReply(cause)) {
             return null;
         }
         String code = code(cause);
-        String message = "Redis refused a request for topic '" + topic + "': " + cause.getMessage();
-        if (PASSING.contains(code) || isServerCondition(cause)) {
+        String message = "Redis rejected a request for topic '" + topic + "': " + cause.getMessage();
+        if (TRANSIENT.contains(code) || isServerCondition(cause)) {
             return new BackendUnavailableException(message, cause);
         }
-        return LASTING.contains(code) ? new RejectedException(message, cause) : null;
+        return PERMANENT.contains(code) ? new RejectedException(message, cause) : null;
     }
 
-    /** The first word of the error, or of the error a script met; up to Redis 6.2 that one comes in the middle. */
+    /**
+     * Returns the error code, which is normally the first word. Redis 6.2 embeds the errors of a script in a longer
+     * message.
+     */
     private static String code(Throwable failure) {
         String message = String.valueOf(failure.getMessage());
         if (message.contains(WRONG_TYPE)) {
-            return WRONG_TYPE; // by a script, in the middle of the message
+            return WRONG_TYPE; // scripts report this code in the middle of the message
         }
         int inScript = message.indexOf(": -");
         String text = inScript >= 0 ? message.substring(inScript + 3) : message;

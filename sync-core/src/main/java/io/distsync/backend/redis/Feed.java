@@ -2,8 +2,8 @@ package io.distsync.backend.redis;
 
 import io.distsync.backend.Change;
 import io.distsync.backend.Scope;
-import io.distsync.backend.support.SubscriberIndex;
 import io.distsync.backend.support.Follower;
+import io.distsync.backend.support.SubscriberIndex;
 import io.distsync.version.Version;
 import java.util.List;
 import java.util.Objects;
@@ -12,49 +12,50 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** The followers of one topic, and what they were told. */
+/** The live feed of one topic on this node. It passes commits and heads to the followers of the topic. */
 final class Feed {
 
     /*
-     * Threads. Followers come and go on any. Whether the feed is attached changes on the scheduler's thread alone, messages
-     * come on one of the driver, and commits that come another way on one of the broadcaster's.
+     * Threads. Any thread adds and removes followers. Only the scheduler thread attaches and detaches the feed.
+     * Messages arrive on a driver thread, and broadcast commits on a thread of the broadcaster. The monitor of this
+     * object guards the mutable fields that are not volatile, except `subscribedAt`.
      */
 
-    /** What a head seen by a check means. */
-    enum Judgement {
+    /** The result of comparing the stored head with the last message. */
+    enum HeadCheck {
         SEEN,
-        DOUBTFUL,
+        RECHECK,
         MISSED
     }
 
     final String topic;
 
-    /** Where it is subscribed, as soon as that is known; guarded by the monitor of the feeds. */
+    /** The server of the channel, once it is known. The monitor of {@link Feeds} guards this field. */
     @Nullable
-    Server home;
+    Server subscribedAt;
 
     private final SubscriberIndex subscribers = new SubscriberIndex();
     private final Set<Follower> followers = ConcurrentHashMap.newKeySet();
 
-    /** What the last message told, since the channel was subscribed. */
-    private volatile @Nullable Version last;
+    /** The last head that arrived since the channel was subscribed. */
+    private volatile @Nullable Version lastHead;
 
-    /** What it was when a head was first in doubt; guarded by this feed's monitor, as the next. */
-    private @Nullable Version doubtedAt;
+    /** The value of {@link #lastHead} when the stored head first differed from it. */
+    private @Nullable Version headAtMismatch;
 
-    private boolean doubted;
+    private boolean recheckPending;
 
-    /** What was announced last and what was delivered that is newest; guarded by this feed's monitor, as the next. */
+    /** The last head that Redis announced for delivery by the broadcaster. */
     private Version announced = Version.ABSENT;
 
     private Version delivered = Version.ABSENT;
 
-    /** Whether what was delivered last did not link to what was delivered before: something between may be missing. */
-    private boolean torn;
+    /** Whether a broadcast commit did not link to its predecessor, so that commits may be missing. */
+    private boolean hasGap;
 
     private boolean awaiting;
 
-    /** Raised with each change; odd while the channel is subscribed. */
+    /** Counts attachments and detachments. The value is odd while the channel is subscribed. */
     private volatile int attachment;
 
     Feed(String topic) {
@@ -76,33 +77,33 @@ final class Feed {
         return (attachment & 1) == 1;
     }
 
-    /** Tells a new follower whether the channel is subscribed; what changes meanwhile may be told twice. */
+    /** Reports the connection state to a new follower. A concurrent state change may be reported twice. */
     void attach(Follower follower) {
-        int told;
+        int reported;
         do {
-            told = attachment;
-            if ((told & 1) == 1) {
+            reported = attachment;
+            if ((reported & 1) == 1) {
                 follower.connected();
             } else {
                 follower.disconnected();
             }
-        } while (told != attachment);
+        } while (reported != attachment);
     }
 
-    @SuppressWarnings("NonAtomicVolatileUpdate") // by one thread
+    @SuppressWarnings("NonAtomicVolatileUpdate") // only one thread writes
     void setAttached(boolean attached) {
         if (isAttached() != attached) {
             attachment++;
-            last = null;
+            lastHead = null;
         }
-        each(attached ? Follower::connected : Follower::disconnected);
+        forEachFollower(attached ? Follower::connected : Follower::disconnected);
     }
 
-    /** @param inOrder whether messages tell all commits, in the topic's order */
-    void tell(Message message, boolean inOrder) {
-        last = message.head();
+    /** @param inOrder whether the channel carries all commits of the topic in order */
+    void onMessage(Message message, boolean inOrder) {
+        lastHead = message.head();
         if (message.changes().isEmpty()) {
-            each(follower -> follower.head(message.head()));
+            forEachFollower(follower -> follower.head(message.head()));
         } else if (inOrder) {
             subscribers.deliver(message.changes());
         } else {
@@ -110,38 +111,38 @@ final class Feed {
         }
     }
 
-    synchronized Judgement judge(Version head) {
-        Version now = last;
-        if (head.equals(now)) {
-            doubted = false;
-            return Judgement.SEEN;
+    synchronized HeadCheck checkHead(Version head) {
+        Version received = lastHead;
+        if (head.equals(received)) {
+            recheckPending = false;
+            return HeadCheck.SEEN;
         }
-        if (!doubted) {
-            doubted = true;
-            doubtedAt = now;
-            return Judgement.DOUBTFUL;
+        if (!recheckPending) {
+            recheckPending = true;
+            headAtMismatch = received;
+            return HeadCheck.RECHECK;
         }
-        doubted = false;
-        return Objects.equals(doubtedAt, now) ? Judgement.MISSED : Judgement.SEEN;
+        recheckPending = false;
+        return Objects.equals(headAtMismatch, received) ? HeadCheck.MISSED : HeadCheck.SEEN;
     }
 
-    /** Notes that a change is on its way; true if nobody waits for one yet. */
+    /** Records that the broadcaster will deliver this head. Returns whether the caller must start the timer. */
     synchronized boolean announce(Version head) {
         announced = head;
-        boolean isFirst = !awaiting && (torn || head.isNewerThan(delivered));
+        boolean isFirst = !awaiting && (hasGap || head.isNewerThan(delivered));
         awaiting |= isFirst;
         return isFirst;
     }
 
-    /** By one thread, in whatever order. */
+    /** Delivers a broadcast commit. One thread calls this method, with commits in any order. */
     void deliver(List<Change> commit) {
         Version version = commit.get(commit.size() - 1).version();
         boolean continues;
         synchronized (this) {
             continues = commit.get(0).previousLink() == delivered.link();
-            torn |= !continues;
+            hasGap |= !continues;
             delivered = version.isNewerThan(delivered) ? version : delivered;
-            last = delivered;
+            lastHead = delivered;
         }
         if (continues) {
             subscribers.deliver(commit);
@@ -150,32 +151,35 @@ final class Feed {
         }
     }
 
-    /** What to wait for after that, or {@code null} if nothing. What did not come is read from the log. */
+    /**
+     * Handles the timer for an announced head. If commits are missing, the followers read the log. Returns the next
+     * head to wait for, or {@code null}.
+     */
     @Nullable
-    Version afterWaitingFor(Version expected) {
+    Version onBroadcastTimeout(Version expected) {
         Version head;
         synchronized (this) {
             head = announced;
-            boolean came = !expected.isNewerThan(delivered) && !torn;
-            torn = false;
-            if (came && head.isNewerThan(delivered)) {
+            boolean arrived = !expected.isNewerThan(delivered) && !hasGap;
+            hasGap = false;
+            if (arrived && head.isNewerThan(delivered)) {
                 return head;
             }
             awaiting = false;
-            if (came) {
+            if (arrived) {
                 return null;
             }
         }
-        each(follower -> follower.head(head));
+        forEachFollower(follower -> follower.head(head));
         synchronized (this) {
-            // Not before: what links to it is told at once. It may be older, as what was delivered may have been of
-            // nobody.
+            // The followers must receive the head first, because a commit that links to `delivered` is delivered
+            // immediately. The value may move backwards, because a broadcast commit may not belong to this history.
             delivered = head;
         }
         return null;
     }
 
-    void each(Consumer<Follower> action) {
+    void forEachFollower(Consumer<Follower> action) {
         followers.forEach(action);
     }
 }

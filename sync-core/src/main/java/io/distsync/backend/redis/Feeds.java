@@ -22,24 +22,27 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The followers of all topics, and what they are told: one channel for each topic somebody follows. */
+/**
+ * The feeds of all topics that this node follows. Each {@link Feed} has one channel subscription on the server of its
+ * topic.
+ */
 final class Feeds implements Server.Listener {
 
     /*
-     * Threads. The monitor of this object guards which topics are followed, and the order in which subscriptions are sent,
-     * so that the last one sent is the one that holds. It is not held while followers are told anything. Messages come
-     * on one thread of the driver, in order; whether a feed is attached changes on the scheduler's thread alone, and a
-     * follower that is added meanwhile looks again until it was told what holds (Feed.attach).
+     * Threads. The monitor of this object guards the set of feeds and orders the subscribe and unsubscribe commands, so
+     * the last command wins. No thread holds it while it calls a follower. The messages of a server arrive in order on
+     * one driver thread. Only the scheduler thread attaches and detaches feeds; Feed.attach handles a follower that is
+     * added concurrently.
      *
-     * A follower is connected when the server has confirmed the subscription: everything published from then on reaches
-     * it, and what came before it asks the log for. A message that is lost after that shows by the link of the next one,
-     * a last one by the check of heads.
+     * A follower is connected once the server confirms the subscription. It receives later commits as messages and
+     * reads earlier ones from the log. The link of the next message reveals a lost message. The periodic head check
+     * reveals a lost last message.
      */
 
     private static final Logger log = LoggerFactory.getLogger(Feeds.class);
 
-    /** A wake-up waits for its change between once and twice this. */
-    private static final Duration PATIENCE = Duration.ofMillis(500);
+    /** A feed waits between one and two of these periods for an announced commit. */
+    private static final Duration BROADCAST_WAIT = Duration.ofMillis(500);
 
     private final Names names;
     private final @Nullable Broadcaster broadcaster;
@@ -47,31 +50,31 @@ final class Feeds implements Server.Listener {
     private final ConcurrentHashMap<String, Feed> feeds = new ConcurrentHashMap<>();
     private @Nullable Topology topology;
     private @Nullable Iterator<Feed> rotation;
-    private final Queue<Feed> doubts = new ConcurrentLinkedQueue<>();
+    private final Queue<Feed> rechecks = new ConcurrentLinkedQueue<>();
     private final AtomicLong malformed = new AtomicLong();
 
-    /** @param broadcaster brings the changes that channels only announce, or {@code null} if channels bring them */
+    /** @param broadcaster delivers the commits that channels announce, or {@code null} if channels carry the commits */
     Feeds(Names names, @Nullable Broadcaster broadcaster, Scheduler scheduler) {
         this.names = names;
         this.broadcaster = broadcaster;
         this.scheduler = scheduler;
     }
 
-    /** Says where topics are to be followed; before anybody follows one. */
-    synchronized void follow(Topology where) {
-        topology = where;
+    /** Sets the topology. This call must precede the first subscription. */
+    synchronized void setTopology(Topology value) {
+        topology = value;
     }
 
-    /** Adds a follower that was not started yet, and starts it. */
+    /** Adds a new follower and starts it. */
     void add(String topic, Scope scope, Follower follower) {
         Feed feed;
         synchronized (this) {
-            Feed present = feeds.get(topic);
-            feed = present == null ? new Feed(topic) : present;
+            Feed existing = feeds.get(topic);
+            feed = existing == null ? new Feed(topic) : existing;
             feed.add(follower, scope);
-            if (present == null) {
+            if (existing == null) {
                 feeds.put(topic, feed);
-                settle(feed);
+                subscribe(feed);
             }
         }
         follower.start();
@@ -85,9 +88,9 @@ final class Feeds implements Server.Listener {
             Feed feed = feeds.get(topic);
             if (feed != null && feed.remove(follower, scope)) {
                 feeds.remove(topic);
-                Server home = feed.home;
-                if (home != null) {
-                    home.unsubscribe(channel(topic));
+                Server server = feed.subscribedAt;
+                if (server != null) {
+                    server.unsubscribe(channel(topic));
                 }
             }
         }
@@ -97,7 +100,7 @@ final class Feeds implements Server.Listener {
     void close() {
         List<Follower> all = new ArrayList<>();
         synchronized (this) {
-            feeds.values().forEach(feed -> feed.each(all::add));
+            feeds.values().forEach(feed -> feed.forEachFollower(all::add));
             feeds.clear();
         }
         all.forEach(Follower::close);
@@ -107,19 +110,21 @@ final class Feeds implements Server.Listener {
         return feeds.size();
     }
 
-    /** Topics whose heads are to be verified now: those in doubt, and so many others in rotation. */
-    synchronized Collection<String> toVerify(int count) {
+    /**
+     * Returns the topics for the next head check: all that need a recheck, and up to {@code count} others in rotation.
+     */
+    synchronized Collection<String> topicsToVerify(int count) {
         Set<String> topics = new LinkedHashSet<>();
-        for (Feed doubtful = doubts.poll(); doubtful != null; doubtful = doubts.poll()) {
-            topics.add(doubtful.topic);
+        for (Feed recheck = rechecks.poll(); recheck != null; recheck = rechecks.poll()) {
+            topics.add(recheck.topic);
         }
-        int most = topics.size() + count;
+        int limit = topics.size() + count;
         Iterator<Feed> iterator = rotation;
         if (iterator == null || !iterator.hasNext()) {
             iterator = feeds.values().iterator();
             rotation = iterator;
         }
-        while (topics.size() < most && iterator.hasNext()) {
+        while (topics.size() < limit && iterator.hasNext()) {
             Feed feed = iterator.next();
             if (feed.isAttached()) {
                 topics.add(feed.topic);
@@ -129,30 +134,30 @@ final class Feeds implements Server.Listener {
     }
 
     /**
-     * A check of the store saw this head. A message may still be on its way, so a head that is not the one of the last
-     * message is looked at once more, and brings the followers to ask only if no message has come meanwhile.
+     * Compares the stored head with the last message. A message may still be in flight, so a mismatch is checked again.
+     * The followers read the log only if no message has arrived by then.
      */
     void head(String topic, Version head) {
         Feed feed = feeds.get(topic);
         if (feed == null) {
             return;
         }
-        switch (feed.judge(head)) {
-            case DOUBTFUL -> doubts.add(feed);
-            case MISSED -> feed.each(follower -> follower.head(head));
+        switch (feed.checkHead(head)) {
+            case RECHECK -> rechecks.add(feed);
+            case MISSED -> feed.forEachFollower(follower -> follower.head(head));
             case SEEN -> {}
         }
     }
 
-    // --- of the server ----------------------------------------------------------------------------------------------
+    // --- server events ----------------------------------------------------------------------------------------------
 
     @Override
     public void connected(Server server) {
         List<byte[]> channels = new ArrayList<>();
         synchronized (this) {
             for (Feed feed : feeds.values()) {
-                feed.home = feed.home == null ? home(feed) : feed.home;
-                if (feed.home == server) {
+                feed.subscribedAt = feed.subscribedAt == null ? serverOf(feed) : feed.subscribedAt;
+                if (feed.subscribedAt == server) {
                     channels.add(channel(feed.topic));
                 }
             }
@@ -162,73 +167,75 @@ final class Feeds implements Server.Listener {
 
     @Override
     public void disconnected(Server server) {
-        of(server).forEach(feed -> feed.setAttached(false));
+        feedsOf(server).forEach(feed -> feed.setAttached(false));
     }
 
     @Override
     public void subscribed(Server server, String channel) {
         Feed feed = feeds.get(names.topicOf(channel));
-        if (feed != null && isHome(feed, server)) {
+        if (feed != null && isSubscribedAt(feed, server)) {
             feed.setAttached(true);
         }
     }
 
     /**
-     * A slot has moved, or a follower left and another came. Nothing is unsubscribed here: that would be answered by
-     * another such message, and so on.
+     * Subscribes again after a slot has moved, or after one follower replaced another. This method must not
+     * unsubscribe, because the reply would call it again.
      */
     @Override
     public void unsubscribed(Server server, String channel) {
         Feed feed = feeds.get(names.topicOf(channel));
-        if (feed != null && isHome(feed, server)) {
+        if (feed != null && isSubscribedAt(feed, server)) {
             feed.setAttached(false);
-            settle(feed);
-            Topology where = topology;
-            if (where != null) {
-                where.misled();
+            subscribe(feed);
+            Topology currentTopology = topology;
+            if (currentTopology != null) {
+                currentTopology.refreshSoon();
             }
         }
     }
 
-    /** The map was read: follows topics where they are now, and again where that failed. On the scheduler's thread. */
-    void settle() {
+    /** Moves subscriptions according to a new slot map and retries failed ones. Runs on the scheduler thread. */
+    void resubscribe() {
         for (Feed feed : feeds.values()) {
-            if (!isHome(feed, home(feed))) {
+            if (!isSubscribedAt(feed, serverOf(feed))) {
                 feed.setAttached(false);
-                moved(feed);
+                moveSubscription(feed);
             } else if (!feed.isAttached()) {
-                settle(feed);
+                subscribe(feed);
             }
         }
     }
 
-    private synchronized void moved(Feed feed) {
-        Server before = feed.home;
+    private synchronized void moveSubscription(Feed feed) {
+        Server before = feed.subscribedAt;
         if (before != null) {
             before.unsubscribe(channel(feed.topic));
         }
-        settle(feed);
+        subscribe(feed);
     }
 
-    private synchronized void settle(Feed feed) {
-        Server now = home(feed);
-        feed.home = now;
-        if (now != null) {
-            now.subscribe(List.of(channel(feed.topic)));
+    private synchronized void subscribe(Feed feed) {
+        Server server = serverOf(feed);
+        feed.subscribedAt = server;
+        if (server != null) {
+            server.subscribe(List.of(channel(feed.topic)));
         }
     }
 
-    private @Nullable Server home(Feed feed) {
-        Topology where = topology;
-        return where == null ? null : where.at(names.slot(feed.topic));
+    private @Nullable Server serverOf(Feed feed) {
+        Topology currentTopology = topology;
+        return currentTopology == null ? null : currentTopology.at(names.slot(feed.topic));
     }
 
-    private synchronized boolean isHome(Feed feed, @Nullable Server server) {
-        return feed.home == server;
+    private synchronized boolean isSubscribedAt(Feed feed, @Nullable Server server) {
+        return feed.subscribedAt == server;
     }
 
-    private synchronized List<Feed> of(Server server) {
-        return feeds.values().stream().filter(feed -> feed.home == server).toList();
+    private synchronized List<Feed> feedsOf(Server server) {
+        return feeds.values().stream()
+                .filter(feed -> feed.subscribedAt == server)
+                .toList();
     }
 
     @Override
@@ -239,7 +246,7 @@ final class Feeds implements Server.Listener {
             return;
         }
         try {
-            tell(feed, Message.parse(content));
+            onMessage(feed, Message.parse(content));
         } catch (RuntimeException e) {
             long count = malformed.incrementAndGet();
             if (LogEvent.isMilestone(count)) {
@@ -247,38 +254,38 @@ final class Feeds implements Server.Listener {
                         .on(log)
                         .setCause(e)
                         .log(
-                                "topic '{}': a message on its channel is not one of ours, as {} before it; the log is read instead",
+                                "Skipped a malformed channel message of topic '{}' ({} skipped before); reading the log instead",
                                 topic,
                                 count - 1);
             }
-            feed.each(Follower::connected);
+            feed.forEachFollower(Follower::connected);
         }
     }
 
-    private void tell(Feed feed, Message message) {
-        boolean comes = broadcaster != null
+    private void onMessage(Feed feed, Message message) {
+        boolean expectsBroadcast = broadcaster != null
                 && message.changes().isEmpty()
                 && !message.head().isAbsent()
                 && broadcaster.brings(feed.topic);
-        if (!comes) {
-            feed.tell(message, broadcaster == null);
+        if (!expectsBroadcast) {
+            feed.onMessage(message, broadcaster == null);
         } else if (feed.announce(message.head())) {
-            await(feed, message.head());
+            awaitBroadcast(feed, message.head());
         }
     }
 
-    private void await(Feed feed, Version expected) {
+    private void awaitBroadcast(Feed feed, Version expected) {
         scheduler.schedule(
                 () -> {
-                    Version next = feed.afterWaitingFor(expected);
+                    Version next = feed.onBroadcastTimeout(expected);
                     if (next != null) {
-                        await(feed, next);
+                        awaitBroadcast(feed, next);
                     }
                 },
-                PATIENCE);
+                BROADCAST_WAIT);
     }
 
-    /** Tells of a commit that came another way than over a channel. */
+    /** Delivers a commit from the broadcaster. */
     void deliver(String topic, List<Change> commit) {
         Feed feed = feeds.get(topic);
         if (feed != null) {

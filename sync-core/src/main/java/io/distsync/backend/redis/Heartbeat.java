@@ -56,7 +56,7 @@ final class Heartbeat {
         }
         if (missed >= ServerSettings.MAX_MISSED_HEARTBEATS) {
             listener.onHeartbeatFailure(
-                    session, new BackendUnavailableException("no answer to " + missed + " heartbeats"));
+                    session, new BackendUnavailableException("no reply to " + missed + " heartbeats"));
             return;
         }
         missed++;

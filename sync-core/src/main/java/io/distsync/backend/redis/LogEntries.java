@@ -19,48 +19,49 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Commits as the stream holds them. The entry of a commit has the id {@code epoch-revision} of its last change and one field
- * {@code c}, its record: a header, a line feed, and a MessagePack array with key and payload of each change, and behind them the
- * {@linkplain HeaderText headers of the changes} if there are any. The parts of the header are separated by spaces:
+ * Parses the stream entries of a log. Each commit is one entry, whose id is the {@code epoch-revision} of its last
+ * change. The only field, {@code c}, holds the record: a header, a line feed and a MessagePack array. The array has the
+ * key and payload of each change, followed by the {@linkplain HeaderText change headers} if there are any. Spaces
+ * separate the parts of the record header:
  *
  * <ol>
- *   <li>for each change what happened: W write, K write of a topic that logs no payloads, D delete, X expiry
- *   <li>hash of the commit, 14 hexadecimal digits; with the place in the commit, from 0, in two more they are a change's link
- *   <li>request
- *   <li>store time in ms
- *   <li>the topic's version before the commit
- *   <li>the version of each entry before the commit, in the order of their first changes
+ *   <li>one letter for each change: W write, K write without a logged payload, D delete, X expiry
+ *   <li>the commit hash in 14 hexadecimal digits; the link of a change appends its index in two more digits
+ *   <li>the request id
+ *   <li>the store time in ms
+ *   <li>the head before the commit
+ *   <li>the previous version of each changed entry, in the order of first change
  * </ol>
  */
 final class LogEntries {
 
     private static final Logger log = LoggerFactory.getLogger(LogEntries.class);
 
-    private static final int PRECEDING = 4;
-    private static final int FIRST_PREVIOUS = 5;
+    private static final int PREVIOUS_HEAD_FIELD = 4;
+    private static final int FIRST_VERSION_FIELD = 5;
 
     private LogEntries() {}
 
     /**
-     * Reads entries of a stream, in order; leaves out the changes of the first commit that are not after the position, entries
-     * that are not ours, and whatever comes behind a hole that they leave.
+     * Returns the changes after the position, in order. Skips malformed entries and stops at the first gap in the
+     * links.
      */
     static List<Change> changes(List<?> entries, Version after) {
-        List<String> foreign = new ArrayList<>(0);
-        List<Change> changes = changes(entries, after, foreign);
-        if (!foreign.isEmpty()) {
+        List<String> problems = new ArrayList<>(0);
+        List<Change> changes = changes(entries, after, problems);
+        if (!problems.isEmpty()) {
             LogEvent.FEED_ENTRY_FOREIGN
                     .on(log)
-                    .log("{} entries of a log are passed over, the first one: {}", foreign.size(), foreign.get(0));
+                    .log("Skipped {} malformed log entries; the first: {}", problems.size(), problems.get(0));
         }
         return changes;
     }
 
-    private static List<Change> changes(List<?> entries, Version after, List<String> foreign) {
+    private static List<Change> changes(List<?> entries, Version after, List<String> problems) {
         List<Change> changes = new ArrayList<>(entries.size());
         long link = after.link();
         for (int i = 0; i < entries.size(); i++) {
-            for (Change change : commitOrNothing(Replies.list(entries, i), foreign)) {
+            for (Change change : commitOrNothing(Replies.list(entries, i), problems)) {
                 if (changes.isEmpty() && isUpTo(change.version(), after)) {
                     continue;
                 }
@@ -74,11 +75,11 @@ final class LogEntries {
         return changes;
     }
 
-    private static List<Change> commitOrNothing(List<?> entry, List<String> foreign) {
+    private static List<Change> commitOrNothing(List<?> entry, List<String> problems) {
         try {
             return commit(Replies.text(entry, 0), Replies.bytes(Replies.list(entry, 1), 1));
         } catch (MalformedDataException e) {
-            foreign.add(String.valueOf(e.getMessage()));
+            problems.add(String.valueOf(e.getMessage()));
             return List.of();
         }
     }
@@ -87,24 +88,27 @@ final class LogEntries {
         return version.epoch() == position.epoch() && version.revision() <= position.revision();
     }
 
-    /** The changes of the commit with that id and record. */
+    /** Parses the record of the commit with the given stream id. */
     static List<Change> commit(String id, byte[] record) {
         return commit(id, ByteBuffer.wrap(record));
     }
 
-    /** The changes of the commit with that id and the record that begins at the buffer's position. */
+    /** Parses the record that starts at the position of the buffer. */
     static List<Change> commit(String id, ByteBuffer record) {
         return commit(line(record).split(" ", -1), id, record);
     }
 
-    /** The changes of a commit that goes on in the epoch of the version before it: what it is called follows from that. */
+    /**
+     * Parses a record without a stream id. Such a commit stays in the epoch of the previous head, which determines its
+     * id.
+     */
     static List<Change> commit(ByteBuffer record) {
         String[] header = line(record).split(" ", -1);
         try {
-            Version before = VersionText.parse(header[PRECEDING]);
+            Version before = VersionText.parse(header[PREVIOUS_HEAD_FIELD]);
             return commit(header, before.epoch() + "-" + (before.revision() + header[0].length()), record);
         } catch (IllegalArgumentException | IndexOutOfBoundsException e) {
-            throw new MalformedDataException("a message is not one of ours");
+            throw new MalformedDataException("malformed channel message");
         }
     }
 
@@ -115,16 +119,16 @@ final class LogEntries {
             int count = operations.length();
             int elements = contents.array();
             if (count == 0 || (elements != 2 * count && elements != 2 * count + 1)) {
-                throw new MalformedDataException("log entry " + id + " does not have the changes it should");
+                throw new MalformedDataException("log entry " + id + " has a wrong number of changes");
             }
             int dash = id.indexOf('-');
             long epoch = Long.parseLong(id, 0, dash, 10);
             long first = Long.parseLong(id, dash + 1, id.length(), 10) - count + 1;
             long hash = Versions.link(header[1], 0);
             RequestId request = VersionText.request(header[2]);
-            int[] next = {FIRST_PREVIOUS};
+            int[] next = {FIRST_VERSION_FIELD};
             Predecessors predecessors = new Predecessors(() -> VersionText.parse(header[next[0]++]));
-            long previousLink = VersionText.parse(header[PRECEDING]).link();
+            long previousLink = VersionText.parse(header[PREVIOUS_HEAD_FIELD]).link();
             List<Change> changes = new ArrayList<>(count);
             for (int i = 0; i < count; i++) {
                 char operation = operations.charAt(i);
@@ -132,12 +136,12 @@ final class LogEntries {
                 String key = KeyText.decode(contents.bytes());
                 byte[] payload = contents.bytes();
                 Version version = new Version(epoch, first + i, Versions.link(hash, i));
-                Version left = cause == Cause.WRITE ? version : Version.ABSENT;
+                Version resulting = cause == Cause.WRITE ? version : Version.ABSENT;
                 changes.add(new Change(
                         version,
                         previousLink,
                         key,
-                        predecessors.replacedBy(key, left),
+                        predecessors.replacedBy(key, resulting),
                         operation == 'W' ? Payload.ofBytes(payload) : null,
                         cause,
                         request,
@@ -147,7 +151,7 @@ final class LogEntries {
             }
             return elements == 2 * count ? changes : withHeaders(changes, HeaderText.parse(contents.bytes(), count));
         } catch (IllegalArgumentException | IndexOutOfBoundsException e) {
-            throw new MalformedDataException("log entry " + id + " is not one of ours");
+            throw new MalformedDataException("log entry " + id + " is malformed");
         }
     }
 
@@ -158,7 +162,7 @@ final class LogEntries {
         return changes;
     }
 
-    /** The text up to the next line feed; the buffer is behind that then. */
+    /** Returns the text up to the next line feed, and moves the buffer past the line feed. */
     @SuppressWarnings("ByteBufferBackingArray") // every buffer here wraps an array from its beginning
     static String line(ByteBuffer in) {
         byte[] bytes = in.array();
@@ -176,7 +180,7 @@ final class LogEntries {
             case 'W', 'K' -> Cause.WRITE;
             case 'D' -> Cause.DELETE;
             case 'X' -> Cause.EXPIRED;
-            default -> throw new MalformedDataException("no operation: '" + operation + "'");
+            default -> throw new MalformedDataException("unknown operation: '" + operation + "'");
         };
     }
 }

@@ -8,15 +8,14 @@ import java.nio.ByteBuffer;
 import java.util.List;
 
 /**
- * What the scripts publish on a topic's channel: the record of a commit (see {@link LogEntries}), behind its id and a line feed
- * where that does not follow from the version before it; or the new head alone if that would be too much.
+ * A message on the channel of a topic. It contains a commit record (see {@link LogEntries}), which a line with the
+ * stream id may precede. For a large commit, or with a broadcaster, it contains only the new head.
  *
- * @param head the topic's last change
- * @param changes those of the commit, or none if they have to be read from the log
+ * @param changes the changes of the commit, or an empty list if the message has only the head
  */
 record Message(Version head, List<Change> changes) {
 
-    /** @throws MalformedDataException if this is no message of a script */
+    /** @throws MalformedDataException if the bytes are not a valid message */
     static Message parse(byte[] bytes) {
         ByteBuffer in = ByteBuffer.wrap(bytes);
         String line = LogEntries.line(in);

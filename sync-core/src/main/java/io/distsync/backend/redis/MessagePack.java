@@ -6,73 +6,73 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 
-/** As much of MessagePack (github.com/msgpack/msgpack, spec.md) as the log has: arrays of texts. */
+/** The subset of MessagePack (github.com/msgpack/msgpack, spec.md) that the log uses: arrays of strings. */
 final class MessagePack {
 
     private MessagePack() {}
 
-    /** An array of texts in the making, cut into pieces where a text is to be by itself. */
+    /** Encodes an array of strings in pieces, so that selected strings can be separate script arguments. */
     static final class Pieces {
 
-        private final List<byte[]> closed = new ArrayList<>();
-        private final ByteArrayOutputStream open = new ByteArrayOutputStream();
+        private final List<byte[]> pieces = new ArrayList<>();
+        private final ByteArrayOutputStream current = new ByteArrayOutputStream();
 
-        /** @param texts how many there will be */
+        /** @param texts the length of the array */
         Pieces(int texts) {
             if (texts < 16) {
-                open.write(0x90 | texts);
+                current.write(0x90 | texts);
             } else {
-                open.write(0xDC);
-                open.write(texts >> 8);
-                open.write(texts);
+                current.write(0xDC);
+                current.write(texts >> 8);
+                current.write(texts);
             }
         }
 
         void add(byte[] text) {
-            addHead(text.length);
-            open.writeBytes(text);
+            addHeader(text.length);
+            current.writeBytes(text);
         }
 
-        /** Adds a text that is a piece of its own, and says which, counted from 0. */
-        int addApart(byte[] text) {
-            addHead(text.length);
-            closed.add(open.toByteArray());
-            open.reset();
-            closed.add(text);
-            return closed.size() - 1;
+        /** Adds a string as a separate piece and returns the index of that piece. */
+        int addAsPiece(byte[] text) {
+            addHeader(text.length);
+            pieces.add(current.toByteArray());
+            current.reset();
+            pieces.add(text);
+            return pieces.size() - 1;
         }
 
-        /** All pieces; nothing can be added any more. */
+        /** Ends the array and returns all pieces. */
         List<byte[]> end() {
-            if (open.size() > 0) {
-                closed.add(open.toByteArray());
+            if (current.size() > 0) {
+                pieces.add(current.toByteArray());
             }
-            return closed;
+            return pieces;
         }
 
         int count() {
-            return closed.size();
+            return pieces.size();
         }
 
-        private void addHead(int length) {
+        private void addHeader(int length) {
             if (length < 32) {
-                open.write(0xA0 | length);
+                current.write(0xA0 | length);
             } else if (length < 256) {
-                open.write(0xD9);
-                open.write(length);
+                current.write(0xD9);
+                current.write(length);
             } else {
-                open.write(0xDB);
+                current.write(0xDB);
                 for (int shift = 24; shift >= 0; shift -= 8) {
-                    open.write(length >> shift);
+                    current.write(length >> shift);
                 }
             }
         }
     }
 
-    /** Reads an array; whatever is not as it should be is a {@link MalformedDataException}. */
+    /** Reads an array of strings. Invalid input causes a {@link MalformedDataException}. */
     record Reader(ByteBuffer in) {
 
-        /** The number of its elements. */
+        /** Reads the array header and returns the number of elements. */
         int array() {
             int type = next();
             return (type & 0xF0) == 0x90 ? type & 0x0F : type == 0xDC ? length(2) : unexpected(type);
@@ -89,7 +89,7 @@ final class MessagePack {
                         default -> unexpected(type);
                     };
             if (length < 0 || length > in.remaining()) {
-                throw new MalformedDataException("MessagePack that ends too early");
+                throw new MalformedDataException("truncated MessagePack data");
             }
             byte[] bytes = new byte[length];
             in.get(bytes);
@@ -106,7 +106,7 @@ final class MessagePack {
 
         private int next() {
             if (!in.hasRemaining()) {
-                throw new MalformedDataException("MessagePack that ends too early");
+                throw new MalformedDataException("truncated MessagePack data");
             }
             return in.get() & 0xFF;
         }

@@ -7,21 +7,21 @@ import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** The names of everything a topic has in Redis; those of one topic share a hash tag, so they live in one slot. */
+/** The names of Redis keys and channels. The names of one topic share a hash tag, so they belong to one slot. */
 final class Names {
 
-    private static final int SINGLE = 0;
+    private static final int STANDALONE_SLOT = 0;
 
     private final String prefix;
     private final String channel;
     private final boolean broadcast;
 
-    /** A tag for each slot of a cluster, or {@code null} without a cluster. */
+    /** A hash tag for each slot, or {@code null} without a cluster. */
     private final String @Nullable [] tags;
 
     /**
-     * @param database channels belong to the whole server, so they have to name the database
-     * @param broadcast whether another system carries changes to followers, so that there is an outbox
+     * @param database the database number; channel names include it, because all databases share the channels
+     * @param broadcast whether there is a {@link Broadcaster}, and therefore an outbox
      */
     Names(String prefix, boolean cluster, int database, boolean broadcast) {
         this.prefix = prefix;
@@ -30,7 +30,7 @@ final class Names {
         this.tags = cluster ? tags() : null;
     }
 
-    /** The shortest numbers that hash to each slot. */
+    /** Returns the smallest base-36 number that hashes to each slot. */
     private static String[] tags() {
         String[] tags = new String[SlotHash.SLOT_COUNT];
         int missing = tags.length;
@@ -49,14 +49,14 @@ final class Names {
         return tags != null;
     }
 
-    /** The slot of a topic; the same one for all without a cluster. */
+    /** Returns the slot of a topic. Without a cluster, all topics have the same slot. */
     int slot(String topic) {
-        return tags == null ? SINGLE : SlotHash.getSlot(topic);
+        return tags == null ? STANDALONE_SLOT : SlotHash.getSlot(topic);
     }
 
     /**
-     * The keys of the general scripts. On a cluster the last one never exists, so that Redis refuses these scripts while the
-     * slot is migrating. Some of them delete a key and write it again, which would fail halfway there.
+     * Returns the keys of the general scripts. On a cluster the last key never exists, so Redis rejects these scripts
+     * while the slot is migrating. Some of them delete and recreate a key, which would fail halfway during a migration.
      */
     byte[][] keys(String topic) {
         int slot = slot(topic);
@@ -71,15 +71,15 @@ final class Names {
                 due(slot),
                 key("floor" + tag(slot)),
                 expiring(slot));
-        return isCluster() ? with(keys, key("never:{" + topic + "}")) : keys;
+        return isCluster() ? append(keys, key("never:{" + topic + "}")) : keys;
     }
 
-    /** The keys of a commit that only puts. */
+    /** Returns the keys of {@code put.lua}. */
     byte[][] putKeys(String topic) {
         return withOutbox(slot(topic), state(topic), stream(topic), requests(topic), olderRequests(topic));
     }
 
-    /** The keys of a common commit of a queue: all a script is given but the floor of epochs. */
+    /** Returns the keys of {@code queue.lua}. */
     byte[][] queueKeys(String topic) {
         int slot = slot(topic);
         return withOutbox(
@@ -95,21 +95,21 @@ final class Names {
     }
 
     private byte[][] withOutbox(int slot, byte[]... keys) {
-        return broadcast ? with(keys, outbox(slot)) : keys;
+        return broadcast ? append(keys, outbox(slot)) : keys;
     }
 
-    private static byte[][] with(byte[][] keys, byte[] last) {
+    private static byte[][] append(byte[][] keys, byte[] last) {
         byte[][] all = Arrays.copyOf(keys, keys.length + 1);
         all[keys.length] = last;
         return all;
     }
 
-    /** The keys of a common read. */
+    /** Returns the keys of {@code page.lua}. */
     byte[][] pageKeys(String topic) {
         return new byte[][] {state(topic), leases(topic), names(topic), due(slot(topic))};
     }
 
-    /** The keys of a renewal of leases, all of one slot. */
+    /** Returns the keys of {@code renew.lua}. All leases must belong to one slot. */
     byte[][] renewKeys(List<Lease> leases) {
         int slot = slot(leases.get(0).topic());
         byte[][] keys = new byte[2 + 2 * leases.size()][];
@@ -146,28 +146,28 @@ final class Names {
         return key("keys:{" + topic + "}");
     }
 
-    /** The commits of a slot that are not known to be broadcast, by their time. */
+    /** Returns the key of the commits without a confirmed broadcast, sorted by time. */
     byte[] outbox(int slot) {
         return key("outbox" + tag(slot));
     }
 
-    /** The topics of a slot in which something is due, by the time when. */
+    /** Returns the key of the topics that need a sweep, sorted by due time. */
     byte[] due(int slot) {
         return key("due" + tag(slot));
     }
 
-    /** Those of the due topics that have leases, by the time when the first one ends. */
+    /** Returns the key of the topics with leases, sorted by the end of their first lease. */
     byte[] expiring(int slot) {
         return key("expiring" + tag(slot));
     }
 
-    /** The slots of a cluster in which something may be due. */
+    /** Returns the key of the slot list, which contains the slots that need sweeps. */
     byte[] slots() {
         return key("slots");
     }
 
-    int slotOfSlots() {
-        return tags == null ? SINGLE : SlotHash.getSlot(slots());
+    int slotOfSlotList() {
+        return tags == null ? STANDALONE_SLOT : SlotHash.getSlot(slots());
     }
 
     private String tag(int slot) {
@@ -178,7 +178,7 @@ final class Names {
         return channel + "{" + topic + "}";
     }
 
-    /** What a channel begins with, up to the tag. */
+    /** Returns the part of a channel name that precedes the hash tag. */
     String channelPrefix() {
         return channel;
     }

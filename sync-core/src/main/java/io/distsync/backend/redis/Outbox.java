@@ -26,32 +26,32 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The commits of a store that are not known to be broadcast, kept in Redis beside the logs: a commit and its place in here
- * are one step, so nothing is lost with whoever committed it. Each node takes those that are late in turn, and hands them to
- * its {@link Broadcaster}; that two of them broadcast the same commit is harmless.
+ * The commits whose broadcast is not confirmed yet. Redis adds each commit to the outbox atomically, so the broadcast
+ * survives a crash of the sender. Every node polls for overdue commits and passes them to its {@link Broadcaster}. A
+ * duplicate broadcast is harmless.
  *
- * <p>(The transactional outbox: Chris Richardson, "Microservices Patterns", 2018, 3.3.)
+ * <p>This is the transactional outbox pattern (Chris Richardson, "Microservices Patterns", 2018, 3.3).
  */
 public final class Outbox {
 
     /*
-     * Threads. Looking happens on the scheduler; answers come on threads of the driver. Confirmations come from anybody:
-     * whoever raises "flushing" sends what there is, and the flag is lowered, and looked behind, on the scheduler.
+     * Threads. The scheduler thread polls, and replies arrive on driver threads. Any thread may confirm. The thread
+     * that sets `flushing` sends the queued confirmations. The scheduler thread clears the flag and checks the queue
+     * again.
      */
 
     private static final Logger log = LoggerFactory.getLogger(Outbox.class);
 
-    /** A commit that is not confirmed by then is taken for forgotten. */
-    private static final Duration LATE = Duration.ofSeconds(2);
+    private static final Duration OVERDUE_AFTER = Duration.ofSeconds(2);
 
-    /** Confirmations of so long travel together: nobody waits for them. */
-    private static final Duration PACE = Duration.ofMillis(10);
+    /** Confirmations within this interval share one command. No caller waits for them. */
+    private static final Duration FLUSH_INTERVAL = Duration.ofMillis(10);
 
-    private static final int COMMITS_A_LOOK = 128;
-    private static final int COMMITS_A_COMMAND = 512;
+    private static final int COMMITS_PER_POLL = 128;
+    private static final int COMMITS_PER_COMMAND = 512;
 
-    /** Of a topic the log keeps the last changes only, so a longer outbox would name what is gone. */
-    private static final int MOST = 100_000;
+    /** Logs keep only recent changes, so a larger outbox would refer to trimmed commits. */
+    private static final int CAPACITY = 100_000;
 
     private static final Pattern COMMIT = Pattern.compile("[0-9]{1,19}-[0-9]{1,19} [A-Za-z0-9._:/-]{1,200}");
 
@@ -63,7 +63,7 @@ public final class Outbox {
 
     private final Queue<Confirmed> confirmed = new ConcurrentLinkedQueue<>();
     private final AtomicBoolean flushing = new AtomicBoolean();
-    private final AtomicLong gone = new AtomicLong();
+    private final AtomicLong missingCommits = new AtomicLong();
     private final Map<Integer, Long> waiting = new ConcurrentHashMap<>();
 
     private record Confirmed(int slot, String member) {}
@@ -76,55 +76,56 @@ public final class Outbox {
         this.scheduler = scheduler;
     }
 
-    /** Nodes look at different times, or the same one would always be the first to find what is late again. */
-    private static byte[][] arguments(int most) {
-        long late = LATE.toMillis() + ThreadLocalRandom.current().nextLong(LATE.toMillis() / 4);
-        return new byte[][] {Arguments.ascii(late), Arguments.ascii(most), Arguments.ascii(MOST)};
+    /** Adds jitter to the age limit. Otherwise the same node would always be the first to find an overdue commit. */
+    private static byte[][] arguments(int limit) {
+        long minAgeMillis =
+                OVERDUE_AFTER.toMillis() + ThreadLocalRandom.current().nextLong(OVERDUE_AFTER.toMillis() / 4);
+        return new byte[][] {Arguments.ascii(minAgeMillis), Arguments.ascii(limit), Arguments.ascii(CAPACITY)};
     }
 
-    /** Tells this node's followers of a whole commit that was broadcast. */
+    /** Delivers a complete broadcast commit to the subscriptions of this node. */
     public void deliver(String topic, List<Change> commit) {
         feeds.deliver(topic, commit);
     }
 
-    /** Whether somebody here follows the topic. */
+    /** Returns whether this node has a subscription to the topic. */
     public boolean isFollowed(String topic) {
         return feeds.isFollowed(topic);
     }
 
     /**
-     * Takes a commit out, because it is broadcast for certain; some time later, and perhaps never: then it is broadcast
-     * again.
+     * Removes a commit after its successful broadcast. The removal is asynchronous. If it fails, the commit is
+     * broadcast again.
      *
-     * @param last the version of its last change
+     * @param last the version of the last change of the commit
      */
     public void confirm(String topic, Version last) {
-        takeOut(topic, last.epoch() + "-" + last.revision());
+        removeLater(topic, last.epoch() + "-" + last.revision());
     }
 
-    /** How many commits were not known to be broadcast at the last look, by whomever. */
+    /** Returns the number of unconfirmed commits of all nodes, as of the last poll. */
     public long waiting() {
         return waiting.values().stream().mapToLong(Long::longValue).sum();
     }
 
-    private void takeOut(String topic, String id) {
-        takeOut(names.slot(topic), id + " " + topic);
+    private void removeLater(String topic, String id) {
+        removeLater(names.slot(topic), id + " " + topic);
     }
 
-    private void takeOut(int slot, String member) {
+    private void removeLater(int slot, String member) {
         confirmed.add(new Confirmed(slot, member));
         flush();
     }
 
-    /** The script for the common commit leaves an id that never came to be if the general one has to do it. */
-    private void notBroadcast(String topic, String id) {
-        long count = gone.incrementAndGet();
+    /** The commit was trimmed, or it never existed: a fast script may add an id to the outbox and then fall back. */
+    private void logMissingCommit(String topic, String id) {
+        long count = missingCommits.incrementAndGet();
         if (LogEvent.isMilestone(count)) {
             LogEvent.OUTBOX_COMMIT_MISSING
                     .on(log)
                     .log(
-                            "topic '{}': the log does not have commit {}, so it is not broadcast, as {} before it. Followers are"
-                                    + " not concerned; if it was trimmed, other consumers miss it",
+                            "The log of topic '{}' lacks commit {}, so it is not broadcast ({} missing before). "
+                                    + "Subscriptions are not affected; if the commit was trimmed, other consumers miss it",
                             topic,
                             id,
                             count - 1);
@@ -145,16 +146,17 @@ public final class Outbox {
             bySlot.computeIfAbsent(next.slot(), absent -> new ArrayList<>())
                     .add(next.member().getBytes(StandardCharsets.ISO_8859_1));
             count++;
-            next = count == COMMITS_A_COMMAND ? null : confirmed.poll();
+            next = count == COMMITS_PER_COMMAND ? null : confirmed.poll();
         }
         List<CompletableFuture<?>> sent = new ArrayList<>(bySlot.size());
         bySlot.forEach((slot, members) -> sent.add(remove(slot, members)));
         var unused = CompletableFuture.allOf(sent.toArray(CompletableFuture[]::new))
                 .whenComplete((done, failure) -> {
                     if (failure != null) {
-                        log.debug("commits that were broadcast could not be taken out of the outbox", failure);
+                        log.debug("Failed to remove broadcast commits from the outbox", failure);
                     }
-                    scheduler.schedule(this::sendMore, confirmed.size() < COMMITS_A_COMMAND ? PACE : Duration.ZERO);
+                    scheduler.schedule(
+                            this::sendMore, confirmed.size() < COMMITS_PER_COMMAND ? FLUSH_INTERVAL : Duration.ZERO);
                 });
     }
 
@@ -173,37 +175,40 @@ public final class Outbox {
                 .toCompletableFuture();
     }
 
-    /** Looks at the commits of a slot; called regularly. */
-    void look(int slot) {
+    /** Broadcasts the overdue commits of a slot. Each sweep of the slot calls this method. */
+    void poll(int slot) {
         Server server = topology.at(slot);
         if (server == null || !server.isConnected()) {
             return;
         }
-        server.run(Kind.OUTBOX, new byte[][] {names.outbox(slot)}, arguments(broadcaster.isAble() ? COMMITS_A_LOOK : 0))
+        server.run(
+                        Kind.OUTBOX,
+                        new byte[][] {names.outbox(slot)},
+                        arguments(broadcaster.isAble() ? COMMITS_PER_POLL : 0))
                 .whenComplete((reply, failure) -> {
                     if (failure != null) {
-                        log.debug("looking into the outbox failed", failure);
+                        log.debug("Failed to poll the outbox", failure);
                         return;
                     }
                     try {
-                        found(server, slot, reply);
+                        onPollReply(server, slot, reply);
                     } catch (RuntimeException e) {
-                        LogEvent.OUTBOX_UNREADABLE.on(log).setCause(e).log("the outbox cannot be read");
+                        LogEvent.OUTBOX_UNREADABLE.on(log).setCause(e).log("Failed to read the outbox");
                     }
                 });
     }
 
-    private void found(Server server, int slot, List<?> reply) {
+    private void onPollReply(Server server, int slot, List<?> reply) {
         waiting.put(slot, Replies.number(reply, 0));
         long lost = Replies.number(reply, 1);
         if (lost > 0) {
             LogEvent.OUTBOX_OVERFLOWED
                     .on(log)
                     .log(
-                            "{} commits are not going to be broadcast any more: more than {} were waiting. Followers are not"
-                                    + " concerned, they read the log; other consumers miss these changes",
+                            "Dropped {} commits from the outbox, which exceeded its capacity of {}. Subscriptions read "
+                                    + "them from the log, but other consumers miss them",
                             lost,
-                            MOST);
+                            CAPACITY);
         }
         for (int i = 2; i < reply.size(); i++) {
             String member = new String(Replies.bytes(reply, i), StandardCharsets.ISO_8859_1);
@@ -213,8 +218,8 @@ public final class Outbox {
             } else {
                 LogEvent.OUTBOX_ENTRY_FOREIGN
                         .on(log)
-                        .log("'{}' is no commit, and goes out of the outbox", MalformedDataException.printable(member));
-                takeOut(slot, member);
+                        .log("Removed malformed member '{}' from the outbox", MalformedDataException.printable(member));
+                removeLater(slot, member);
             }
         }
     }
@@ -231,19 +236,19 @@ public final class Outbox {
                 LogEvent.OUTBOX_COMMIT_FOREIGN
                         .on(log)
                         .setCause(failure)
-                        .log("topic '{}': commit {} is not one of ours, and is not broadcast", topic, id);
-                takeOut(topic, id);
+                        .log("The log of topic '{}' has a malformed commit {}, which is not broadcast", topic, id);
+                removeLater(topic, id);
             } else if (failure != null) {
                 LogEvent.OUTBOX_READ_FAILED
                         .on(log)
                         .log(
-                                "topic '{}': commit {} could not be read to be broadcast: {}",
+                                "Failed to read the log of topic '{}' for the broadcast of commit {}: {}",
                                 topic,
                                 id,
                                 failure.toString());
             } else if (commit.isEmpty()) {
-                notBroadcast(topic, id);
-                takeOut(topic, id);
+                logMissingCommit(topic, id);
+                removeLater(topic, id);
             } else {
                 broadcaster.broadcast(topic, commit);
             }

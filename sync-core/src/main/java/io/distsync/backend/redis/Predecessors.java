@@ -7,38 +7,41 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The versions entries have before each change of a commit: that of before the commit, which the store tells for each entry
- * in the order of their first changes, and then what the change before it left.
+ * Tracks the previous version for each change of a commit. The store supplies that version for the first change of each
+ * entry. Later changes of the same entry follow from the commit itself.
  */
 final class Predecessors {
 
-    private final Supplier<Version> beforeTheCommit;
-    private @Nullable String first;
-    private Version ofFirst = Version.ABSENT;
+    private final Supplier<Version> storedVersions;
+    private @Nullable String firstKey;
+    private Version firstVersion = Version.ABSENT;
     private @Nullable Map<String, Version> others;
 
-    Predecessors(Supplier<Version> beforeTheCommit) {
-        this.beforeTheCommit = beforeTheCommit;
+    Predecessors(Supplier<Version> storedVersions) {
+        this.storedVersions = storedVersions;
     }
 
-    /** The version before this change of the entry, which leaves that version. Most commits are about one entry. */
+    /**
+     * Records the new version of an entry and returns its previous version. Most commits change one entry and need no
+     * map.
+     */
     Version replacedBy(String key, Version version) {
-        if (first == null) {
-            first = key;
-            ofFirst = version;
-            return beforeTheCommit.get();
+        if (firstKey == null) {
+            firstKey = key;
+            firstVersion = version;
+            return storedVersions.get();
         }
-        if (first.equals(key)) {
-            Version before = ofFirst;
-            ofFirst = version;
+        if (firstKey.equals(key)) {
+            Version before = firstVersion;
+            firstVersion = version;
             return before;
         }
-        Map<String, Version> left = others;
-        if (left == null) {
-            left = new HashMap<>();
-            others = left;
+        Map<String, Version> versions = others;
+        if (versions == null) {
+            versions = new HashMap<>();
+            others = versions;
         }
-        Version before = left.put(key, version);
-        return before == null ? beforeTheCommit.get() : before;
+        Version before = versions.put(key, version);
+        return before == null ? storedVersions.get() : before;
     }
 }

@@ -38,41 +38,46 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps topics in Redis: each commit is one script, which checks, writes, logs and announces it in one step. Several
- * processes with a backend of the same server and prefix share their topics.
+ * A backend that stores topics in Redis. One script checks, writes, logs and publishes each commit atomically. Backends
+ * with the same server and prefix share their topics.
  *
- * <p>Needs Redis 6.2 or newer, on Cluster 7.0. How durable a commit is when its stage completes is the server's matter ({@code
- * appendfsync}, replicas); {@link #info()} says what is known of it.
+ * <p>The backend requires Redis 6.2 or later, or 7.0 on Redis Cluster. The durability of a completed commit depends on
+ * the server ({@code appendfsync}, replicas). {@link #info()} reports the known settings.
  *
- * <p>The connections are this backend's own: to each server one for commands, one for channels, and one more if commits
- * wait for replicas. If one breaks, what was under way on all of them fails (a commit as unknown, anything else as not
- * applied), and others are opened with a growing, jittered pause until {@link #close()}. The server may be away when the
- * backend is made.
+ * <p>The backend opens its own connections to each server: one for commands, one for channels, and a third if commits
+ * wait for Redis replicas. If one breaks, all requests in flight to that server fail. A commit then has an unknown
+ * outcome, and other requests are not applied. The backend reconnects with exponential back-off until {@link #close()}.
+ * The server may be down when the backend is created.
+ *
+ * <p>This class only validates and delegates. It exceeds 400 lines because it contains its public {@link Builder}.
  */
 public final class RedisSyncBackend implements SyncBackend {
 
     /*
-     * Threads. Callers encode and send; the driver's threads decode and complete stages, and hand the messages of
-     * channels to followers. One scheduler thread opens and watches the connections, sweeps, verifies heads in rotation,
-     * and runs the pauses of followers. Nothing here blocks.
+     * Threads. Callers encode and send requests. Driver threads decode replies, complete stages and pass channel
+     * messages to followers. One scheduler thread connects, sends heartbeats, sweeps, verifies heads and runs the
+     * timers of followers. Only close() blocks.
      */
 
     private static final Logger log = LoggerFactory.getLogger(RedisSyncBackend.class);
 
-    /** A few milliseconds' work for a server. */
-    private static final int READS_OF_FOLLOWERS = 128;
+    /**
+     * This many reads take a server a few milliseconds. Without a limit, ten thousand subscriptions that start together
+     * would block it for seconds.
+     */
+    private static final int MAX_FOLLOWER_READS = 128;
 
     private final Names names;
     private final Scheduler scheduler;
     private final int maxPayloadBytes;
     private final Feeds feeds;
-    private final ConcurrencyLimit followerReads = new ConcurrencyLimit(READS_OF_FOLLOWERS);
+    private final ConcurrencyLimit followerReads = new ConcurrencyLimit(MAX_FOLLOWER_READS);
     private final Topology topology;
     private final TopicScripts scripts;
     private final LeaseRenewals renewals;
     private final @Nullable Outbox outbox;
     private final DueSlots dueSlots;
-    private final Runnable release;
+    private final Runnable closeClient;
     private volatile boolean closed;
 
     private RedisSyncBackend(Builder builder) {
@@ -81,11 +86,11 @@ public final class RedisSyncBackend implements SyncBackend {
         scheduler = Scheduler.givenOrThreaded(builder.scheduler, "distsync-redis");
         maxPayloadBytes = builder.maxPayloadBytes;
         RedisClient driver = DriverSettings.suitableClient(builder.client, builder.connectTimeout);
-        release = builder.release;
+        closeClient = builder.closeClient;
         ServerSettings settings = builder.serverSettings(driver);
         feeds = new Feeds(names, builder.broadcaster, scheduler);
         topology = topology(builder, driver, settings);
-        feeds.follow(topology);
+        feeds.setTopology(topology);
         TopicRouter router = new TopicRouter(topology, names, () -> closed);
         scripts = new TopicScripts(router, names);
         renewals = new LeaseRenewals(router, names);
@@ -102,26 +107,26 @@ public final class RedisSyncBackend implements SyncBackend {
         boolean clustered = settings.clustered();
         boolean broadcast = builder.broadcaster != null;
         String channels = names.channelPrefix();
-        Scripts texts = new Scripts(builder.prefix, channels, clustered, broadcast, builder.seam);
+        Scripts texts = new Scripts(builder.prefix, channels, clustered, broadcast, builder.rewriteScripts);
         ServerCheck check = new ServerCheck(builder.prefix, channels, clustered, broadcast, builder.replicas > 0);
         Function<RedisURI, Server> servers = uri -> {
-            Sessions sessions = new Sessions(new Connector(driver, uri, check), texts, settings);
+            SessionFactory sessions = new SessionFactory(new Connector(driver, uri, check), texts, settings);
             return new Server(sessions, settings, scheduler, builder.time, feeds, this::refreshTopology);
         };
         RedisURI address = DriverSettings.address(builder.uri, settings.connectTimeout());
         return cluster == null
                 ? new Standalone(servers.apply(address))
-                : new Cluster(cluster, address, servers, feeds::settle, scheduler, builder.time);
+                : new Cluster(cluster, address, servers, feeds::resubscribe, scheduler, builder.time);
     }
 
     private void refreshTopology() {
-        topology.misled();
+        topology.refreshSoon();
     }
 
     /**
-     * A backend with a client of its own.
+     * Returns a builder for a backend that creates and closes its own client.
      *
-     * @param uri a server, or the sentinels that know it
+     * @param uri the address of a server or of its sentinels
      */
     public static Builder builder(RedisURI uri) {
         RedisClient client = RedisClient.create();
@@ -130,13 +135,14 @@ public final class RedisSyncBackend implements SyncBackend {
     }
 
     /**
-     * A backend on a client that stays the caller's to shut down. If options of the client do not suit a backend, such as
-     * timeouts of commands, the connections are opened with the resources of this client and options that do.
+     * Returns a builder for a backend that uses the given client. The caller remains responsible for shutting the
+     * client down. If the client has unsuitable options, such as command timeouts, the backend uses the resources of
+     * the client with corrected options.
      *
-     * @param client must not reconnect by itself, see {@link #safe}
-     * @param uri a server, or the sentinels that know it; its timeout does not apply
-     * @throws IllegalArgumentException if the client reconnects by itself: it would send commands again that were
-     *     carried out
+     * @param client a client that does not reconnect automatically; see {@link #safe}
+     * @param uri the address of a server or of its sentinels; its timeout is ignored
+     * @throws IllegalArgumentException if the client reconnects automatically, because it would resend commands that
+     *     the server has already run
      */
     public static Builder builder(RedisClient client, RedisURI uri) {
         if (client.getOptions().isAutoReconnect()) {
@@ -148,11 +154,12 @@ public final class RedisSyncBackend implements SyncBackend {
     }
 
     /**
-     * A backend on a Redis Cluster of version 7.0 or newer.
+     * Returns a builder for a backend on Redis Cluster 7.0 or later.
      *
-     * @param cluster knows the nodes and is asked for the map of slots only; stays the caller's to shut down. Connections
-     *     to the nodes are opened with its resources and options, reconnecting apart.
-     * @param seed says how nodes are spoken to: credentials, TLS, client name; its address does not matter
+     * @param cluster the client that supplies the slot map. The backend opens its own connections with the resources
+     *     and options of this client, without automatic reconnects. The caller remains responsible for shutting it
+     *     down.
+     * @param seed the credentials, TLS settings and client name for all servers; its address is ignored
      */
     public static Builder builder(RedisClusterClient cluster, RedisURI seed) {
         RedisClient client = RedisClient.create(cluster.getResources());
@@ -163,8 +170,8 @@ public final class RedisSyncBackend implements SyncBackend {
     }
 
     /**
-     * The same options, with what a backend needs: the driver neither reconnects nor repeats commands, sets them no timeout,
-     * and speaks RESP3.
+     * Returns a copy of the options that suits a backend. With these options the driver uses RESP3, does not reconnect,
+     * does not resend commands and sets no command timeouts.
      */
     public static ClientOptions safe(ClientOptions options) {
         return DriverSettings.options(options, null);
@@ -186,7 +193,7 @@ public final class RedisSyncBackend implements SyncBackend {
         }
         int slot = names.slot(commit.topic());
         if (outbox != null) {
-            var unused = dueSlots.announce(slot); // so that others look into the outbox of the slot
+            var unused = dueSlots.announce(slot); // makes other nodes poll the outbox of this slot
         }
         long due = names.isCluster() ? DueSlots.dueWithin(commit) : Long.MAX_VALUE;
         if (due == Long.MAX_VALUE) {
@@ -208,13 +215,13 @@ public final class RedisSyncBackend implements SyncBackend {
     @Deprecated
     @Override
     public @Nullable Version foresee(Version head, Commit commit, int mutation) {
-        return head.isAbsent() ? null : Versions.following(head, commit.request(), mutation);
+        return head.isAbsent() ? null : Versions.predict(head, commit.request(), mutation);
     }
 
     /**
-     * The commits that wait for their broadcast.
+     * Returns the commits that await their broadcast.
      *
-     * @throws IllegalStateException if no other system broadcasts them
+     * @throws IllegalStateException if the backend has no {@link Broadcaster}
      */
     public Outbox outbox() {
         if (outbox == null) {
@@ -248,7 +255,7 @@ public final class RedisSyncBackend implements SyncBackend {
                 scheduler);
         feeds.add(topic, scope, follower);
         if (closed) {
-            follower.close(); // close() may have passed over the feeds before this one was among them
+            follower.close(); // a concurrent close() may have missed this follower
         }
         return () -> {
             feeds.remove(topic, scope, follower);
@@ -273,30 +280,30 @@ public final class RedisSyncBackend implements SyncBackend {
         }
         closed = true;
         feeds.close();
-        CompletableFuture<Void> ended = topology.close();
+        CompletableFuture<Void> closing = topology.close();
         scheduler.close();
-        awaitBriefly(ended);
-        release.run();
+        awaitBriefly(closing);
+        closeClient.run();
     }
 
-    /** Lets connections end before the driver does, which would complain; one that cannot is left to the driver. */
-    private static void awaitBriefly(CompletableFuture<Void> ended) {
+    /** Waits up to a second for the connections to close. The driver closes the rest at shutdown, but logs warnings. */
+    private static void awaitBriefly(CompletableFuture<Void> closing) {
         try {
-            ended.get(1, TimeUnit.SECONDS);
+            closing.get(1, TimeUnit.SECONDS);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         } catch (ExecutionException | TimeoutException e) {
-            log.debug("connections were not closed in time", e);
+            log.debug("Connections did not close in time", e);
         }
     }
 
-    /** Settings of a Redis backend. */
+    /** A builder for a {@link RedisSyncBackend}. */
     public static final class Builder {
 
         private final RedisClient client;
         private final RedisURI uri;
         private final @Nullable RedisClusterClient cluster;
-        private final Runnable release;
+        private final Runnable closeClient;
         private String prefix = "";
         private Duration heartbeat = Duration.ofSeconds(1);
         private @Nullable Duration connectTimeout;
@@ -307,16 +314,18 @@ public final class RedisSyncBackend implements SyncBackend {
         private TimeSource time = TimeSource.system();
         private @Nullable Scheduler scheduler;
         private @Nullable Broadcaster broadcaster;
-        private UnaryOperator<String> seam = UnaryOperator.identity();
+        private UnaryOperator<String> rewriteScripts = UnaryOperator.identity();
 
-        private Builder(RedisClient client, RedisURI uri, @Nullable RedisClusterClient cluster, Runnable release) {
+        private Builder(RedisClient client, RedisURI uri, @Nullable RedisClusterClient cluster, Runnable closeClient) {
             this.client = client;
             this.uri = uri;
             this.cluster = cluster;
-            this.release = release;
+            this.closeClient = closeClient;
         }
 
-        /** Put before every key and channel; keeps applications that share a server apart. */
+        /**
+         * Sets the prefix of all keys and channels, which separates applications on one server. The default is empty.
+         */
         public Builder prefix(String value) {
             if (!value.matches("[A-Za-z0-9._:/-]{0,100}")) {
                 throw new IllegalArgumentException(
@@ -326,47 +335,56 @@ public final class RedisSyncBackend implements SyncBackend {
             return this;
         }
 
-        /** How often the connections are tried; a silent one is found within three times this. */
+        /**
+         * Sets the heartbeat interval, from 10 ms to 1 minute. The default is 1 s. The backend detects a silent
+         * connection within three intervals.
+         */
         public Builder heartbeat(Duration value) {
-            heartbeat = within(value, "heartbeat", Duration.ofMillis(10), Duration.ofMinutes(1));
+            heartbeat = requireInRange(value, "heartbeat", Duration.ofMillis(10), Duration.ofMinutes(1));
             return this;
         }
 
         /**
-         * How long opening a socket may take. If not set, it is the connect timeout of the client's {@code SocketOptions}, or 2 s
-         * in place of Lettuce's default. What follows, such as TLS and authentication, has 5 s of its own.
+         * Sets the timeout for opening a socket, from 10 ms to 5 minutes. The default comes from the {@code
+         * SocketOptions} of the client, and 2 s replaces the default of Lettuce. The handshake, including TLS and
+         * authentication, gets another 5 s.
          */
         public Builder connectTimeout(Duration value) {
-            connectTimeout = within(value, "connectTimeout", Duration.ofMillis(10), Duration.ofMinutes(5));
+            connectTimeout = requireInRange(value, "connectTimeout", Duration.ofMillis(10), Duration.ofMinutes(5));
             return this;
         }
 
         /**
-         * Makes each commit wait until so many replicas have it (Redis's WAIT). Fewer commits are lost in a fail-over then,
-         * but some still may be: a replica that confirmed may not be the one that is promoted. A commit that is not
-         * confirmed in time has been applied and is reported as unknown; its repeat waits again. Replicas are asked once
-         * the server has answered, for all its commits in one go: a commit takes a round trip more, and up to twice the
-         * timeout while replicas are silent. Nothing else waits.
+         * Makes each commit wait until the given number of Redis replicas have it ({@code WAIT}). By default, commits
+         * do not wait. Waiting reduces losses in a failover but does not prevent them, because Redis may promote a
+         * replica that did not confirm.
          *
-         * @param timeout how long they are waited for; at most the heartbeat, because a connection that waits answers
-         *     none
+         * <p>A commit that is not confirmed in time is applied, but fails with an unknown outcome. Its retry waits
+         * again. Concurrent commits share one {@code WAIT}, so a commit takes one more round trip, and up to twice the
+         * timeout while replicas are silent. Other requests do not wait.
+         *
+         * @param timeout the time to wait for replicas. It must not exceed the heartbeat interval, because a waiting
+         *     connection cannot reply to heartbeats.
          */
         public Builder waitForReplicas(int count, Duration timeout) {
             if (count < 0) {
                 throw new IllegalArgumentException("number of replicas must not be negative, but is " + count);
             }
             replicas = count;
-            replicaTimeout = within(timeout, "replica timeout", Duration.ofMillis(1), Duration.ofMinutes(1));
+            replicaTimeout = requireInRange(timeout, "replica timeout", Duration.ofMillis(1), Duration.ofMinutes(1));
             return this;
         }
 
-        /** How often due entries are looked for; an expiry is a change within its time to live and twice this. */
+        /**
+         * Sets the interval between sweeps for ended leases, from 1 ms to 1 hour. The default is 500 ms. An expiry
+         * appears as a change within the time to live plus two intervals.
+         */
         public Builder sweep(Duration value) {
-            sweep = within(value, "sweep", Duration.ofMillis(1), Duration.ofHours(1));
+            sweep = requireInRange(value, "sweep", Duration.ofMillis(1), Duration.ofHours(1));
             return this;
         }
 
-        /** Bound of the payload bytes in one commit. */
+        /** Sets the maximum total payload size of a commit. The default is {@link Limits#DEFAULT_MAX_PAYLOAD_BYTES}. */
         public Builder maxPayloadBytes(int value) {
             if (value < 1) {
                 throw new IllegalArgumentException("maxPayloadBytes must be positive, but is " + value);
@@ -375,44 +393,47 @@ public final class RedisSyncBackend implements SyncBackend {
             return this;
         }
 
-        /** For {@link BackendInfo#unreachableSince()}. */
+        /** Sets the clock for {@link BackendInfo#unreachableSince()} and for the age of heartbeats. */
         public Builder time(TimeSource value) {
             time = Objects.requireNonNull(value, "time");
             return this;
         }
 
-        /** What runs heartbeats and sweeps; stays the caller's to close. If not set, the backend has a thread of its own. */
+        /**
+         * Sets the scheduler for heartbeats and sweeps. The caller remains responsible for closing it. By default, the
+         * backend starts its own thread.
+         */
         public Builder scheduler(Scheduler value) {
             scheduler = Objects.requireNonNull(value, "scheduler");
             return this;
         }
 
         /**
-         * Lets another system carry changes to followers. All clients of a prefix must have one, and the same; what a client
-         * without commits, others are told late and only by the log.
+         * Makes another system deliver changes to subscriptions. All backends with the same prefix must use the same
+         * system. Commits of a backend without a broadcaster reach the others late, and only through the log.
          */
         public Builder broadcaster(Broadcaster value) {
             broadcaster = Objects.requireNonNull(value, "broadcaster");
             return this;
         }
 
-        /** What was set by {@link #prefix(String)}, or nothing. */
+        /** Returns the key prefix, which is empty by default. */
         public String prefix() {
             return prefix;
         }
 
-        /** The bound set by {@link #maxPayloadBytes(int)}, or its default. */
+        /** Returns the maximum total payload size of a commit. */
         public int maxPayloadBytes() {
             return maxPayloadBytes;
         }
 
-        /** Changes the texts of the scripts; for tests that move the server's clock. */
-        Builder seam(UnaryOperator<String> value) {
-            seam = value;
+        /** Sets a function that rewrites the scripts. Tests use it to control the clock of the server. */
+        Builder rewriteScripts(UnaryOperator<String> value) {
+            rewriteScripts = value;
             return this;
         }
 
-        /** Makes the backend, which begins to connect and returns without waiting for it. */
+        /** Creates the backend, which connects in the background. */
         public RedisSyncBackend build() {
             if (replicas > 0 && replicaTimeout.compareTo(heartbeat) > 0) {
                 throw new IllegalArgumentException("replica timeout must be at most the heartbeat of "
@@ -424,13 +445,17 @@ public final class RedisSyncBackend implements SyncBackend {
         private ServerSettings serverSettings(RedisClient driver) {
             Duration socket = driver.getOptions().getSocketOptions().getConnectTimeout();
             return new ServerSettings(
-                    heartbeat, socket.plus(DriverSettings.HANDSHAKE), replicas, replicaTimeout, cluster != null);
+                    heartbeat,
+                    socket.plus(DriverSettings.HANDSHAKE_TIMEOUT),
+                    replicas,
+                    replicaTimeout,
+                    cluster != null);
         }
 
-        private static Duration within(Duration value, String name, Duration least, Duration most) {
-            if (value.compareTo(least) < 0 || value.compareTo(most) > 0) {
-                throw new IllegalArgumentException(name + " must be from " + Text.of(least) + " to " + Text.of(most)
-                        + ", but is " + Text.of(value));
+        private static Duration requireInRange(Duration value, String name, Duration min, Duration max) {
+            if (value.compareTo(min) < 0 || value.compareTo(max) > 0) {
+                throw new IllegalArgumentException(
+                        name + " must be from " + Text.of(min) + " to " + Text.of(max) + ", but is " + Text.of(value));
             }
             return value;
         }

@@ -28,16 +28,16 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the scripts answer, as the heads of the scripts describe it.
+ * Parses script replies. The header comment of each script describes their format.
  *
- * <p>Every method throws {@link RejectedException} if the data in the store is of a foreign kind or layout, and {@link
- * MalformedDataException} if the answer is none of a script's.
+ * <p>The methods throw {@link RejectedException} if a stored key has a wrong type or an unknown layout, and {@link
+ * MalformedDataException} if the reply is malformed.
  */
 final class Replies {
 
     private Replies() {}
 
-    /** An answer of the script for the common case, which has decided. */
+    /** Parses a reply of {@code put.lua} that is not a fallback. */
     static CommitResult put(Commit commit, List<?> reply) {
         if (!isCommitted(reply)) {
             return commit(commit, reply);
@@ -52,7 +52,7 @@ final class Replies {
                 Page.NOTHING);
     }
 
-    /** An answer of the script for queues, which has decided. */
+    /** Parses a reply of {@code queue.lua} that is not a fallback. */
     static CommitResult queue(Commit commit, List<?> reply) {
         if (!isCommitted(reply)) {
             return commit(commit, reply);
@@ -84,13 +84,13 @@ final class Replies {
         };
     }
 
-    /** Whether a commit was applied, now or earlier. */
+    /** Returns whether this attempt or an earlier one applied the commit. */
     static boolean isCommitted(List<?> reply) {
         return !reply.isEmpty() && text(reply, 0).equals("C");
     }
 
-    /** Whether a script leaves a commit to the general one. */
-    static boolean isLeft(List<?> reply) {
+    /** Returns whether a fast script leaves the request to the general script. */
+    static boolean isFallback(List<?> reply) {
         return !reply.isEmpty() && text(reply, 0).equals("G");
     }
 
@@ -103,7 +103,7 @@ final class Replies {
         String kind = kind(topic, reply);
         if (kind.equals("G")) {
             Version head = version(reply, 2);
-            return new History.Gone(beginning(reply, head), head);
+            return new History.Gone(logStart(reply, head), head);
         }
         if (!kind.equals("H")) {
             throw unexpected(kind);
@@ -111,12 +111,12 @@ final class Replies {
         List<Change> changes = LogEntries.changes(list(reply, 2), after);
         Version head = version(reply, 1);
         return changes.isEmpty() && !head.equals(after)
-                ? new History.Gone(head, head) // what comes next cannot be read any more
+                ? new History.Gone(head, head) // the next change is unreadable
                 : new History.Changes(changes, head);
     }
 
-    /** Where the log begins: with its head, if what it begins with is not ours. */
-    private static Version beginning(List<?> gone, Version head) {
+    /** Returns the oldest readable position, or the head if the first log entry is malformed. */
+    private static Version logStart(List<?> gone, Version head) {
         try {
             return version(gone, 1);
         } catch (MalformedDataException e) {
@@ -124,19 +124,18 @@ final class Replies {
         }
     }
 
-    /** Those of the leases that were to be renewed and were not. */
     static List<Lease> notRenewed(String topic, List<Lease> leases, List<?> reply) {
         requireKind("K", topic, reply);
-        List<Lease> left = new ArrayList<>();
+        List<Lease> remaining = new ArrayList<>();
         for (int i = 0; i < leases.size(); i++) {
             if (number(reply, i + 1) != 1) {
-                left.add(leases.get(i));
+                remaining.add(leases.get(i));
             }
         }
-        return left;
+        return remaining;
     }
 
-    /** How many entries were expired. */
+    /** Returns the number of expired entries. */
     static long sweep(String topic, List<?> reply) {
         requireKind("S", topic, reply);
         return number(reply, 1);
@@ -144,7 +143,7 @@ final class Replies {
 
     private static String kind(String topic, List<?> reply) {
         if (reply.isEmpty()) {
-            throw new MalformedDataException("an empty answer");
+            throw new MalformedDataException("empty reply");
         }
         String kind = text(reply, 0);
         if (kind.equals("T")) {
@@ -166,7 +165,7 @@ final class Replies {
     }
 
     private static MalformedDataException unexpected(String kind) {
-        return new MalformedDataException("an answer of kind '" + kind + "'");
+        return new MalformedDataException("unexpected reply kind '" + kind + "'");
     }
 
     // --- commits ----------------------------------------------------------------------------------------------------
@@ -183,24 +182,27 @@ final class Replies {
     }
 
     /**
-     * @param head the version of the commit's last change
-     * @param marks for each mutation 1 if it had an effect, 0 otherwise
-     * @param replaced see {@link Predecessors}
-     * @param sums of the additions
+     * Rebuilds the changes of an applied commit.
+     *
+     * @param head the version of the last change
+     * @param marks for each mutation, 1 if it had an effect and 0 otherwise
+     * @param replaced the previous versions; see {@link Predecessors}
+     * @param sums the results of the additions
      */
     private static Committed committed(
             Commit commit, Version head, Version before, String marks, List<?> replaced, List<?> sums, Page selected) {
         int effective = (int) marks.chars().filter(mark -> mark == '1').count();
         List<Mutation> mutations = commit.mutations();
         if (marks.length() != mutations.size()) {
-            throw new MalformedDataException("marks of " + marks.length() + " mutations, not " + mutations.size());
+            throw new MalformedDataException(
+                    "the reply describes " + marks.length() + " mutations, not " + mutations.size());
         }
         @Nullable Change[] outcomes = new Change[mutations.size()];
         int[] next = {0};
         Predecessors predecessors = new Predecessors(() -> version(replaced, next[0]++));
         long first = head.revision() - effective + 1;
         if (first < 0) {
-            throw new MalformedDataException("a head of " + head + " after " + effective + " changes");
+            throw new MalformedDataException("invalid head " + head + " after " + effective + " changes");
         }
         long previousLink = before.link();
         int index = 0;
@@ -252,7 +254,7 @@ final class Replies {
             List<?> each = list(checks, i);
             long number = number(each, 0);
             if (number < 0 || number >= commit.checks().size()) {
-                throw new MalformedDataException("no check has the number " + number);
+                throw new MalformedDataException("invalid check index " + number);
             }
             Check check = commit.checks().get((int) number);
             if (check instanceof Check.Fence) {
@@ -299,14 +301,14 @@ final class Replies {
         if (index < reply.size() && reply.get(index) instanceof Long number) {
             return number;
         }
-        throw new MalformedDataException("no number at place " + index + " of an answer");
+        throw new MalformedDataException("expected a number at index " + index + " of the reply");
     }
 
     private static long integer(String text) {
         try {
             return Long.parseLong(text);
         } catch (NumberFormatException e) {
-            throw new MalformedDataException("no sum in an answer");
+            throw new MalformedDataException("the reply contains a malformed sum");
         }
     }
 
@@ -314,13 +316,13 @@ final class Replies {
         if (index < reply.size() && reply.get(index) instanceof byte[] bytes) {
             return bytes;
         }
-        throw new MalformedDataException("no text at place " + index + " of an answer");
+        throw new MalformedDataException("expected a string at index " + index + " of the reply");
     }
 
     static List<?> list(List<?> reply, int index) {
         if (index < reply.size() && reply.get(index) instanceof List<?> list) {
             return list;
         }
-        throw new MalformedDataException("no list at place " + index + " of an answer");
+        throw new MalformedDataException("expected a list at index " + index + " of the reply");
     }
 }

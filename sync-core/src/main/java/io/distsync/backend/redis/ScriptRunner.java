@@ -67,7 +67,7 @@ final class ScriptRunner {
 
     private OutcomeUnknownException onConfirmationFailure(Session session, Throwable cause) {
         sessions.onCommandFailure(session, cause);
-        if (Failures.isMissingRight(cause)) {
+        if (Failures.isPermissionDenied(cause)) {
             // The next handshake reports the missing permission before another commit is applied.
             sessions.dropSoon(session, cause);
         }

@@ -19,12 +19,12 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /**
- * The Lua scripts of one backend. Each incarnation of a server gets a text of its own, with its name in it: a server that
- * was restarted or promoted does not know the text made for another one, and says so.
+ * The Lua scripts of one backend. Each script text contains the {@linkplain ServerInfo#incarnation() incarnation} of
+ * its server. A restarted or promoted server does not have that text and replies {@code NOSCRIPT}.
  */
 final class Scripts {
 
-    /** What a script is for; the resource has the same name. */
+    /** The scripts, named after their resources. */
     enum Kind {
         COMMIT,
         PUT,
@@ -38,7 +38,6 @@ final class Scripts {
         DUE,
         OUTBOX;
 
-        /** Whether it applies commits. */
         boolean commits() {
             return this == COMMIT || this == PUT || this == QUEUE;
         }
@@ -49,17 +48,17 @@ final class Scripts {
     }
 
     /**
-     * A script as one incarnation knows it.
+     * A script for one incarnation.
      *
-     * @param digest what EVALSHA calls it by
+     * @param digest the SHA-1 digest for EVALSHA
      */
     record Script(String text, String digest) {}
 
-    /** Those that do not begin with what the others share. */
+    /** The scripts that do not start with {@code topic.lua}. */
     private static final Set<Kind> STAND_ALONE =
             EnumSet.of(Kind.PUT, Kind.QUEUE, Kind.PAGE, Kind.RENEW, Kind.DUE, Kind.OUTBOX);
 
-    /** The numbers from 0 to 255: looking them up is cheaper than formatting. */
+    /** The numbers from 0 to 255 in hexadecimal. In Lua, a lookup is cheaper than formatting. */
     private static final String HEX =
             IntStream.range(0, 256).mapToObj("%02x"::formatted).collect(Collectors.joining());
 
@@ -68,23 +67,25 @@ final class Scripts {
     private final Map<Kind, String> texts = new EnumMap<>(Kind.class);
 
     /**
-     * @param prefix put before every key
-     * @param channel put before the tag of every channel
-     * @param sharded whether channels belong to shards
-     * @param broadcast whether another system carries changes to followers; lines that are for that case only, or for the
-     *     other one, say so at their end
-     * @param seam changes the texts; for tests that move the server's clock
+     * Loads the scripts and fills in the settings of the backend.
+     *
+     * @param channel the prefix of all channels
+     * @param sharded whether to use sharded channels
+     * @param broadcast whether there is a {@link Broadcaster}. If so, lines that end in {@code -- @channel} are
+     *     removed. Otherwise, lines that end in {@code -- @broadcast} are removed.
+     * @param rewriteScripts rewrites each script; tests use it to control the clock of the server
      */
-    Scripts(String prefix, String channel, boolean sharded, boolean broadcast, UnaryOperator<String> seam) {
-        Pattern foreign = Pattern.compile("(?m)^.* -- @" + (broadcast ? "channel" : "broadcast") + "\n");
-        String shared = load("topic.lua");
+    Scripts(String prefix, String channel, boolean sharded, boolean broadcast, UnaryOperator<String> rewriteScripts) {
+        Pattern otherModeLines = Pattern.compile("(?m)^.* -- @" + (broadcast ? "channel" : "broadcast") + "\n");
+        String prelude = load("topic.lua");
         String sections = load("common.lua");
         for (Kind kind : Kind.values()) {
-            String source = (STAND_ALONE.contains(kind) ? "" : shared) + load(kind.resource());
-            String text = foreign.matcher(expandIncludes(source, sections)).replaceAll("");
+            String source = (STAND_ALONE.contains(kind) ? "" : prelude) + load(kind.resource());
+            String text =
+                    otherModeLines.matcher(expandIncludes(source, sections)).replaceAll("");
             texts.put(
                     kind,
-                    seam.apply(text.replace("@prefix@", prefix)
+                    rewriteScripts.apply(text.replace("@prefix@", prefix)
                             .replace("@channel@", channel)
                             .replace("@hex@", HEX)
                             .replace("@publish@", sharded ? "SPUBLISH" : "PUBLISH")
@@ -93,21 +94,22 @@ final class Scripts {
     }
 
     /**
-     * The scripts for one incarnation of a server.
+     * Returns the scripts for one incarnation of a server.
      *
-     * @param former incarnations under which the server had the same memory
+     * @param former earlier incarnations that had the same data
      */
     Map<Kind, Script> forIncarnation(String incarnation, List<String> former) {
-        String known =
-                former.stream().map(each -> "['" + checked(each) + "'] = true").collect(Collectors.joining(", "));
-        String pattern = checked(incarnation).replace("-", "%-");
+        String formerTable = former.stream()
+                .map(each -> "['" + requireValid(each) + "'] = true")
+                .collect(Collectors.joining(", "));
+        String pattern = requireValid(incarnation).replace("-", "%-");
         Map<Kind, Script> scripts = new EnumMap<>(Kind.class);
         texts.forEach((kind, text) -> {
-            String own = text.replace("@incarnation@", incarnation)
+            String resolved = text.replace("@incarnation@", incarnation)
                     .replace("@pattern@", pattern)
-                    .replace("@former@", known);
-            byte[] hash = Sha1.of(own.getBytes(StandardCharsets.UTF_8));
-            scripts.put(kind, new Script(own, HexFormat.of().formatHex(hash)));
+                    .replace("@former@", formerTable);
+            byte[] hash = Sha1.of(resolved.getBytes(StandardCharsets.UTF_8));
+            scripts.put(kind, new Script(resolved, HexFormat.of().formatHex(hash)));
         });
         return scripts;
     }
@@ -139,9 +141,9 @@ final class Scripts {
         }
     }
 
-    private static String checked(String incarnation) {
+    private static String requireValid(String incarnation) {
         if (!incarnation.matches("[A-Za-z0-9-]+")) {
-            throw new MalformedDataException("no incarnation of a server: '" + incarnation + "'");
+            throw new MalformedDataException("invalid server incarnation: '" + incarnation + "'");
         }
         return incarnation;
     }

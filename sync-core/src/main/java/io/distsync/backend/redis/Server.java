@@ -44,7 +44,7 @@ final class Server {
     private final ChannelSubscriptions channels;
 
     Server(
-            Sessions factory,
+            SessionFactory factory,
             ServerSettings settings,
             Scheduler scheduler,
             TimeSource time,

@@ -13,12 +13,12 @@ import java.util.concurrent.CompletionStage;
 import java.util.stream.Collectors;
 
 /**
- * Finds out at connect whether a server is of the right kind, and whether the user has every right that a session needs.
- * Otherwise a missing right would show late: in a commit that is applied and cannot be confirmed, or in a subscription that is
- * refused again and again.
+ * Checks during the handshake that the server is of the expected kind and that the user has all required permissions. A
+ * missing permission would otherwise appear late, as an applied commit that cannot be confirmed or as a subscription
+ * that always fails.
  *
- * <p>The check sends harmless commands, because most users may not ask the server about their rights. All of them go over the
- * connection for channels, which takes every kind of command. Other failures are left to the session, which meets them next.
+ * <p>Most users may not query their permissions, so the check sends harmless commands. It uses the channel connection,
+ * which accepts all commands. It ignores other failures, because the rest of the handshake reports them.
  */
 final class ServerCheck {
 
@@ -26,7 +26,7 @@ final class ServerCheck {
     private static final byte[] NOTHING = {};
     private static final byte[][] NO_KEYS = {};
 
-    private final String rights = Scripts.load("rights.lua");
+    private final String permissionScript = Scripts.load("rights.lua");
     private final String prefix;
     private final String channels;
     private final boolean sharded;
@@ -34,11 +34,11 @@ final class ServerCheck {
     private final boolean replicated;
 
     /**
-     * @param prefix of all keys
-     * @param channels what all channels begin with
-     * @param sharded whether the server has to be one of a cluster
+     * @param prefix the prefix of all keys
+     * @param channels the prefix of all channels
+     * @param sharded whether the server must belong to a cluster
      * @param broadcast whether there is an outbox
-     * @param replicated whether commits wait for replicas
+     * @param replicated whether commits wait for Redis replicas
      */
     ServerCheck(String prefix, String channels, boolean sharded, boolean broadcast, boolean replicated) {
         this.prefix = prefix;
@@ -48,30 +48,33 @@ final class ServerCheck {
         this.replicated = replicated;
     }
 
-    /** Fails with a {@link RejectedException} that names every missing right, or the kind of server. */
-    CompletionStage<Void> passed(StatefulRedisPubSubConnection<byte[], byte[]> connection) {
+    /**
+     * Runs the check. A failure is a {@link RejectedException} that names all missing permissions or the kind of
+     * server.
+     */
+    CompletionStage<Void> run(StatefulRedisPubSubConnection<byte[], byte[]> connection) {
         RedisPubSubAsyncCommands<byte[], byte[]> commands = connection.async();
         byte[] channel = ascii(channels + "{a}");
         List<CompletableFuture<String>> missing = new ArrayList<>();
         missing.add(missingForScripts(commands));
-        missing.add(lacking(commands.evalsha(NO_SCRIPT, ScriptOutputType.VALUE, NO_KEYS), "EVALSHA"));
+        missing.add(nameIfDenied(commands.evalsha(NO_SCRIPT, ScriptOutputType.VALUE, NO_KEYS), "EVALSHA"));
         if (sharded) {
-            missing.add(lacking(commands.ssubscribe(channel), "SSUBSCRIBE on channels " + channels + "*"));
-            missing.add(lacking(commands.sunsubscribe(channel), "SUNSUBSCRIBE"));
+            missing.add(nameIfDenied(commands.ssubscribe(channel), "SSUBSCRIBE on channels " + channels + "*"));
+            missing.add(nameIfDenied(commands.sunsubscribe(channel), "SUNSUBSCRIBE"));
         } else {
-            missing.add(lacking(commands.subscribe(channel), "SUBSCRIBE on channels " + channels + "*"));
-            missing.add(lacking(commands.unsubscribe(channel), "UNSUBSCRIBE"));
-            missing.add(refusingClusters(commands));
+            missing.add(nameIfDenied(commands.subscribe(channel), "SUBSCRIBE on channels " + channels + "*"));
+            missing.add(nameIfDenied(commands.unsubscribe(channel), "UNSUBSCRIBE"));
+            missing.add(requireStandalone(commands));
         }
         if (replicated) {
-            // 0 is no valid time to live, so nothing is written.
-            missing.add(lacking(commands.psetex(ascii(prefix + "kv:{a}:wait"), 0, NOTHING), "PSETEX"));
-            missing.add(lacking(commands.waitForReplication(0, 0), "WAIT"));
+            // A time to live of 0 is invalid, so the command writes nothing.
+            missing.add(nameIfDenied(commands.psetex(ascii(prefix + "kv:{a}:wait"), 0, NOTHING), "PSETEX"));
+            missing.add(nameIfDenied(commands.waitForReplication(0, 0), "WAIT"));
         }
         return CompletableFuture.allOf(missing.toArray(CompletableFuture[]::new))
                 .thenRun(() -> requireNone(missing.stream()
                         .map(CompletableFuture::join)
-                        .filter(right -> !right.isEmpty())
+                        .filter(permission -> !permission.isEmpty())
                         .collect(Collectors.joining(", "))));
     }
 
@@ -82,10 +85,10 @@ final class ServerCheck {
         }
     }
 
-    /** The rights that scripts and single commands need for the keys of the prefix. */
+    /** Returns the missing permissions for the keys of the prefix, as {@code permissionScript.lua} reports them. */
     private CompletableFuture<String> missingForScripts(RedisPubSubAsyncCommands<byte[], byte[]> commands) {
-        CompletionStage<byte[]> answer = commands.eval(
-                rights,
+        CompletionStage<byte[]> reply = commands.eval(
+                permissionScript,
                 ScriptOutputType.VALUE,
                 NO_KEYS,
                 ascii(prefix),
@@ -94,7 +97,7 @@ final class ServerCheck {
                 ascii(sharded ? "SHARDNUMSUB" : "NUMSUB"),
                 ascii(broadcast ? "yes" : "no"),
                 ascii(sharded ? "yes" : "no"));
-        return answer.handle((missing, failure) -> {
+        return reply.handle((missing, failure) -> {
                     if (failure == null) {
                         return new String(missing, US_ASCII);
                     }
@@ -102,17 +105,17 @@ final class ServerCheck {
                         throw new RejectedException("the server does not have EVAL; if it is a sentinel, use"
                                 + " RedisURI.Builder.sentinel, or spring.data.redis.sentinel.nodes with Spring Boot");
                     }
-                    return Failures.isMissingRight(failure) ? "EVAL" : "";
+                    return Failures.isPermissionDenied(failure) ? "EVAL" : "";
                 })
                 .toCompletableFuture();
     }
 
-    /** A node of a cluster refuses these keys, because they are in different slots. */
-    private CompletableFuture<String> refusingClusters(RedisPubSubAsyncCommands<byte[], byte[]> commands) {
+    /** Fails on a cluster, which rejects these keys because they belong to different slots. */
+    private CompletableFuture<String> requireStandalone(RedisPubSubAsyncCommands<byte[], byte[]> commands) {
         byte[][] keys = {ascii(prefix + "due"), ascii(prefix + "floor"), ascii(prefix + "expiring")};
         return commands.evalsha(NO_SCRIPT, ScriptOutputType.VALUE, keys)
-                .handle((answer, failure) -> {
-                    if (failure != null && Failures.isOfACluster(failure)) {
+                .handle((reply, failure) -> {
+                    if (failure != null && Failures.isClusterError(failure)) {
                         throw new RejectedException("the server is a node of a Redis Cluster; use"
                                 + " RedisSyncBackend.builder(RedisClusterClient, RedisURI), or"
                                 + " spring.data.redis.cluster.nodes with Spring Boot");
@@ -122,8 +125,9 @@ final class ServerCheck {
                 .toCompletableFuture();
     }
 
-    private static CompletableFuture<String> lacking(CompletionStage<?> attempt, String right) {
-        return attempt.handle((answer, failure) -> failure != null && Failures.isMissingRight(failure) ? right : "")
+    private static CompletableFuture<String> nameIfDenied(CompletionStage<?> attempt, String permission) {
+        return attempt.handle(
+                        (reply, failure) -> failure != null && Failures.isPermissionDenied(failure) ? permission : "")
                 .toCompletableFuture();
     }
 

@@ -13,21 +13,21 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * The answer of a server to INFO, or to a section of it.
+ * A parsed reply to INFO, or to one of its sections.
  *
- * @param former other incarnations under which the server had the memory that it has now, oldest first
+ * @param former earlier incarnations of the server that had the same data, oldest first
  */
 record ServerInfo(Map<String, String> fields, List<String> former) {
 
     static final String APPEND_FSYNC = "appendfsync";
 
-    private static final int REPLICATION_ID = 16;
+    private static final int REPLICATION_ID_DIGITS = 16;
 
-    /** Enough for topics in use. An older incarnation counts as another memory, which is always safe. */
-    private static final int MOST_FORMER = 16;
+    /** This is enough for topics in use. An older incarnation counts as a restart, which is always safe. */
+    private static final int MAX_FORMER_INCARNATIONS = 16;
 
-    /** Bytes received from a primary; from Redis 7.0 on. */
-    private static final String REPLICATED = "total_net_repl_input_bytes";
+    /** The number of bytes received from a primary. Redis 7.0 added this field. */
+    private static final String REPLICATED_BYTES = "total_net_repl_input_bytes";
 
     private static final Pattern VERSION = Pattern.compile("^(\\d{1,6})\\.(\\d{1,3})");
     private static final int V6_2 = version(6, 2);
@@ -61,54 +61,56 @@ record ServerInfo(Map<String, String> fields, List<String> former) {
     }
 
     /**
-     * Identity of the server's memory: another one after a restart, and after a promotion. It can also change while the memory
-     * stays the same, see {@link #following}.
+     * Returns the identity of the data set of the server, which changes with each restart and promotion. It can also
+     * change while the data stays the same; see {@link #asSuccessorOf}.
      */
     String incarnation() {
         String replication = replicationId();
-        return runId() + "-" + replication.substring(0, Math.min(REPLICATION_ID, replication.length()));
+        return runId() + "-" + replication.substring(0, Math.min(REPLICATION_ID_DIGITS, replication.length()));
     }
 
     /**
-     * This information, with the former incarnations if the memory is known to be the same as before. A server takes another
-     * replication id without losing anything when its first replica is attached, and when it frees the replication backlog.
-     * ADR 0024 gives the reason for each condition.
+     * Returns this information with the former incarnations, if the data is certainly the same as before. A server
+     * changes its replication id without data loss when its first replica attaches and when it frees the replication
+     * backlog. ADR 0024 explains each condition.
      *
-     * @param watched whether the server confirmed the incarnation of before a moment ago
+     * @param recentlyConfirmed whether a recent heartbeat confirmed the previous incarnation
      */
-    ServerInfo following(ServerInfo before, boolean watched) {
+    ServerInfo asSuccessorOf(ServerInfo before, boolean recentlyConfirmed) {
         if (incarnation().equals(before.incarnation())) {
             return new ServerInfo(fields, before.former);
         }
-        if (!watched || !hasMemoryOf(before)) {
+        if (!recentlyConfirmed || !hasSameDataAs(before)) {
             return this;
         }
         List<String> known = new ArrayList<>(before.former);
         known.add(before.incarnation());
-        if (known.size() > MOST_FORMER) {
+        if (known.size() > MAX_FORMER_INCARNATIONS) {
             known.remove(0);
         }
         return new ServerInfo(fields, List.copyOf(known));
     }
 
-    private boolean hasMemoryOf(ServerInfo before) {
+    private boolean hasSameDataAs(ServerInfo before) {
         return !runId().isEmpty()
                 && runId().equals(before.runId())
                 && isPrimary()
                 && !wasPromoted()
                 && !before.wasPromoted()
-                && Objects.equals(fields.get(REPLICATED), before.fields.get(REPLICATED));
+                && Objects.equals(fields.get(REPLICATED_BYTES), before.fields.get(REPLICATED_BYTES));
     }
 
-    /** Whether the server was a replica in the history that it knows. A server that does not say may have been one. */
+    /** Returns whether the server may have been a Redis replica. A missing field counts as a promotion. */
     private boolean wasPromoted() {
         return !fields.getOrDefault("master_replid2", "unknown").matches("0+");
     }
 
     /**
-     * @param clustered whether the server is one of a cluster: those need the channels of shards, which came with 7.0
-     * @throws RejectedException if this server is too old, or does not say whose history it has
-     * @throws BackendUnavailableException if this server cannot serve now; another one, or this one later, may
+     * Checks that a session can use the server.
+     *
+     * @param clustered whether the server belongs to a cluster, which needs the sharded channels of Redis 7.0
+     * @throws RejectedException if the server is too old or reports no replication id
+     * @throws BackendUnavailableException if the server temporarily cannot serve requests
      */
     void requireUsable(boolean clustered) {
         if (version(Integer.MAX_VALUE) < (clustered ? V7_0 : V6_2)) {
@@ -122,8 +124,8 @@ record ServerInfo(Map<String, String> fields, List<String> former) {
         ServerCondition.requireNone(this);
     }
 
-    /** Whether scripts that are loaded stay on this server. Up to 6.2 SCRIPT LOAD reaches its replicas, too. */
-    boolean keepsScriptsToItself() {
+    /** Returns whether SCRIPT LOAD affects only this server. Redis 6.2 also sends the script to its replicas. */
+    boolean loadsScriptsLocally() {
         return version(0) >= V7_0;
     }
 
@@ -138,7 +140,7 @@ record ServerInfo(Map<String, String> fields, List<String> former) {
         return 1_000 * major + minor;
     }
 
-    /** Whether the server may throw keys away that have no time to live when its memory is full. */
+    /** Returns whether the server may evict keys without a time to live when its memory is full. */
     boolean evictsState() {
         return fields.getOrDefault("maxmemory_policy", "noeviction").startsWith("allkeys-");
     }
@@ -147,7 +149,7 @@ record ServerInfo(Map<String, String> fields, List<String> former) {
         return fields.getOrDefault("aof_enabled", "0").equals("1");
     }
 
-    /** With what the server says besides. */
+    /** Returns a copy with additional fields. */
     ServerInfo with(Map<String, String> more) {
         Map<String, String> all = new HashMap<>(fields);
         all.putAll(more);
@@ -161,7 +163,7 @@ record ServerInfo(Map<String, String> fields, List<String> former) {
                 : "snapshots at most: what was written since the last one is lost when the server is";
     }
 
-    /** For operators; no secrets. */
+    /** Returns the settings that matter to operators. The result has no secrets. */
     Map<String, String> details() {
         Map<String, String> details = new LinkedHashMap<>();
         details.put("version", fields.getOrDefault("redis_version", "unknown"));

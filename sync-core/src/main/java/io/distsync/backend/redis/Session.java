@@ -21,10 +21,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What was negotiated with one incarnation of a server. Another incarnation on the same connections is another session.
+ * The connections to a server, with the scripts for its incarnation. A new incarnation on the same connections gets a
+ * new session.
  *
- * @param confirmations on a connection of its own, or {@code null} if no commit waits for replicas
- * @param successor the next session on these connections, from the moment when it is needed
+ * @param confirmations {@code null} if commits do not wait for Redis replicas
+ * @param successor the next session on these connections; it is set when a refresh starts
  */
 record Session(
         StatefulRedisConnection<byte[], byte[]> commandConnection,
@@ -61,7 +62,7 @@ record Session(
         return Objects.requireNonNull(scripts.get(kind));
     }
 
-    /** Those besides the one for commands. */
+    /** Returns all connections except the command connection. */
     List<StatefulRedisConnection<byte[], byte[]>> otherConnections() {
         return confirmations == null
                 ? List.of(channelConnection)
@@ -87,20 +88,19 @@ record Session(
         }
     }
 
-    boolean isOnConnectionsOf(Session other) {
+    boolean sharesConnectionsWith(Session other) {
         return commandConnection == other.commandConnection;
     }
 
-    Session confirmedBy(Confirmations value) {
+    Session withConfirmations(Confirmations value) {
         return new Session(commandConnection, channelConnection, value, info, scripts);
     }
 
-    /** This session, with scripts that were made for another one. */
-    Session with(Map<Kind, Script> others) {
+    Session withScripts(Map<Kind, Script> others) {
         return new Session(commandConnection, channelConnection, confirmations, info, others);
     }
 
-    /** Closes the connections, which fails everything pending on them; completes when they are closed. */
+    /** Closes the connections, which fails all commands in flight. The result completes when they are closed. */
     CompletableFuture<Void> close() {
         List<CompletableFuture<Void>> closing = new ArrayList<>();
         closing.add(closeQuietly(commandConnection));
@@ -111,7 +111,7 @@ record Session(
     static CompletableFuture<Void> closeQuietly(StatefulConnection<?, ?> connection) {
         return connection.closeAsync().whenComplete((done, failure) -> {
             if (failure != null) {
-                log.debug("closing a connection failed", failure);
+                log.debug("Failed to close a connection", failure);
             }
         });
     }

@@ -46,7 +46,7 @@ final class SessionManager implements Heartbeat.Listener {
     }
 
     private final String name;
-    private final Sessions factory;
+    private final SessionFactory factory;
     private final ServerSettings settings;
     private final Scheduler scheduler;
     private final TimeSource time;
@@ -77,7 +77,7 @@ final class SessionManager implements Heartbeat.Listener {
 
     /** @param refreshTopology runs on any thread when another server may have taken over */
     SessionManager(
-            Sessions factory,
+            SessionFactory factory,
             ServerSettings settings,
             Scheduler scheduler,
             TimeSource time,
@@ -175,7 +175,7 @@ final class SessionManager implements Heartbeat.Listener {
         Duration timeout = settings.connectTimeout();
         Scheduler.Cancellable timer = scheduler.schedule(
                 () -> opening.completeExceptionally(
-                        new BackendUnavailableException("no answer within " + Text.of(timeout))),
+                        new BackendUnavailableException("no reply within " + Text.of(timeout))),
                 timeout);
         var unused = opening.whenComplete((opened, failure) -> post(() -> {
             timer.cancel();
@@ -226,13 +226,13 @@ final class SessionManager implements Heartbeat.Listener {
     }
 
     private void logConnected(ServerInfo info) {
-        LogEvent.STORE_CONNECTED.on(log).log("connected to Redis at {}, {}", name, info);
+        LogEvent.STORE_CONNECTED.on(log).log("Connected to Redis at {}, {}", name, info);
         if (info.evictsState()) {
             LogEvent.STORE_EVICTS
                     .on(log)
                     .log(
-                            "Redis at {} may throw shared state away when its memory is full (maxmemory-policy {});"
-                                    + " noeviction keeps it",
+                            "Redis at {} may evict shared state when its memory is full (maxmemory-policy {});"
+                                    + " set the policy to noeviction",
                             name,
                             info.details().get("eviction"));
         }
@@ -266,7 +266,7 @@ final class SessionManager implements Heartbeat.Listener {
         if (existing != null) {
             return existing;
         }
-        factory.introduceAgain(previous, this::isIdRecentlyConfirmed).whenComplete((refreshed, failure) -> {
+        factory.refresh(previous, this::isIdRecentlyConfirmed).whenComplete((refreshed, failure) -> {
             if (refreshed == null) {
                 Throwable cause = Failures.unwrap(failure);
                 successor.completeExceptionally(Failures.ofServer(name, cause));
@@ -290,13 +290,15 @@ final class SessionManager implements Heartbeat.Listener {
             case CONTINUE -> session = refreshed;
             case ADOPT_LATER -> {
                 log.debug("Redis at {} has a new replication id and the same data", name);
-                session = refreshed.with(previous.scripts());
+                session = refreshed.withScripts(previous.scripts());
                 adoptionTimer = scheduler.schedule(() -> adopt(refreshed), settings.adoptionDelay());
             }
             case RESYNC -> {
                 session = refreshed;
                 String incarnation = refreshed.info().incarnation();
-                LogEvent.STORE_REPLACED.on(log).log("Redis at {} is another incarnation now: {}", name, incarnation);
+                LogEvent.STORE_REPLACED
+                        .on(log)
+                        .log("Redis at {} has a new incarnation and may have lost data: {}", name, incarnation);
                 listener.connected();
             }
         }
@@ -320,7 +322,7 @@ final class SessionManager implements Heartbeat.Listener {
         if (SessionRule.dropsAfterCommand(cause)) {
             dropSoon(source, cause);
         }
-        if (Failures.isErrorReply(cause) && Failures.isElsewhere(cause)) {
+        if (Failures.isErrorReply(cause) && Failures.isWrongServer(cause)) {
             refreshTopology.run();
         }
     }
@@ -334,7 +336,7 @@ final class SessionManager implements Heartbeat.Listener {
         if (!isCurrent(failed)) {
             return;
         }
-        LogEvent.STORE_LOST.on(log).log("lost Redis at {}: {}", name, cause.getMessage());
+        LogEvent.STORE_LOST.on(log).log("Lost the connection to Redis at {}: {}", name, cause.getMessage());
         lastFailure = cause;
         rejectedSessions = Failures.isErrorReply(cause) ? rejectedSessions + 1 : 0;
         unreachableSince = time.instant();
@@ -348,7 +350,7 @@ final class SessionManager implements Heartbeat.Listener {
 
     private boolean isCurrent(Session candidate) {
         Session current = session;
-        return !closed && current != null && current.isOnConnectionsOf(candidate);
+        return !closed && current != null && current.sharesConnectionsWith(candidate);
     }
 
     private static BackendUnavailableException connectionClosed() {

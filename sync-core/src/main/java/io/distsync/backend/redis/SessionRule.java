@@ -61,6 +61,6 @@ final class SessionRule {
      * missing feed would otherwise go unnoticed.
      */
     static boolean dropsAfterSubscribe(Throwable failure) {
-        return Failures.isErrorReply(failure) && !Failures.isElsewhere(failure);
+        return Failures.isErrorReply(failure) && !Failures.isWrongServer(failure);
     }
 }

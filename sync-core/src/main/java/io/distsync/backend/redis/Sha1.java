@@ -3,7 +3,7 @@ package io.distsync.backend.redis;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 
-/** The hash by which Redis knows scripts, and with which scripts make links. */
+/** The hash function for script digests and version links. */
 final class Sha1 {
 
     private Sha1() {}
@@ -12,7 +12,7 @@ final class Sha1 {
         try {
             return MessageDigest.getInstance("SHA-1").digest(text);
         } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("each Java platform has it", e);
+            throw new IllegalStateException("this Java runtime lacks the mandatory SHA-1 algorithm", e);
         }
     }
 }

@@ -6,10 +6,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
-/** One server holds everything: at an address, or the one that the sentinels name. */
+/** The topology of a single primary, which has a fixed address or is found through sentinels. */
 final class Standalone implements Topology {
 
-    private static final CompletionStage<Void> AT_ONCE = CompletableFuture.completedFuture(null);
+    private static final CompletionStage<Void> COMPLETED = CompletableFuture.completedFuture(null);
 
     private final Server server;
 
@@ -28,13 +28,13 @@ final class Standalone implements Topology {
     }
 
     @Override
-    public CompletionStage<Void> known() {
-        return AT_ONCE;
+    public CompletionStage<Void> initialized() {
+        return COMPLETED;
     }
 
     @Override
-    public void misled() {
-        // the server looks itself up anew whenever it connects
+    public void refreshSoon() {
+        // Each connection attempt resolves the address again.
     }
 
     @Override

@@ -22,30 +22,30 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Expires entries whose leases have ended, drops idle topics, and verifies the heads of followed topics in rotation. Every node
- * does all of this. Two nodes may sweep the same topic at the same time: the second one finds nothing to do.
+ * Expires entries whose leases have ended, drops idle topics, and verifies the heads of followed topics in rotation.
+ * Every node runs a sweeper. If two nodes sweep the same topic, the second sweep has no effect.
  */
 final class Sweeper {
 
     /*
-     * Threads. Timers run on the scheduler; answers come on threads of the driver. A slot is swept in batches, one after the
-     * other, by whichever thread completes the last answer of a batch; `underWay` keeps the next round from joining in.
+     * Threads. Timers run on the scheduler thread, and replies arrive on driver threads. A slot is swept page by page:
+     * the thread that completes one page starts the next. `slotsInProgress` keeps later rounds out of that slot.
      */
 
     private static final Logger log = LoggerFactory.getLogger(Sweeper.class);
 
     private static final byte[] HEAD = "head".getBytes(StandardCharsets.US_ASCII);
 
-    /** A few milliseconds of work for a server, during which it answers nobody else. */
-    private static final int TOPICS_A_BATCH = 100;
+    /** A page blocks the server for a few milliseconds. */
+    private static final int TOPICS_PER_PAGE = 100;
 
-    /** So many entries a call expires at the most, see sweep.lua: there may be more. */
-    private static final int MOST_EXPIRED = 100;
+    /** The limit of {@code sweep.lua}. A call that reaches it may leave ended leases behind. */
+    private static final int MAX_EXPIRIES_PER_CALL = 100;
 
     private static final CompletionStage<Void> DONE = CompletableFuture.completedFuture(null);
 
-    /** Within this time each head is verified at least once. */
-    private static final Duration ROTATION = Duration.ofSeconds(45);
+    /** Each head is verified at least once in this period. */
+    private static final Duration HEAD_CHECK_PERIOD = Duration.ofSeconds(45);
 
     private final Topology topology;
     private final Names names;
@@ -53,16 +53,14 @@ final class Sweeper {
     private final DueSlots slots;
     private final Duration interval;
     private final Duration heartbeat;
-    private final Duration absence;
+    private final Duration subscriberGrace;
     private final @Nullable Outbox outbox;
     private final Scheduler scheduler;
 
-    private final Set<Integer> underWay = ConcurrentHashMap.newKeySet();
+    private final Set<Integer> slotsInProgress = ConcurrentHashMap.newKeySet();
     private final AtomicLong malformed = new AtomicLong();
 
-    /**
-     * @param outbox looked into as often, or {@code null} if there is none
-     */
+    /** @param outbox the outbox to poll in each sweep, or {@code null} */
     Sweeper(
             Topology topology,
             Names names,
@@ -78,13 +76,13 @@ final class Sweeper {
         this.slots = slots;
         this.interval = interval;
         this.heartbeat = settings.heartbeat();
-        this.absence = settings.maxReconnectTime();
+        this.subscriberGrace = settings.maxReconnectTime();
         this.outbox = outbox;
         this.scheduler = scheduler;
     }
 
     void start() {
-        long first = ThreadLocalRandom.current().nextLong(interval.toNanos()) + 1; // nodes started together spread out
+        long first = ThreadLocalRandom.current().nextLong(interval.toNanos()) + 1; // spreads nodes that start together
         scheduler.schedule(this::sweep, Duration.ofNanos(first));
         scheduler.schedule(this::verifyHeads, heartbeat);
     }
@@ -101,17 +99,17 @@ final class Sweeper {
             return;
         }
         if (outbox != null) {
-            outbox.look(slot);
+            outbox.poll(slot);
         }
-        if (underWay.add(slot)) {
-            sweepBatch(server, slot);
+        if (slotsInProgress.add(slot)) {
+            sweepPage(server, slot);
         }
     }
 
-    /** Sweeps a batch of the topics that are due, and the next one at once if there may be more. */
-    private void sweepBatch(Server server, int slot) {
+    /** Sweeps one page of due topics, and continues immediately if more may be due. */
+    private void sweepPage(Server server, int slot) {
         byte[][] keys = {names.expiring(slot), names.due(slot)};
-        byte[][] arguments = {Arguments.ascii(TOPICS_A_BATCH), Arguments.ascii(interval.toMillis())};
+        byte[][] arguments = {Arguments.ascii(TOPICS_PER_PAGE), Arguments.ascii(interval.toMillis())};
         server.run(Kind.DUE, keys, arguments)
                 .thenCompose(reply -> {
                     CompletableFuture<?>[] sweeps = reply.stream()
@@ -121,22 +119,22 @@ final class Sweeper {
                             .toArray(CompletableFuture[]::new);
                     return CompletableFuture.allOf(sweeps).thenApply(done -> Replies.number(reply, 0));
                 })
-                .whenComplete((again, failure) -> {
-                    if (failure == null && again == 0) {
-                        sweepBatch(server, slot);
+                .whenComplete((nextDueMillis, failure) -> {
+                    if (failure == null && nextDueMillis == 0) {
+                        sweepPage(server, slot);
                         return;
                     }
-                    underWay.remove(slot);
+                    slotsInProgress.remove(slot);
                     if (failure != null) {
-                        log.debug("looking for due topics failed", failure);
+                        log.debug("Failed to list due topics", failure);
                         slots.expect(slot, 0);
-                    } else if (again > 0) {
-                        slots.expect(slot, again);
+                    } else if (nextDueMillis > 0) {
+                        slots.expect(slot, nextDueMillis);
                     }
                 });
     }
 
-    /** Removes what is not the name of a topic, because nothing else would, and it would take the place of others in each batch. */
+    /** Sweeps a topic, or removes an invalid name. Invalid names would otherwise stay and fill every page. */
     private CompletionStage<Void> sweepOrRemove(Server server, int slot, byte[] name) {
         String topic;
         try {
@@ -144,9 +142,7 @@ final class Sweeper {
         } catch (MalformedDataException | IllegalArgumentException e) {
             LogEvent.SWEEP_TOPIC_FOREIGN
                     .on(log)
-                    .log(
-                            "among the topics in which something is due is none of ours, which is removed: {}",
-                            e.getMessage());
+                    .log("Removed invalid topic name from the expiry index: {}", e.getMessage());
             for (byte[] key : List.of(names.due(slot), names.expiring(slot))) {
                 var unused = server.call(commands -> commands.zrem(key, name));
             }
@@ -155,17 +151,17 @@ final class Sweeper {
         return sweep(server, topic);
     }
 
-    /** Completes when nothing is due in the topic any more, or the sweep has failed. */
+    /** Sweeps a topic until no ended lease remains or a call fails. */
     private CompletionStage<Void> sweep(Server server, String topic) {
-        return server.run(Kind.SWEEP, names.keys(topic), Arguments.sweep(topic, absence))
+        return server.run(Kind.SWEEP, names.keys(topic), Arguments.sweep(topic, subscriberGrace))
                 .handle((reply, failure) -> {
                     try {
                         if (failure == null) {
-                            return Replies.sweep(topic, reply) >= MOST_EXPIRED;
+                            return Replies.sweep(topic, reply) >= MAX_EXPIRIES_PER_CALL;
                         }
-                        log.debug("sweeping topic '{}' failed", topic, failure);
+                        log.debug("Sweep request for topic '{}' failed", topic, failure);
                     } catch (RuntimeException e) {
-                        LogEvent.SWEEP_FAILED.on(log).setCause(e).log("topic '{}' cannot be swept", topic);
+                        LogEvent.SWEEP_FAILED.on(log).setCause(e).log("Failed to sweep topic '{}'", topic);
                     }
                     return false;
                 })
@@ -173,13 +169,13 @@ final class Sweeper {
     }
 
     private void verifyHeads() {
-        int count = (int) Math.ceil((double) feeds.topics() * heartbeat.toNanos() / ROTATION.toNanos());
-        for (String topic : feeds.toVerify(count)) {
+        int count = (int) Math.ceil((double) feeds.topics() * heartbeat.toNanos() / HEAD_CHECK_PERIOD.toNanos());
+        for (String topic : feeds.topicsToVerify(count)) {
             Server server = topology.at(names.slot(topic));
             if (server != null) {
                 server.call(commands -> commands.hget(names.state(topic), HEAD)).whenComplete((head, failure) -> {
                     if (failure == null) {
-                        verified(topic, head);
+                        onHeadRead(topic, head);
                     }
                 });
             }
@@ -187,15 +183,16 @@ final class Sweeper {
         scheduler.schedule(this::verifyHeads, heartbeat);
     }
 
-    /** Of a head that is none, callers are told with what they ask; views keep what they have. */
-    private void verified(String topic, byte @Nullable [] head) {
+    /**
+     * Passes a stored head to its feed. A malformed head is only logged: requests report it, and views keep their
+     * state.
+     */
+    private void onHeadRead(String topic, byte @Nullable [] head) {
         try {
             feeds.head(topic, head == null ? Version.ABSENT : VersionText.parse(head));
         } catch (MalformedDataException e) {
             if (LogEvent.isMilestone(malformed.incrementAndGet())) {
-                LogEvent.FEED_HEAD_FOREIGN
-                        .on(log)
-                        .log("topic '{}': its head is not one of ours: {}", topic, e.getMessage());
+                LogEvent.FEED_HEAD_FOREIGN.on(log).log("Topic '{}' has a malformed head: {}", topic, e.getMessage());
             }
         }
     }

@@ -11,7 +11,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Runs the right script for a commit or a read. {@link CommonCommit} selects a fast script by the shape of the request.
+ * Runs the right script for a commit or a read. {@link FastPath} selects a fast script by the shape of the request.
  * If the state of the topic does not suit that script, the request falls back to the general script (ADR 0013).
  */
 final class TopicScripts {
@@ -25,23 +25,23 @@ final class TopicScripts {
     }
 
     CompletionStage<CommitResult> commit(Commit commit) {
-        return router.sendCommit(commit.topic(), server -> switch (CommonCommit.of(commit)) {
+        return router.sendCommit(commit.topic(), server -> switch (FastPath.of(commit)) {
             case PUTS -> commitPuts(server, commit);
-            case OF_A_QUEUE -> commitToQueue(server, commit);
+            case QUEUE -> commitToQueue(server, commit);
             case NONE -> commitGeneral(server, commit);
         });
     }
 
     private CompletionStage<CommitResult> commitPuts(Server server, Commit commit) {
         return server.run(Kind.PUT, names.putKeys(commit.topic()), Arguments.put(commit))
-                .thenCompose(reply -> Replies.isLeft(reply)
+                .thenCompose(reply -> Replies.isFallback(reply)
                         ? commitGeneral(server, commit)
                         : CompletableFuture.completedFuture(Replies.put(commit, reply)));
     }
 
     private CompletionStage<CommitResult> commitToQueue(Server server, Commit commit) {
         return server.run(Kind.QUEUE, names.queueKeys(commit.topic()), Arguments.queue(commit))
-                .thenCompose(reply -> Replies.isLeft(reply)
+                .thenCompose(reply -> Replies.isFallback(reply)
                         ? commitGeneral(server, commit)
                         : CompletableFuture.completedFuture(Replies.queue(commit, reply)));
     }
@@ -52,14 +52,14 @@ final class TopicScripts {
     }
 
     CompletionStage<Page> read(String topic, Selection selection) {
-        return CommonCommit.isCommon(selection)
+        return FastPath.supportsRead(selection)
                 ? router.sendIdempotent(topic, server -> readFast(server, topic, selection))
                 : readGeneral(topic, selection);
     }
 
     private CompletionStage<Page> readFast(Server server, String topic, Selection selection) {
         return server.run(Kind.PAGE, names.pageKeys(topic), Arguments.page(topic, selection))
-                .thenCompose(reply -> Replies.isLeft(reply)
+                .thenCompose(reply -> Replies.isFallback(reply)
                         ? readGeneral(topic, selection)
                         : CompletableFuture.completedFuture(Replies.read(topic, reply)));
     }

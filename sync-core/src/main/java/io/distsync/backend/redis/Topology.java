@@ -9,45 +9,45 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** Which server holds which topic. */
+/** Maps slots to servers. */
 interface Topology {
 
-    /** Begins to connect; returns at once. */
+    /** Starts connecting in the background. */
     void start();
 
-    /** The server of a slot, or {@code null} if none is known at the moment. */
+    /** Returns the server of a slot, or {@code null} if it is currently unknown. */
     @Nullable
     Server at(int slot);
 
-    /** Completes when it makes sense to ask {@link #at} again, which is at once unless a first look is under way. */
-    CompletionStage<Void> known();
+    /** Completes when the first attempt to read the slot map has ended. */
+    CompletionStage<Void> initialized();
 
-    /** Uses the server of a slot, as soon as the map of a cluster is known for the first time. */
-    default <R> CompletionStage<R> on(int slot, Function<Server, CompletionStage<R>> use) {
+    /** Applies the action to the server of a slot. Waits for the first slot map if necessary. */
+    default <R> CompletionStage<R> on(int slot, Function<Server, CompletionStage<R>> action) {
         Server server = at(slot);
         return server != null
-                ? use.apply(server)
-                : known().thenCompose(known -> {
+                ? action.apply(server)
+                : initialized().thenCompose(initialized -> {
                     Server later = at(slot);
-                    return later != null ? use.apply(later) : CompletableFuture.failedFuture(unavailable(slot));
+                    return later != null ? action.apply(later) : CompletableFuture.failedFuture(unavailable(slot));
                 });
     }
 
-    /** Says why no server is known for a slot. */
+    /** Returns an exception that explains why the slot has no server. */
     default NotAppliedException unavailable(int slot) {
         return new BackendUnavailableException("no server is known for slot " + slot);
     }
 
-    /** A server gave to understand that it is not the one that holds what it was asked for. */
-    void misled();
+    /** Schedules a read of the slot map, because a server may have lost its slots. */
+    void refreshSoon();
 
-    /** Since when a part of the store cannot be reached, or {@code null} while all of it can. */
+    /** Returns the start of the oldest current outage, or {@code null} while all servers are connected. */
     @Nullable
     Instant unreachableSince();
 
-    /** For operators; no secrets. */
+    /** Returns the settings that matter to operators. The result has no secrets. */
     Map<String, String> details();
 
-    /** Ends every connection; completes when they are closed. */
+    /** Closes all connections. The result completes when they are closed. */
     CompletableFuture<Void> close();
 }

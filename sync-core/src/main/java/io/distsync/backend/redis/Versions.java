@@ -6,13 +6,13 @@ import io.distsync.version.Version;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 
-/** How the scripts make versions. */
+/** Computes versions and links in the same way as the scripts. */
 final class Versions {
 
     private Versions() {}
 
-    /** The version of a change of the commit that follows a head, as the scripts are going to make it. */
-    static Version following(Version head, RequestId request, int index) {
+    /** Returns the version that a change receives if its commit directly follows the head. */
+    static Version predict(Version head, RequestId request, int index) {
         long first = head.revision() + 1;
         String hashed = VersionText.text(head) + " " + head.epoch() + "-" + first + " " + request;
         long link = ByteBuffer.wrap(Sha1.of(hashed.getBytes(StandardCharsets.US_ASCII)))
@@ -20,12 +20,12 @@ final class Versions {
         return new Version(head.epoch(), first + index, link(link, index));
     }
 
-    /** The link of a change: the hash of its commit and its place in it. */
+    /** Returns the link of a change, which consists of the commit hash and the index of the change. */
     static long link(String hash, int index) {
         return (Long.parseUnsignedLong(hash, 16) << 8) | index;
     }
 
-    /** The link of another change of the same commit. */
+    /** Returns the link of another change in the same commit. */
     static long link(long linkInCommit, int index) {
         return (linkInCommit & ~0xFFL) | index;
     }

@@ -1,4 +1,4 @@
-/** The backend that keeps topics in Redis. */
+/** The backend that stores topics in Redis. */
 @NullMarked
 package io.distsync.backend.redis;
 

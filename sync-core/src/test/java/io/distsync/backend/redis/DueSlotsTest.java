@@ -63,12 +63,12 @@ class DueSlotsTest {
         }
 
         @Override
-        public CompletionStage<Void> known() {
+        public CompletionStage<Void> initialized() {
             return new CompletableFuture<>();
         }
 
         @Override
-        public void misled() {}
+        public void refreshSoon() {}
 
         @Override
         public @Nullable Instant unreachableSince() {

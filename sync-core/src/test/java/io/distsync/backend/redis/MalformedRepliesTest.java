@@ -220,7 +220,7 @@ class MalformedRepliesTest {
         MessagePack.Pieces contents = new MessagePack.Pieces(2 * texts.size());
         for (String text : texts) {
             contents.add(KeyText.encode(text));
-            contents.addApart(KeyText.encode(text));
+            contents.addAsPiece(KeyText.encode(text));
         }
         return contents.end().stream().reduce(header(texts.size()), MalformedRepliesTest::joined);
     }

@@ -72,11 +72,12 @@ class RedisCommonScriptsTest extends RedisTestCase {
     }
 
     /** Without sweeps, which come when they come. */
-    private static SyncBackend open(String prefix, Function<String, String> seam) {
+    private static SyncBackend open(String prefix, Function<String, String> rewriteScripts) {
         return RedisSyncBackend.builder(driver, RedisURI.create("127.0.0.1", server.port()))
                 .prefix(prefix)
                 .sweep(Duration.ofHours(1))
-                .seam(script -> RedisFixture.onTestClock(RedisFixture.withoutSweeps(seam.apply(script))))
+                .rewriteScripts(
+                        script -> RedisFixture.onTestClock(RedisFixture.withoutSweeps(rewriteScripts.apply(script))))
                 .build();
     }
 

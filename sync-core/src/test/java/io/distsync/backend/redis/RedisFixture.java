@@ -86,7 +86,7 @@ public class RedisFixture implements BackendFixture {
         SyncBackend backend = making.apply(RedisSyncBackend.builder(driver, RedisURI.create("127.0.0.1", proxy.port()))
                 .heartbeat(HEARTBEAT)
                 .sweep(SWEEP)
-                .seam(script -> onTestClock(generalOnly ? leavingAll(script) : script)));
+                .rewriteScripts(script -> onTestClock(generalOnly ? leavingAll(script) : script)));
         proxies.put(backend, proxy);
         return backend;
     }

@@ -52,7 +52,7 @@ class RedisSweepTest extends RedisTestCase {
     private static SyncBackend open(Duration sweep, UnaryOperator<String> scripts) {
         return RedisSyncBackend.builder(driver, RedisURI.create("127.0.0.1", server.port()))
                 .sweep(sweep)
-                .seam(script -> RedisFixture.onTestClock(
+                .rewriteScripts(script -> RedisFixture.onTestClock(
                         scripts.apply(sweep.equals(NEVER) ? RedisFixture.withoutSweeps(script) : script)))
                 .build();
     }

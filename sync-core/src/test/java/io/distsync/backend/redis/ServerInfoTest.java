@@ -79,12 +79,12 @@ class ServerInfoTest {
 
     @Test
     void otherIdWithoutAPredecessorIsTheSameMemory() {
-        ServerInfo second = following(BEFORE, said("a", "2", "0", "0"), true);
-        ServerInfo third = of(said("a", "3", "0", "0")).following(second, true);
+        ServerInfo second = asSuccessorOf(BEFORE, said("a", "2", "0", "0"), true);
+        ServerInfo third = of(said("a", "3", "0", "0")).asSuccessorOf(second, true);
 
         assertThat(second.former()).containsExactly("a-1");
         assertThat(third.former()).containsExactly("a-1", "a-2");
-        assertThat(third.following(third, false).former()).isEqualTo(third.former());
+        assertThat(third.asSuccessorOf(third, false).former()).isEqualTo(third.former());
     }
 
     /** In this order: another process, a promotion, data from a primary, and a server that does not say. */
@@ -98,23 +98,24 @@ class ServerInfoTest {
                 "master_replid:2\r\nmaster_replid2:0\r\ntotal_net_repl_input_bytes:0"
             })
     void otherIdIsAnotherMemoryInCaseOfDoubt(String now) {
-        assertThat(following(BEFORE, now, true).former()).isEmpty();
+        assertThat(asSuccessorOf(BEFORE, now, true).former()).isEmpty();
     }
 
     @Test
     void otherIdIsAnotherMemoryForANodeThatWasAway() {
-        assertThat(following(BEFORE, said("a", "2", "0", "0"), false).former()).isEmpty();
+        assertThat(asSuccessorOf(BEFORE, said("a", "2", "0", "0"), false).former())
+                .isEmpty();
     }
 
     @Test
     void otherIdAfterAPromotionIsAnotherMemory() {
-        assertThat(following(said("a", "1", "9", "0"), said("a", "2", "0", "0"), true)
+        assertThat(asSuccessorOf(said("a", "1", "9", "0"), said("a", "2", "0", "0"), true)
                         .former())
                 .isEmpty();
     }
 
-    private static ServerInfo following(String before, String now, boolean watched) {
-        return of(now).following(of(before), watched);
+    private static ServerInfo asSuccessorOf(String before, String now, boolean watched) {
+        return of(now).asSuccessorOf(of(before), watched);
     }
 
     private static String said(String run, String id, String former, String received) {

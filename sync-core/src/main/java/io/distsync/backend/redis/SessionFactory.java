@@ -19,10 +19,10 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Begins sessions with a server: with a connection for commands, one for channels, and one for {@link Confirmations} if commits
- * wait for replicas, all to the same server, which has told its incarnation and taken the scripts made for it.
+ * Creates sessions. The handshake opens the connections, runs the {@link ServerCheck}, reads the incarnation of the
+ * server and loads the scripts for that incarnation.
  */
-final class Sessions {
+final class SessionFactory {
 
     private static final byte[][] NO_KEYS = {};
 
@@ -30,7 +30,7 @@ final class Sessions {
     private final Scripts scripts;
     private final ServerSettings settings;
 
-    Sessions(Connector connector, Scripts scripts, ServerSettings settings) {
+    SessionFactory(Connector connector, Scripts scripts, ServerSettings settings) {
         this.connector = connector;
         this.scripts = scripts;
         this.settings = settings;
@@ -41,23 +41,22 @@ final class Sessions {
     }
 
     /**
-     * Opens all connections and begins a session on them. When the result fails, by whomever, they are closed, or will be as
-     * soon as they are made.
+     * Opens the connections and runs the handshake. The caller may abort by failing the result. After any failure, all
+     * connections are closed, including those that open later.
      */
     CompletableFuture<Session> open() {
         CompletableFuture<Session> opening = new CompletableFuture<>();
-        CompletableFuture<StatefulRedisConnection<byte[], byte[]>> commands =
-                closedIfLate(opening, connector::commands);
+        CompletableFuture<StatefulRedisConnection<byte[], byte[]>> commands = connectFor(opening, connector::commands);
         CompletableFuture<StatefulRedisPubSubConnection<byte[], byte[]>> channels =
-                closedIfLate(opening, connector::channels);
-        CompletableFuture<Session> introduced = commands.thenCombine(
+                connectFor(opening, connector::channels);
+        CompletableFuture<Session> pending = commands.thenCombine(
                         channels,
                         (first, second) -> connector
                                 .check()
-                                .passed(second)
-                                .thenCompose(passed -> led(introduce(first, second), second)))
+                                .run(second)
+                                .thenCompose(passed -> requireSameServer(handshake(first, second), second)))
                 .thenCompose(Function.identity());
-        var unused = withConfirmations(opening, introduced).whenComplete((session, failure) -> {
+        var unused = withConfirmations(opening, pending).whenComplete((session, failure) -> {
             if (session == null) {
                 opening.completeExceptionally(failure);
             } else {
@@ -68,34 +67,33 @@ final class Sessions {
     }
 
     /**
-     * Begins another session on the connections of one, because the server has forgotten the scripts or may be another
-     * incarnation.
+     * Creates a session on existing connections, after the server has lost the scripts or changed its id.
      *
-     * @param watched says when the server answers whether it confirmed its former incarnation a moment ago
+     * @param recentlyConfirmed whether a recent heartbeat confirmed the previous id; evaluated when the server replies
      */
-    CompletionStage<Session> introduceAgain(Session before, BooleanSupplier watched) {
-        return identity(before.commands())
-                .thenCompose(said -> begin(
-                        before.commandConnection(),
-                        before.channelConnection(),
-                        before.confirmations(),
-                        said.following(before.info(), watched.getAsBoolean())));
+    CompletionStage<Session> refresh(Session previous, BooleanSupplier recentlyConfirmed) {
+        return readInfo(previous.commands())
+                .thenCompose(reported -> createSession(
+                        previous.commandConnection(),
+                        previous.channelConnection(),
+                        previous.confirmations(),
+                        reported.asSuccessorOf(previous.info(), recentlyConfirmed.getAsBoolean())));
     }
 
     private CompletableFuture<Session> withConfirmations(
-            CompletableFuture<Session> opening, CompletableFuture<Session> introduced) {
+            CompletableFuture<Session> opening, CompletableFuture<Session> pending) {
         return settings.replicas() == 0
-                ? introduced
-                : closedIfLate(opening, connector::commands)
-                        .thenCompose(third -> led(introduced, third)
-                                .thenApply(session -> session.confirmedBy(
+                ? pending
+                : connectFor(opening, connector::commands)
+                        .thenCompose(third -> requireSameServer(pending, third)
+                                .thenApply(session -> session.withConfirmations(
                                         new Confirmations(third, settings.replicas(), settings.replicaTimeout()))));
     }
 
-    /** The session, if another connection leads to the same server. */
-    private static CompletionStage<Session> led(
-            CompletionStage<Session> introduced, StatefulRedisConnection<byte[], byte[]> other) {
-        return introduced.thenCombine(identity(other.async()), (session, identity) -> {
+    /** Returns the session, or fails if the other connection leads to a different server. */
+    private static CompletionStage<Session> requireSameServer(
+            CompletionStage<Session> pending, StatefulRedisConnection<byte[], byte[]> other) {
+        return pending.thenCombine(readInfo(other.async()), (session, identity) -> {
             if (!identity.incarnation().equals(session.info().incarnation())) {
                 throw new BackendUnavailableException("the connections lead to different servers");
             }
@@ -103,7 +101,7 @@ final class Sessions {
         });
     }
 
-    private static <C extends StatefulConnection<byte[], byte[]>> CompletableFuture<C> closedIfLate(
+    private static <C extends StatefulConnection<byte[], byte[]>> CompletableFuture<C> connectFor(
             CompletableFuture<Session> opening, Supplier<CompletionStage<C>> connect) {
         CompletableFuture<C> connection = Failures.capture(connect).toCompletableFuture();
         var unused = opening.whenComplete((session, failure) -> {
@@ -118,31 +116,30 @@ final class Sessions {
         return connection;
     }
 
-    private static CompletionStage<ServerInfo> identity(RedisAsyncCommands<byte[], byte[]> commands) {
+    private static CompletionStage<ServerInfo> readInfo(RedisAsyncCommands<byte[], byte[]> commands) {
         return commands.info().thenApply(ServerInfo::parse);
     }
 
-    /** INFO does not tell when the append-only file is synced, and not every user may ask for the configuration. */
-    private static CompletionStage<ServerInfo> durability(
-            RedisAsyncCommands<byte[], byte[]> commands, ServerInfo said) {
-        return said.hasAppendOnlyFile()
+    /** Adds the {@code appendfsync} setting, which INFO lacks, if the user may read the configuration. */
+    private static CompletionStage<ServerInfo> withFsyncSetting(
+            RedisAsyncCommands<byte[], byte[]> commands, ServerInfo reported) {
+        return reported.hasAppendOnlyFile()
                 ? commands.configGet(ServerInfo.APPEND_FSYNC)
-                        .handle((found, refused) -> refused == null ? said.with(found) : said)
-                : CompletableFuture.completedFuture(said);
+                        .handle((found, denied) -> denied == null ? reported.with(found) : reported)
+                : CompletableFuture.completedFuture(reported);
     }
 
-    /** Learns who the server is, and gives it the scripts for that. */
-    private CompletionStage<Session> introduce(
+    private CompletionStage<Session> handshake(
             StatefulRedisConnection<byte[], byte[]> commands, StatefulRedisPubSubConnection<byte[], byte[]> channels) {
-        return identity(commands.async()).thenCompose(said -> begin(commands, channels, null, said));
+        return readInfo(commands.async()).thenCompose(reported -> createSession(commands, channels, null, reported));
     }
 
-    private CompletionStage<Session> begin(
+    private CompletionStage<Session> createSession(
             StatefulRedisConnection<byte[], byte[]> commands,
             StatefulRedisPubSubConnection<byte[], byte[]> channels,
             @Nullable Confirmations confirmations,
-            ServerInfo said) {
-        return durability(commands.async(), said).thenCompose(info -> {
+            ServerInfo reported) {
+        return withFsyncSetting(commands.async(), reported).thenCompose(info -> {
             info.requireUsable(settings.clustered());
             Map<Kind, Script> texts = scripts.forIncarnation(info.incarnation(), info.former());
             return load(commands.async(), info, texts)
@@ -154,20 +151,20 @@ final class Sessions {
             RedisAsyncCommands<byte[], byte[]> commands, ServerInfo info, Map<Kind, Script> texts) {
         List<CompletionStage<Void>> loads = new ArrayList<>();
         for (Script script : texts.values()) {
-            loads.add(info.keepsScriptsToItself() ? load(commands, script) : evaluate(commands, script));
+            loads.add(info.loadsScriptsLocally() ? load(commands, script) : evaluate(commands, script));
         }
         return CompletableFuture.allOf(
                 loads.stream().map(CompletionStage::toCompletableFuture).toArray(CompletableFuture[]::new));
     }
 
-    /** By SCRIPT LOAD, because newer servers evict the scripts of EVAL. By EVAL if the user may not use SCRIPT. */
+    /** Prefers SCRIPT LOAD, because newer servers evict scripts that EVAL has loaded. Uses EVAL if SCRIPT is denied. */
     private static CompletionStage<Void> load(RedisAsyncCommands<byte[], byte[]> commands, Script script) {
         return commands.scriptLoad(script.text())
                 .thenAccept(digest -> {})
-                .exceptionallyCompose(refused -> evaluate(commands, script));
+                .exceptionallyCompose(denied -> evaluate(commands, script));
     }
 
     private static CompletionStage<Void> evaluate(RedisAsyncCommands<byte[], byte[]> commands, Script script) {
-        return commands.eval(script.text(), ScriptOutputType.VALUE, NO_KEYS).thenAccept(answer -> {});
+        return commands.eval(script.text(), ScriptOutputType.VALUE, NO_KEYS).thenAccept(reply -> {});
     }
 }

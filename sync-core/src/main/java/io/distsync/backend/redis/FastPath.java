@@ -10,25 +10,28 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 
-/** The commits that have scripts of their own, as far as the commit itself can tell: the scripts look at the topic. */
-enum CommonCommit {
-    /** Puts of entries without a lease, compared by version; nothing is selected. */
+/**
+ * The fast script that suits the shape of a commit. The script itself checks whether the state of the topic suits it
+ * too.
+ */
+enum FastPath {
+    /** The commit puts entries without setting leases, checks only versions and selects nothing. */
     PUTS,
 
-    /** Entries of a queue go and come, and the last ones are selected. */
-    OF_A_QUEUE,
+    /** The commit removes and appends queue entries, and may select the last entries. */
+    QUEUE,
 
     NONE;
 
-    /** More are read by the general script, which stops when a page is large enough. */
-    private static final int LONGEST_PAGE = 64;
+    /** Larger reads use the general script. */
+    private static final int MAX_PAGE_ENTRIES = 64;
 
-    static CommonCommit of(Commit commit) {
+    static FastPath of(Commit commit) {
         if (commit.mutations().isEmpty() || commit.options().retention().ageMillis() > 0) {
             return NONE;
         }
-        if (isOfAQueue(commit)) {
-            return OF_A_QUEUE;
+        if (isQueueCommit(commit)) {
+            return QUEUE;
         }
         return onlyPuts(commit) ? PUTS : NONE;
     }
@@ -44,10 +47,10 @@ enum CommonCommit {
     }
 
     /**
-     * Certain versions are deleted, and nothing else is checked; then entries with leases are put. A sender that knows nothing
-     * of the topic yet most often is about to create it.
+     * Returns whether the commit deletes checked versions and then appends leased entries. A sender without a known
+     * version usually creates the topic, which needs the general script.
      */
-    private static boolean isOfAQueue(Commit commit) {
+    private static boolean isQueueCommit(Commit commit) {
         if (commit.known().isAbsent()) {
             return false;
         }
@@ -55,14 +58,14 @@ enum CommonCommit {
         List<Check> checks = commit.checks();
         Set<String> deleted = new HashSet<>();
         for (int i = 0; i < checks.size(); i++) {
-            if (i == mutations.size() || !deletes(checks.get(i), mutations.get(i), deleted)) {
+            if (i == mutations.size() || !deletesCheckedVersion(checks.get(i), mutations.get(i), deleted)) {
                 return false;
             }
         }
-        return comeLast(mutations.subList(checks.size(), mutations.size()), commit.selection());
+        return appendsToQueue(mutations.subList(checks.size(), mutations.size()), commit.selection());
     }
 
-    private static boolean deletes(Check check, Mutation mutation, Set<String> deleted) {
+    private static boolean deletesCheckedVersion(Check check, Mutation mutation, Set<String> deleted) {
         return mutation instanceof Mutation.Delete delete
                 && !delete.key().isEmpty()
                 && deleted.add(delete.key())
@@ -71,31 +74,31 @@ enum CommonCommit {
                 && !versionIs.version().isAbsent();
     }
 
-    private static boolean comeLast(List<Mutation> puts, Selection selection) {
+    private static boolean appendsToQueue(List<Mutation> puts, Selection selection) {
         if (puts.isEmpty()) {
             return selection == Selection.none();
         }
         if (!(puts.get(0) instanceof Mutation.PutSequential first)) {
             return false;
         }
-        boolean alike = puts.stream()
+        boolean uniform = puts.stream()
                 .allMatch(mutation -> mutation instanceof Mutation.PutSequential put
                         && put.lease() instanceof LeaseRule.Set
                         && put.prefix().equals(first.prefix()));
-        return alike
+        return uniform
                 && (selection == Selection.none()
-                        || (isCommon(selection)
+                        || (supportsRead(selection)
                                 && selection instanceof Selection.Range range
                                 && range.after() == null
                                 && range.order() == Selection.Order.DESCENDING
                                 && first.prefix().startsWith(range.prefix())));
     }
 
-    /** Whether a read may be tried with the script for common ones. */
-    static boolean isCommon(Selection selection) {
+    /** Returns whether {@code page.lua} supports the selection. */
+    static boolean supportsRead(Selection selection) {
         return selection instanceof Selection.Range range
-                ? range.limit() <= LONGEST_PAGE && !range.prefix().isEmpty()
+                ? range.limit() <= MAX_PAGE_ENTRIES && !range.prefix().isEmpty()
                 : selection != Selection.none()
-                        && ((Selection.Keys) selection).keys().size() <= LONGEST_PAGE;
+                        && ((Selection.Keys) selection).keys().size() <= MAX_PAGE_ENTRIES;
     }
 }
