@@ -26,7 +26,7 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
-/** Whatever is asked, the scripts find it in their arguments as it was asked. */
+/** Tests that script arguments encode every request without loss. */
 class ArgumentsTest {
 
     private static final int DIGEST = 2;
@@ -76,7 +76,7 @@ class ArgumentsTest {
         });
     }
 
-    /** Redis compares bytes and does not know prefixes. */
+    /** Redis compares bytes and has no prefix query. */
     @Test
     void boundsOfARangeEncloseExactlyTheSelectedKeys() {
         RandomTrials.run(5_000, random -> {
@@ -84,7 +84,9 @@ class ArgumentsTest {
             String key = keyNear(random, range.prefix());
             boolean selected = key.startsWith(range.prefix())
                     && (range.after() == null
-                            || (isDown(range) ? key.compareTo(range.after()) < 0 : key.compareTo(range.after()) > 0));
+                            || (isDescending(range)
+                                    ? key.compareTo(range.after()) < 0
+                                    : key.compareTo(range.after()) > 0));
             byte[][] read = Arguments.read("t", range);
             byte[][] page = Arguments.page("t", range);
 
@@ -93,13 +95,14 @@ class ArgumentsTest {
             } else {
                 byte[] bytes = KeyText.encode(key);
                 assertThat(isAbove(read[2], bytes) && isBelow(read[3], bytes)).isEqualTo(selected);
-                assertThat(isAbove(page[isDown(range) ? 4 : 3], bytes) && isBelow(page[isDown(range) ? 3 : 4], bytes))
+                assertThat(isAbove(page[isDescending(range) ? 4 : 3], bytes)
+                                && isBelow(page[isDescending(range) ? 3 : 4], bytes))
                         .isEqualTo(selected);
             }
         });
     }
 
-    private static boolean isDown(Range range) {
+    private static boolean isDescending(Range range) {
         return range.order() == Order.DESCENDING;
     }
 
@@ -108,7 +111,7 @@ class ArgumentsTest {
             case '-' -> true;
             case '[' -> Arrays.compareUnsigned(key, rest(end)) >= 0;
             case '(' -> Arrays.compareUnsigned(key, rest(end)) > 0;
-            default -> throw new AssertionError("no lower end: " + text(end));
+            default -> throw new AssertionError("invalid lower bound: " + text(end));
         };
     }
 
@@ -116,7 +119,7 @@ class ArgumentsTest {
         return switch (end[0]) {
             case '+' -> true;
             case '(' -> Arrays.compareUnsigned(key, rest(end)) < 0;
-            default -> throw new AssertionError("no upper end: " + text(end));
+            default -> throw new AssertionError("invalid upper bound: " + text(end));
         };
     }
 
@@ -124,14 +127,14 @@ class ArgumentsTest {
         return Arrays.copyOfRange(end, 1, end.length);
     }
 
-    // --- what is asked ----------------------------------------------------------------------------------------------
+    // --- random requests --------------------------------------------------------------------------------------------
 
-    /** A key of few different characters, so that prefixes often match. Some are at the bounds of an encoded length. */
+    /** Returns a key from a small alphabet, so that prefixes often match. The alphabet covers each encoded length. */
     private static String key(RandomValues random) {
         return random.text(0, 4, "ab/\0\n\u007f\u0080\u07ff\u0800\ud800\uffff");
     }
 
-    /** A key that begins with the prefix in half of all cases. */
+    /** Returns a key that starts with the prefix in half of all cases. */
     private static String keyNear(RandomValues random, String prefix) {
         return random.of("", prefix) + key(random);
     }
@@ -194,7 +197,7 @@ class ArgumentsTest {
                         : mutations.stream().map(any -> headers).toList());
     }
 
-    // --- what the scripts read --------------------------------------------------------------------------------------
+    // --- decoding ---------------------------------------------------------------------------------------------------
 
     private static List<String> texts(byte[][] arguments) {
         return Arrays.stream(arguments).map(ArgumentsTest::text).toList();

@@ -17,7 +17,7 @@ class DueSlotsTest {
     private final DueSlots slots = new DueSlots(new NoServers(), new Names("", true, 0, false), Duration.ofMillis(500));
 
     @Test
-    void slotIsTakenByTheRoundInWhichSomethingIsDue() {
+    void slotIsSelectedInTheRoundOfItsDueTime() {
         slots.expect(SLOT, 1_700);
 
         assertThat(slots.nextRound()).isEmpty();
@@ -27,7 +27,7 @@ class DueSlotsTest {
     }
 
     @Test
-    void slotIsTakenWhenTheFirstOfSeveralIsDue() {
+    void earliestDueTimeWins() {
         slots.expect(SLOT, 60_000);
         slots.expect(SLOT, 1_000);
         slots.expect(SLOT, 30_000);
@@ -37,14 +37,14 @@ class DueSlotsTest {
     }
 
     @Test
-    void slotInWhichSomethingIsDueNowIsTakenByTheNextRound() {
+    void overdueSlotIsSelectedInTheNextRound() {
         slots.expect(SLOT, 0);
 
         assertThat(slots.nextRound()).containsExactly(SLOT);
     }
 
     @Test
-    void onlySlotOfOneServerIsTakenByEachRound() {
+    void standaloneSlotIsSelectedInEveryRound() {
         Names names = new Names("", false, 0, false);
         DueSlots only = new DueSlots(new NoServers(), names, Duration.ofMillis(500));
 

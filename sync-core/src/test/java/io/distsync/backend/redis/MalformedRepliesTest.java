@@ -32,7 +32,7 @@ import java.util.Objects;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.Test;
 
-/** Whatever comes from Redis is read as what it is, or refused as malformed: nothing else comes of it. */
+/** Tests that the parsers either accept their input or reject it as malformed, and never fail in another way. */
 class MalformedRepliesTest {
 
     private static final byte[] LINE_FEED = {'\n'};
@@ -64,7 +64,7 @@ class MalformedRepliesTest {
 
             List<Change> changes = message.changes();
             assertThat(changes)
-                    .as("with the id that follows from the version before")
+                    .as("the id is derived from the previous head")
                     .isEqualTo(Message.parse(joined(id(texts.size()), record)).changes());
             assertThat(changes).hasSize(texts.size());
             assertThat(message.head()).isEqualTo(changes.get(changes.size() - 1).version());
@@ -89,8 +89,8 @@ class MalformedRepliesTest {
             changed[random.between(0, changed.length - 1)] = random.anyByte();
             byte[] cut = Arrays.copyOf(whole, random.between(0, whole.length - 1));
 
-            readOrMalformed(() -> Message.parse(changed));
-            readOrMalformed(() -> Message.parse(cut));
+            assertParsedOrMalformed(() -> Message.parse(changed));
+            assertParsedOrMalformed(() -> Message.parse(cut));
         });
     }
 
@@ -100,20 +100,20 @@ class MalformedRepliesTest {
             byte[] bytes = random.bytes(80);
             String id = random.text(30);
 
-            readOrMalformed(() -> Message.parse(bytes));
-            readOrMalformed(() -> LogEntries.commit(id, bytes));
-            readOrMalformed(() -> LogEntries.commit("1-5", joined(header(1), bytes)));
-            readOrMalformed(() -> new MessagePack.Reader(ByteBuffer.wrap(bytes)).array());
-            readOrMalformed(() -> new MessagePack.Reader(ByteBuffer.wrap(bytes)).bytes());
-            readOrMalformed(() -> VersionText.parse(bytes));
-            readOrMalformed(() -> VersionText.request(new String(bytes, StandardCharsets.ISO_8859_1)));
-            readOrMalformed(() -> KeyText.decode(bytes));
+            assertParsedOrMalformed(() -> Message.parse(bytes));
+            assertParsedOrMalformed(() -> LogEntries.commit(id, bytes));
+            assertParsedOrMalformed(() -> LogEntries.commit("1-5", joined(header(1), bytes)));
+            assertParsedOrMalformed(() -> new MessagePack.Reader(ByteBuffer.wrap(bytes)).array());
+            assertParsedOrMalformed(() -> new MessagePack.Reader(ByteBuffer.wrap(bytes)).bytes());
+            assertParsedOrMalformed(() -> VersionText.parse(bytes));
+            assertParsedOrMalformed(() -> VersionText.request(new String(bytes, StandardCharsets.ISO_8859_1)));
+            assertParsedOrMalformed(() -> KeyText.decode(bytes));
         });
     }
 
-    /** A length that is not there must not be asked of the memory. */
+    /** The parser must not allocate memory for a length that exceeds its input. */
     @Test
-    void lengthsOfMoreThanThereIsAreMalformed() {
+    void lengthsBeyondTheInputAreMalformed() {
         for (byte[] length : List.of(
                 new byte[] {(byte) 0xDB, 0x7F, (byte) 0xFF, (byte) 0xFF, (byte) 0xFF},
                 new byte[] {(byte) 0xDB, (byte) 0xFF, (byte) 0xFF, (byte) 0xFF, (byte) 0xFF},
@@ -135,7 +135,7 @@ class MalformedRepliesTest {
     // --- logs -------------------------------------------------------------------------------------------------------
 
     @Test
-    void whatIsNotOursInALogIsPassedOver() {
+    void malformedLogEntriesAreSkipped() {
         byte[] record = record(List.of("a"));
 
         History history = history(List.of(entry("1-5", new byte[] {'x'}), entry(id(1), record), List.of()));
@@ -146,7 +146,7 @@ class MalformedRepliesTest {
     }
 
     @Test
-    void whatIsBehindAHoleOfALogIsNotTold() {
+    void changesAfterAGapAreNotReturned() {
         History history = Replies.history(
                 "t",
                 new Version(1_700_000_000_000L, 10, 0xCC00L),
@@ -163,7 +163,7 @@ class MalformedRepliesTest {
         return List.of(bytes(id), List.of(bytes("c"), record));
     }
 
-    // --- answers ----------------------------------------------------------------------------------------------------
+    // --- replies ----------------------------------------------------------------------------------------------------
 
     @Test
     void randomRepliesAreParsedOrMalformed() {
@@ -174,17 +174,17 @@ class MalformedRepliesTest {
             reply.add(bytes(kind));
             reply.addAll(rest);
 
-            readOrMalformed(() -> Replies.commit(COMMIT, reply));
-            readOrMalformed(() -> Replies.put(COMMIT, reply));
-            readOrMalformed(() -> Replies.read("t", reply));
-            readOrMalformed(() -> Replies.history("t", BEFORE, reply));
-            readOrMalformed(() -> Replies.notRenewed("t", LEASES, reply));
-            readOrMalformed(() -> Replies.sweep("t", reply));
-            readOrMalformed(() -> Replies.commit(COMMIT, rest));
+            assertParsedOrMalformed(() -> Replies.commit(COMMIT, reply));
+            assertParsedOrMalformed(() -> Replies.put(COMMIT, reply));
+            assertParsedOrMalformed(() -> Replies.read("t", reply));
+            assertParsedOrMalformed(() -> Replies.history("t", BEFORE, reply));
+            assertParsedOrMalformed(() -> Replies.notRenewed("t", LEASES, reply));
+            assertParsedOrMalformed(() -> Replies.sweep("t", reply));
+            assertParsedOrMalformed(() -> Replies.commit(COMMIT, rest));
         });
     }
 
-    /** A part of a reply: bytes, a number, or a list of such parts. */
+    /** Returns a reply element: bytes, a number, or a list of elements. */
     private static Object element(RandomValues random, int maxDepth) {
         if (random.below(maxDepth + 1) > 0) {
             return random.list(0, 6, () -> element(random, maxDepth - 1));
@@ -199,7 +199,7 @@ class MalformedRepliesTest {
 
     // ----------------------------------------------------------------------------------------------------------------
 
-    private static void readOrMalformed(ThrowingCallable reading) {
+    private static void assertParsedOrMalformed(ThrowingCallable reading) {
         Throwable thrown = catchThrowable(reading);
         if (thrown != null && !(thrown instanceof RejectedException)) {
             assertThat(thrown).isInstanceOf(MalformedDataException.class);
@@ -215,7 +215,7 @@ class MalformedRepliesTest {
                 + " 0-0-0000000000000000".repeat(count) + "\n");
     }
 
-    /** As the scripts make it, of writes of different entries, each with its key as payload. */
+    /** Returns a log record in the format of the scripts. Each text is the key and the payload of one write. */
     private static byte[] record(List<String> texts) {
         MessagePack.Pieces contents = new MessagePack.Pieces(2 * texts.size());
         for (String text : texts) {

@@ -68,7 +68,7 @@ class NamesTest {
                 .toList());
     }
 
-    /** A topic name; half of them resemble the names of keys and channels. */
+    /** Returns a topic name. Half of the names resemble the names of keys and channels. */
     private static String topic(RandomValues random) {
         return random.oneOf(
                 () -> random.text(1, Limits.MAX_TOPIC_LENGTH, TOPIC_CHARACTERS),

@@ -10,7 +10,7 @@ import java.util.Map;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
-/** A real cluster of three masters. */
+/** A fixture on a real cluster with three primaries. */
 public final class RedisClusterFixture extends RedisServersFixture {
 
     private final RedisCluster cluster;
@@ -20,10 +20,12 @@ public final class RedisClusterFixture extends RedisServersFixture {
         this(cluster, driver, RedisSyncBackend.Builder::build);
     }
 
-    /** @param making what becomes of the settings of a client: a backend that stands on it, perhaps */
+    /** @param backendFactory creates each backend from its Redis builder */
     public RedisClusterFixture(
-            RedisCluster cluster, RedisClusterClient driver, Function<RedisSyncBackend.Builder, SyncBackend> making) {
-        super(making);
+            RedisCluster cluster,
+            RedisClusterClient driver,
+            Function<RedisSyncBackend.Builder, SyncBackend> backendFactory) {
+        super(backendFactory);
         this.cluster = cluster;
         this.driver = driver;
     }
@@ -37,7 +39,7 @@ public final class RedisClusterFixture extends RedisServersFixture {
     public void restart() {
         cluster.masters().forEach(RedisServer::kill);
         cluster.masters().forEach(RedisServer::start);
-        awaitAnswers();
+        awaitReconnects();
     }
 
     @Override
@@ -62,7 +64,7 @@ public final class RedisClusterFixture extends RedisServersFixture {
 
     @Override
     public void plantForeignData(String topic) {
-        onItsServer(connection -> connection.sync().set("kv:{" + topic + "}", "somebody else's"));
+        onItsServer(connection -> connection.sync().set("kv:{" + topic + "}", "foreign data"));
     }
 
     @Override

@@ -13,7 +13,7 @@ import io.lettuce.core.cluster.RedisClusterClient;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 
-/** The service on a cluster. */
+/** Runs the service conformance suite on Redis Cluster. */
 @ServerTest
 @FullBuildTest
 class RedisClusterServiceConformanceTest extends SyncServiceConformance {

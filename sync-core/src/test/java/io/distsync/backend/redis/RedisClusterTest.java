@@ -39,7 +39,7 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** What is particular to a cluster. */
+/** Tests behaviour that is specific to Redis Cluster. */
 @ServerTest
 @FullBuildTest
 class RedisClusterTest {
@@ -76,12 +76,12 @@ class RedisClusterTest {
     }
 
     @Test
-    void topicThatMovesIsFollowedWhereItIs() {
+    void subscriptionMovesWithItsSlot() {
         String topic = "moves";
         try (SyncBackend backend = open();
-                Told told = Told.follow(backend, topic, Scope.entries())) {
+                Told recorder = Told.follow(backend, topic, Scope.entries())) {
             Committed before = add(backend, topic, 1, Version.ABSENT);
-            await().atMost(BOUND).until(() -> before.head().equals(told.position()));
+            await().atMost(BOUND).until(() -> before.head().equals(recorder.position()));
 
             SlotMigration migration = new SlotMigration(cluster, SlotHash.getSlot(topic));
             migration.begin();
@@ -89,16 +89,16 @@ class RedisClusterTest {
             Committed after = add(backend, topic, 2, before.head());
 
             assertThat(after.head().revision()).isEqualTo(2);
-            await().atMost(BOUND).until(() -> after.head().equals(told.position()));
-            await().atMost(BOUND).until(told::isCurrent);
-            assertThat(told.resets()).isZero();
+            await().atMost(BOUND).until(() -> after.head().equals(recorder.position()));
+            await().atMost(BOUND).until(recorder::isCurrent);
+            assertThat(recorder.resets()).isZero();
             Committed live = add(backend, topic, 3, after.head());
-            await().atMost(BOUND).until(() -> live.head().equals(told.position()));
+            await().atMost(BOUND).until(() -> live.head().equals(recorder.position()));
         }
     }
 
     @Test
-    void masterThatRestartsIsFollowedAgain() {
+    void subscriptionsResumeAfterAPrimaryRestarts() {
         List<String> topics = IntStream.range(0, 30).mapToObj(i -> "topic-" + i).toList();
         try (SyncBackend backend = open()) {
             List<Told> all = topics.stream()
@@ -111,9 +111,9 @@ class RedisClusterTest {
 
             for (int i = 0; i < topics.size(); i++) {
                 Version head = add(backend, topics.get(i), 2, Version.ABSENT).head();
-                Told told = all.get(i);
-                await().atMost(BOUND).until(() -> head.equals(told.position()));
-                assertThat(told.resets()).isZero();
+                Told recorder = all.get(i);
+                await().atMost(BOUND).until(() -> head.equals(recorder.position()));
+                assertThat(recorder.resets()).isZero();
             }
             all.forEach(Told::close);
         }
@@ -130,27 +130,27 @@ class RedisClusterTest {
             List<Told> all = topics.stream()
                     .map(topic -> Told.follow(other, topic, Scope.log()))
                     .toList();
-            leaseIn(topics); // by a node that is gone then: whoever is left sweeps
+            leaseIn(topics); // the writing node closes, so the remaining node must sweep
 
-            for (Told told : all) {
-                await().atMost(BOUND).until(() -> told.changes().size() == 2);
-                assertThat(told.changes().get(1).cause()).isEqualTo(Change.Cause.EXPIRED);
-                told.close();
+            for (Told recorder : all) {
+                await().atMost(BOUND).until(() -> recorder.changes().size() == 2);
+                assertThat(recorder.changes().get(1).cause()).isEqualTo(Change.Cause.EXPIRED);
+                recorder.close();
             }
         }
     }
 
     @Test
-    @DisplayName("B60: numbers of no slots do not keep leases from expiring")
-    void numbersOfNoSlotsDoNotKeepLeasesFromExpiring() {
+    @DisplayName("B60: invalid slot numbers do not keep leases from expiring")
+    void invalidSlotNumbersDoNotKeepLeasesFromExpiring() {
         RedisServer master = cluster.masters().get(SlotHash.getSlot("slots") * 3 / SlotHash.SLOT_COUNT);
-        master.call("SADD", "slots", "nonsense", "", "-1", "16384", "99999999999", "\u00ff");
+        master.call("SADD", "slots", "garbage", "", "-1", "16384", "99999999999", "\u00ff");
 
-        assertLeasesExpire("leased-beside-nonsense-");
+        assertLeasesExpire("leased-beside-garbage-");
 
         await().atMost(BOUND)
-                .untilAsserted(() -> assertThat(master.call("SISMEMBER", "slots", "nonsense"))
-                        .isEqualTo(0L));
+                .untilAsserted(() ->
+                        assertThat(master.call("SISMEMBER", "slots", "garbage")).isEqualTo(0L));
     }
 
     @Test
@@ -169,11 +169,11 @@ class RedisClusterTest {
             List<Told> followers = topics.stream()
                     .map(topic -> Told.follow(backend, topic, Scope.log()))
                     .toList();
-            topics.forEach(topic -> insist(backend, leased(topic, Duration.ofSeconds(3))));
+            topics.forEach(topic -> commitWithRetries(backend, leased(topic, Duration.ofSeconds(3))));
 
             await().atMost(Duration.ofSeconds(8))
-                    .until(() ->
-                            followers.stream().allMatch(told -> told.changes().size() == 2));
+                    .until(() -> followers.stream()
+                            .allMatch(recorder -> recorder.changes().size() == 2));
             followers.forEach(Told::close);
         } finally {
             master.call("DEL", "slots");
@@ -181,7 +181,7 @@ class RedisClusterTest {
     }
 
     @Test
-    void replicasAreAskedOnTheServerOfTheTopic() {
+    void waitRunsOnTheServerOfTheTopic() {
         try (SyncBackend backend = RedisSyncBackend.builder(driver, seed())
                 .waitForReplicas(1, Duration.ofMillis(1))
                 .build()) {
@@ -202,20 +202,20 @@ class RedisClusterTest {
     }
 
     @Test
-    void rightsOfTheGuideAreEnoughAndAMissingOneIsNamed() {
+    void documentedPermissionsSufficeAndAMissingOneIsNamed() {
         RedisURI uri = RedisURI.builder(seed())
                 .withAuthentication("shop", "secret".toCharArray())
                 .build();
-        for (String rule : RedisServerCheckTest.rulesOfTheGuide()) {
+        for (String rule : RedisServerCheckTest.documentedAclRules()) {
             cluster.masters().forEach(master -> RedisServerCheckTest.grant(master, rule));
             RedisClusterClient client = RedisClusterClient.create(driver.getResources(), uri);
             try (SyncBackend backend = RedisSyncBackend.builder(client, uri)
                             .prefix("shop:")
                             .build();
-                    Told told = Told.follow(backend, "allowed", Scope.log())) {
-                await().atMost(BOUND).until(told::isCurrent);
-                insist(backend, leased("allowed", Duration.ofSeconds(1)));
-                await().atMost(BOUND).until(() -> told.changes().size() == 2);
+                    Told recorder = Told.follow(backend, "allowed", Scope.log())) {
+                await().atMost(BOUND).until(recorder::isCurrent);
+                commitWithRetries(backend, leased("allowed", Duration.ofSeconds(1)));
+                await().atMost(BOUND).until(() -> recorder.changes().size() == 2);
 
                 cluster.masters().forEach(master -> RedisServerCheckTest.grant(master, rule + " -ssubscribe"));
                 try (SyncBackend refused =
@@ -233,7 +233,7 @@ class RedisClusterTest {
 
     private static void leaseIn(List<String> topics) {
         try (SyncBackend backend = open()) {
-            topics.forEach(topic -> insist(backend, leased(topic, Duration.ofMillis(300))));
+            topics.forEach(topic -> commitWithRetries(backend, leased(topic, Duration.ofMillis(300))));
         }
     }
 
@@ -243,11 +243,11 @@ class RedisClusterTest {
     }
 
     private static Committed add(SyncBackend backend, String topic, long sequence, Version known) {
-        return insist(
+        return commitWithRetries(
                 backend, Commit.of(topic, new RequestId(5, sequence), known, List.of(), List.of(Mutation.add("n", 1))));
     }
 
-    private static Committed insist(SyncBackend backend, Commit commit) {
+    private static Committed commitWithRetries(SyncBackend backend, Commit commit) {
         CommitResult result = await().atMost(BOUND)
                 .pollDelay(Duration.ZERO)
                 .pollInterval(Duration.ofMillis(20))

@@ -42,7 +42,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The scripts for common cases say and store what the general ones do, whatever is asked, by a clock moved by hand. */
+/** Sends the same random requests to the fast and the general scripts, and compares their replies and stored data. */
 @Timeout(120)
 @ServerTest
 @FullBuildTest
@@ -54,7 +54,7 @@ class RedisCommonScriptsTest extends RedisTestCase {
     private static final String DECIDED = "test:decided";
     private static final int STEPS = 2_000;
 
-    /** So much that the general script reads it, and expires what is due. */
+    /** This selection is too large for the fast script. The general script reads it and expires ended leases. */
     private static final Selection EVERYTHING = Selection.first("", 1_000);
 
     private final List<Version> heads = new ArrayList<>(List.of(Version.ABSENT));
@@ -68,10 +68,10 @@ class RedisCommonScriptsTest extends RedisTestCase {
         server.call("SET", RedisFixture.NOW, "1700000000000");
         server.call("SET", DECIDED, "0");
         fast = open(FAST, RedisCommonScriptsTest::counting);
-        general = open(GENERAL, RedisFixture::leavingAll);
+        general = open(GENERAL, RedisFixture::alwaysFallingBack);
     }
 
-    /** Without sweeps, which come when they come. */
+    /** Opens a backend without sweeps, because their timing would differ between the two backends. */
     private static SyncBackend open(String prefix, Function<String, String> rewriteScripts) {
         return RedisSyncBackend.builder(driver, RedisURI.create("127.0.0.1", server.port()))
                 .prefix(prefix)
@@ -96,22 +96,22 @@ class RedisCommonScriptsTest extends RedisTestCase {
 
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3, 4})
-    void doWhatTheGeneralOnesDo(long seed) {
+    void fastScriptsMatchTheGeneralScripts(long seed) {
         Random random = new Random(seed);
         TopicOptions options = TopicOptions.defaults()
                 .withRetention(random.nextBoolean() ? Retention.changes(256) : Retention.everything())
                 .withLogPayloads(random.nextBoolean())
                 .withIdleMillis(seed % 2 == 0 ? Duration.ofMinutes(1).toMillis() : Long.MAX_VALUE);
         for (int step = 0; step < STEPS; step++) {
-            String asked = step(random, options, step);
+            String description = step(random, options, step);
             if (step % 50 == 0 || step == STEPS - 1) {
                 assertThat(stored(FAST))
-                        .as("seed %d, step %d: %s", seed, step, asked)
+                        .as("seed %d, step %d: %s", seed, step, description)
                         .isEqualTo(stored(GENERAL));
             }
         }
         assertThat(Long.parseLong(String.valueOf(server.call("GET", DECIDED))))
-                .as("what the scripts for common cases have decided")
+                .as("requests that the fast scripts handled")
                 .isGreaterThan(STEPS / 5);
     }
 
@@ -119,11 +119,13 @@ class RedisCommonScriptsTest extends RedisTestCase {
         switch (random.nextInt(12)) {
             case 0 -> {
                 server.call("INCRBY", RedisFixture.NOW, String.valueOf(random.nextInt(800)));
-                return random.nextInt(5) == 0 ? "time" : same("all", backend -> described(page(backend, EVERYTHING)));
+                return random.nextInt(5) == 0
+                        ? "time"
+                        : assertSameReply("all", backend -> described(page(backend, EVERYTHING)));
             }
             case 1 -> {
                 Selection selection = selection(random);
-                return same(
+                return assertSameReply(
                         "read " + selection,
                         backend -> described(backend.read(TOPIC, selection)
                                 .toCompletableFuture()
@@ -133,7 +135,7 @@ class RedisCommonScriptsTest extends RedisTestCase {
                 Entry any = any(random, seen);
                 Lease lease = new Lease(
                         TOPIC, any == null ? "none" : any.key(), any == null ? "none" : String.valueOf(any.leaseId()));
-                return same(
+                return assertSameReply(
                         "keep alive " + lease,
                         backend -> String.valueOf(backend.keepAlive(List.of(lease))
                                 .toCompletableFuture()
@@ -215,14 +217,14 @@ class RedisCommonScriptsTest extends RedisTestCase {
 
     private String commit(Commit commit) {
         sent.add(commit);
-        return same(commit.toString(), backend -> {
+        return assertSameReply(commit.toString(), backend -> {
             CommitResult result = backend.commit(commit).toCompletableFuture().join();
             if (backend == fast) {
                 heads.add(result.head());
                 Page page = result instanceof Committed committed
                         ? committed.selected()
                         : result instanceof Conflict conflict ? conflict.selected() : Page.NOTHING;
-                if (sent.size() % 8 != 0) { // else it may be asked for again
+                if (sent.size() % 8 != 0) { // otherwise a later commit may delete the entry again
                     commit.mutations()
                             .forEach(mutation -> seen.removeIf(entry -> mutation instanceof Mutation.Delete delete
                                     && delete.key().equals(entry.key())));
@@ -233,16 +235,16 @@ class RedisCommonScriptsTest extends RedisTestCase {
         });
     }
 
-    private String same(String asked, Function<SyncBackend, String> question) {
-        assertThat(question.apply(fast)).as(asked).isEqualTo(question.apply(general));
-        return asked;
+    private String assertSameReply(String description, Function<SyncBackend, String> request) {
+        assertThat(request.apply(fast)).as(description).isEqualTo(request.apply(general));
+        return description;
     }
 
     private static <T> @Nullable T any(Random random, List<T> list) {
         return list.isEmpty() ? null : list.get(random.nextInt(list.size()));
     }
 
-    // --- what there is to be compared --------------------------------------------------------------------------------
+    // --- comparison -------------------------------------------------------------------------------------------------
 
     private static String described(CommitResult result) {
         if (result instanceof Committed committed) {
@@ -267,7 +269,7 @@ class RedisCommonScriptsTest extends RedisTestCase {
                 + new String(entry.payload().bytes(), StandardCharsets.UTF_8);
     }
 
-    /** Everything but the order of the hashes. */
+    /** Returns all stored data of the topic, with hash fields in sorted order. */
     private static String stored(String prefix) {
         String tag = "{" + TOPIC + "}";
         return hash(prefix + "kv:" + tag) + "\n" + hash(prefix + "req:" + tag) + "\n" + hash(prefix + "old:" + tag)

@@ -36,7 +36,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Connections do not depend on what the application has set for its own commands. */
+/** Tests that connections ignore the client settings that the application uses for its own commands. */
 @ServerTest
 class RedisConnectTest {
 
@@ -86,15 +86,15 @@ class RedisConnectTest {
         try (SyncBackend backend = RedisSyncBackend.builder(client, uri)
                         .heartbeat(Duration.ofMillis(300))
                         .build();
-                Told told = Told.follow(backend, "connect", Scope.entries())) {
-            await().atMost(BOUND).until(told::isCurrent);
+                Told recorder = Told.follow(backend, "connect", Scope.entries())) {
+            await().atMost(BOUND).until(recorder::isCurrent);
             proxy.delay(LONGER);
 
             for (int i = 0; i < 6; i++) { // for longer than two heartbeats
                 assertThat(commit(backend)).isInstanceOf(Committed.class);
             }
             assertThat(proxy.accepted()).isEqualTo(2);
-            assertThat(told.wasLost()).isFalse();
+            assertThat(recorder.wasLost()).isFalse();
         }
     }
 
@@ -126,7 +126,7 @@ class RedisConnectTest {
     }
 
     @Test
-    void protocolIsTheOneThatKeepsMessagesAndRepliesApart() {
+    void connectionsAlwaysUseResp3() {
         client.setOptions(ClientOptions.builder()
                 .autoReconnect(false)
                 .protocolVersion(ProtocolVersion.RESP2)

@@ -6,7 +6,6 @@ import io.distsync.counter.CounterConformance;
 import io.distsync.testsupport.tier.ServerTest;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** Counters on Redis. */
 @ServerTest
 class RedisCounterConformanceTest extends CounterConformance {
 

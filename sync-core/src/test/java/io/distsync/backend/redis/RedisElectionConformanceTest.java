@@ -6,7 +6,6 @@ import io.distsync.election.ElectionConformance;
 import io.distsync.testsupport.tier.ServerTest;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** Elections on Redis. */
 @ServerTest
 class RedisElectionConformanceTest extends ElectionConformance {
 

@@ -24,12 +24,12 @@ import java.util.Objects;
 import java.util.function.Function;
 
 /**
- * A real server, each client behind a proxy of its own. The scripts' clock is a number in the server that the
- * cases move: to wait for a lease of an hour is not an option, and an exact deadline cannot be met otherwise.
+ * A fixture on a real server, with one fault proxy for each client. The scripts read the time from a key, so tests can
+ * skip long leases and reach exact deadlines.
  */
 public class RedisFixture implements BackendFixture {
 
-    /** Where the clock of the scripts is, in ms. */
+    /** The key that holds the time of the scripts, in ms. */
     static final String NOW = "test:now";
 
     private static final String REFUSE = "test:refuse";
@@ -37,43 +37,43 @@ public class RedisFixture implements BackendFixture {
     private static final Duration BOUND = Duration.ofSeconds(20);
     private static final Duration POLL = Duration.ofMillis(2);
     private static final Duration SWEEP = Duration.ofMillis(50);
-    private static final Duration SECOND_LOOK = Duration.ofSeconds(15); // more than a follower may be away
+    private static final Duration SECOND_LOOK = Duration.ofSeconds(15); // exceeds the longest reconnect time
 
     private final RedisServer server;
     private final RedisClient driver;
     private final boolean generalOnly;
-    private final Function<RedisSyncBackend.Builder, SyncBackend> making;
+    private final Function<RedisSyncBackend.Builder, SyncBackend> backendFactory;
     private final IdentityHashMap<SyncBackend, FaultProxy> proxies = new IdentityHashMap<>();
 
-    /** @param driver shared by the cases: its threads take two seconds to end */
+    /** @param driver a shared client, because shutting a client down takes two seconds */
     RedisFixture(RedisServer server, RedisClient driver) {
         this(server, driver, false, RedisSyncBackend.Builder::build);
     }
 
-    /** @param generalOnly whether the script for the common case leaves everything to the general one */
+    /** @param generalOnly whether the fast scripts always fall back to the general scripts */
     RedisFixture(RedisServer server, RedisClient driver, boolean generalOnly) {
         this(server, driver, generalOnly, RedisSyncBackend.Builder::build);
     }
 
-    /** @param making what becomes of the settings of a client: a backend that stands on it, perhaps */
+    /** @param backendFactory creates each backend from its Redis builder */
     public RedisFixture(
-            RedisServer server, RedisClient driver, Function<RedisSyncBackend.Builder, SyncBackend> making) {
-        this(server, driver, false, making);
+            RedisServer server, RedisClient driver, Function<RedisSyncBackend.Builder, SyncBackend> backendFactory) {
+        this(server, driver, false, backendFactory);
     }
 
     private RedisFixture(
             RedisServer server,
             RedisClient driver,
             boolean generalOnly,
-            Function<RedisSyncBackend.Builder, SyncBackend> making) {
+            Function<RedisSyncBackend.Builder, SyncBackend> backendFactory) {
         this.server = server;
         this.driver = driver;
         this.generalOnly = generalOnly;
-        this.making = making;
+        this.backendFactory = backendFactory;
         server.call("SET", NOW, String.valueOf(System.currentTimeMillis()));
     }
 
-    /** The threads of the driver for a whole suite. */
+    /** Creates a client for a whole suite. */
     public static RedisClient driver() {
         RedisClient client = RedisClient.create();
         client.setOptions(RedisSyncBackend.safe(ClientOptions.create()));
@@ -83,10 +83,11 @@ public class RedisFixture implements BackendFixture {
     @Override
     public SyncBackend open() {
         FaultProxy proxy = FaultProxy.to(server.port());
-        SyncBackend backend = making.apply(RedisSyncBackend.builder(driver, RedisURI.create("127.0.0.1", proxy.port()))
-                .heartbeat(HEARTBEAT)
-                .sweep(SWEEP)
-                .rewriteScripts(script -> onTestClock(generalOnly ? leavingAll(script) : script)));
+        SyncBackend backend =
+                backendFactory.apply(RedisSyncBackend.builder(driver, RedisURI.create("127.0.0.1", proxy.port()))
+                        .heartbeat(HEARTBEAT)
+                        .sweep(SWEEP)
+                        .rewriteScripts(script -> onTestClock(generalOnly ? alwaysFallingBack(script) : script)));
         proxies.put(backend, proxy);
         return backend;
     }
@@ -96,16 +97,16 @@ public class RedisFixture implements BackendFixture {
         return script.contains("'ZRANGEBYSCORE', KEYS[i]") ? "return {-1}" : script;
     }
 
-    /** A script for a common case that leaves everything to the general one. */
-    static String leavingAll(String script) {
+    /** Makes a fast script always fall back to the general script. */
+    static String alwaysFallingBack(String script) {
         return script.contains("{'G'}")
                 ? "return {'G'}"
                 : script.replace("local renewed = 0", "local renewed, stored = 0, {}");
     }
 
-    /** The scripts on the test's clock, and refused once in the words of a busy server if that was asked for. */
+    /** Makes a script use the test clock, and reply BUSY once after {@link #refuseNext}. */
     static String onTestClock(String script) {
-        return "for _, key in ipairs(KEYS) do\n" // only commits have this key, not what a node does by itself
+        return "for _, key in ipairs(KEYS) do\n" // excludes background polls, which lack this key
                 + "  if string.find(key, 'old:{', 1, true) and redis.call('DEL', '" + REFUSE + "') == 1 then\n"
                 + "    return redis.error_reply('BUSY Redis is busy running a script')\n"
                 + "  end\n"
@@ -120,7 +121,8 @@ public class RedisFixture implements BackendFixture {
     public Map<Capability, String> lacking() {
         Map<Capability, String> lacking = new EnumMap<>(Capability.class);
         lacking.put(
-                Capability.WALL_CLOCK, "Redis counts leases by the wall clock of its machine, so a jump moves them");
+                Capability.WALL_CLOCK,
+                "Redis measures leases with the wall clock of its machine, so a clock jump affects them");
         return lacking;
     }
 
@@ -145,7 +147,7 @@ public class RedisFixture implements BackendFixture {
         await().atMost(BOUND)
                 .pollInterval(POLL)
                 .untilAsserted(() -> assertThat(server.call("ZCOUNT", "due", "-inf", now))
-                        .as("topics in which something is due")
+                        .as("due topics")
                         .isEqualTo(0L));
     }
 
@@ -164,11 +166,11 @@ public class RedisFixture implements BackendFixture {
     public void heal(SyncBackend client) {
         proxy(client).refuse(false);
         proxy(client).release();
-        awaitAnswer(client);
+        awaitReconnect(client);
     }
 
-    /** A client that has to open new connections first is not what the cases are about. */
-    private static void awaitAnswer(SyncBackend client) {
+    /** Waits until the client has reconnected, so that the reconnect does not affect the test. */
+    private static void awaitReconnect(SyncBackend client) {
         await().atMost(BOUND).pollInterval(POLL).ignoreExceptions().until(() -> {
             return client.read("probe", Selection.none()).toCompletableFuture().get() != null;
         });
@@ -176,7 +178,7 @@ public class RedisFixture implements BackendFixture {
 
     @Override
     public void loseNextReply(SyncBackend client) {
-        proxy(client).loseRepliesTo("old:{", 1); // of a commit, not of a look for heads or for what is due
+        proxy(client).loseRepliesTo("old:{", 1); // matches commits, but not head checks or polls for due topics
     }
 
     @Override
@@ -188,7 +190,7 @@ public class RedisFixture implements BackendFixture {
     public void restart() {
         server.kill();
         server.start();
-        proxies.keySet().forEach(RedisFixture::awaitAnswer);
+        proxies.keySet().forEach(RedisFixture::awaitReconnect);
     }
 
     @Override
@@ -197,7 +199,7 @@ public class RedisFixture implements BackendFixture {
         try (StatefulRedisConnection<byte[], byte[]> connection = connect()) {
             for (byte[] key : connection.sync().keys("*")) {
                 byte[] dump = connection.sync().dump(key);
-                if (dump != null) { // or it has gone meanwhile, as an outbox does
+                if (dump != null) { // a key such as the outbox may have disappeared
                     dumps.put(key, dump);
                 }
             }
@@ -239,7 +241,7 @@ public class RedisFixture implements BackendFixture {
 
     @Override
     public void plantForeignData(String topic) {
-        server.call("SET", "kv:{" + topic + "}", "somebody else's");
+        server.call("SET", "kv:{" + topic + "}", "foreign data");
     }
 
     @Override

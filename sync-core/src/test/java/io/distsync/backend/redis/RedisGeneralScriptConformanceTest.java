@@ -10,7 +10,7 @@ import io.lettuce.core.RedisClient;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 
-/** The same without the script for the common case: the general one has to do all that it does. */
+/** Runs the backend conformance suite without the fast scripts. */
 @ServerTest
 @FullBuildTest
 class RedisGeneralScriptConformanceTest extends SyncBackendConformance {

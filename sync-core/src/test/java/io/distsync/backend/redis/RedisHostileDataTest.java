@@ -55,7 +55,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.slf4j.LoggerFactory;
 
-/** Somebody writes to our keys and channels what is not ours: whoever follows gets to know what is proper all the same. */
+/** Writes malformed data to the keys and channels of a backend. Subscriptions must still receive all valid changes. */
 @ServerTest
 @FullBuildTest
 class RedisHostileDataTest {
@@ -103,16 +103,16 @@ class RedisHostileDataTest {
     }
 
     @Test
-    @DisplayName("F26: messages that are not ours do not stop a feed")
-    void messagesThatAreNotOursDoNotStopAFeed() {
+    @DisplayName("F26: malformed messages do not stop a feed")
+    void malformedMessagesDoNotStopAFeed() {
         put("k", "1");
-        try (Told told = following()) {
+        try (Told recorder = subscribe()) {
             for (int i = 0; i < 300; i++) {
                 hostile.sync().publish(bytes("watch:{t}"), garbage(i));
             }
             hostile.sync().publish(bytes("watch:{t}"), new byte[4 << 20]);
 
-            assertReaches(told, put("k", "2"));
+            assertReaches(recorder, put("k", "2"));
         }
     }
 
@@ -120,7 +120,7 @@ class RedisHostileDataTest {
     @ValueSource(
             strings = {
                 "",
-                "nonsense",
+                "garbage",
                 "W",
                 "W 0",
                 "W 00 x-y 12 0-0-0 0-0-0\nrest",
@@ -132,24 +132,24 @@ class RedisHostileDataTest {
     @DisplayName("F26: entries ahead of the head do not stop a feed")
     void entriesAheadOfTheHeadDoNotStopAFeed(String record) {
         Version head = put("k", "1");
-        try (Told told = following();
+        try (Told recorder = subscribe();
                 Told log = Told.follow(backend, "t", Scope.log());
                 Told keys = Told.follow(backend, "t", Scope.keys(Set.of("k")))) {
             add(head.epoch(), head.revision() + 5, "c", bytes(record));
 
             Version after = put("k", "2");
 
-            assertReaches(told, after);
+            assertReaches(recorder, after);
             assertReaches(log, after);
             assertReaches(keys, after);
-            try (Told late = following();
+            try (Told late = subscribe();
                     Told resumed = new Told()) {
                 assertReaches(late, after);
                 Subscription subscription = backend.follow("t", head, Scope.entries(), resumed);
                 assertReaches(resumed, after);
                 Version last = put("k", "3");
                 assertReaches(resumed, last);
-                assertReaches(told, last);
+                assertReaches(recorder, last);
                 subscription.close();
             }
         }
@@ -157,20 +157,20 @@ class RedisHostileDataTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"9007199254740992", "18446744073709551615"})
-    @DisplayName("F26: entries of an epoch that never comes do not stop a feed")
-    void entriesOfAnEpochThatNeverComesDoNotStopAFeed(String epoch) {
+    @DisplayName("F26: entries with an out-of-range epoch do not stop a feed")
+    void outOfRangeEpochsDoNotStopAFeed(String epoch) {
         put("k", "1");
-        try (Told told = following()) {
-            server.call("XADD", "stream:{t}", epoch + "-18446744073709551615", "c", "nonsense");
+        try (Told recorder = subscribe()) {
+            server.call("XADD", "stream:{t}", epoch + "-18446744073709551615", "c", "garbage");
 
-            assertReaches(told, put("k", "2"));
-            assertReaches(told, put("k", "3"));
+            assertReaches(recorder, put("k", "2"));
+            assertReaches(recorder, put("k", "3"));
         }
     }
 
     @Test
-    @DisplayName("B60: names of no topics do not keep leases from expiring")
-    void namesOfNoTopicsDoNotKeepLeasesFromExpiring() {
+    @DisplayName("B60: invalid topic names do not keep leases from expiring")
+    void invalidTopicNamesDoNotKeepLeasesFromExpiring() {
         commit("t", TopicOptions.defaults(), Mutation.put("k", text("1"), LeaseRule.set("l", Duration.ofSeconds(2))));
         for (int i = 0; i < 150; i++) {
             hostile.sync().zadd(bytes("due"), 0, new byte[] {(byte) 0xFF, (byte) i});
@@ -185,16 +185,16 @@ class RedisHostileDataTest {
     }
 
     @Test
-    @DisplayName("F26: entries of other fields, and large ones, do not stop a feed")
-    void entriesOfOtherFieldsDoNotStopAFeed() {
+    @DisplayName("F26: oversized entries and entries with unknown fields do not stop a feed")
+    void unknownFieldsDoNotStopAFeed() {
         Version head = put("k", "1");
-        try (Told told = following()) {
+        try (Told recorder = subscribe()) {
             add(head.epoch(), head.revision() + 5, "other", bytes("x"));
             add(head.epoch(), head.revision() + 6, "c", new byte[2 << 20]);
 
             Version after = put("k", "2");
 
-            assertReaches(told, after);
+            assertReaches(recorder, after);
             Told resumed = new Told();
             Subscription subscription = backend.follow("t", head, Scope.entries(), resumed);
             assertReaches(resumed, after);
@@ -203,26 +203,26 @@ class RedisHostileDataTest {
     }
 
     @Test
-    @DisplayName("F26: a log that begins with nonsense is trimmed")
-    void aLogThatBeginsWithNonsenseIsTrimmed() {
+    @DisplayName("F26: a log that starts with a malformed entry is trimmed")
+    void logWithAMalformedFirstEntryIsTrimmed() {
         Version head = put("k", "first");
         server.call("DEL", "stream:{t}");
-        add(head.epoch(), head.revision(), "c", bytes("nonsense"));
-        try (Told told = following()) {
+        add(head.epoch(), head.revision(), "c", bytes("garbage"));
+        try (Told recorder = subscribe()) {
             for (int i = 0; i < 700; i++) {
                 head = put("k", "" + i);
             }
 
-            assertReaches(told, head);
+            assertReaches(recorder, head);
             assertThat((Long) Objects.requireNonNull(server.call("XLEN", "stream:{t}")))
                     .isLessThan(500);
         }
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"", "nonsense", "1-2", "1-2-zz", "-1--1-0", "99999999999999999999-1-0000000000000000"})
-    @DisplayName("B60: a head that is none is refused by name")
-    void aHeadThatIsNoneIsRefusedByName(String head) {
+    @ValueSource(strings = {"", "garbage", "1-2", "1-2-zz", "-1--1-0", "99999999999999999999-1-0000000000000000"})
+    @DisplayName("B60: a malformed head is rejected with the name of its topic")
+    void malformedHeadIsRejected(String head) {
         put("k", "1");
         server.call("HSET", "kv:{t}", "head", head);
 
@@ -232,19 +232,19 @@ class RedisHostileDataTest {
         assertThatThrownBy(() -> answer(backend.read("t", Selection.keys("k"))))
                 .isInstanceOf(RejectedException.class)
                 .hasMessageContaining("'t'");
-        assertOthersGoOn();
+        assertOtherTopicsWork();
     }
 
     @Test
-    @DisplayName("B60: a head that is none is told to operators, and a feed goes on from the right one")
-    void aHeadThatIsNoneIsToldToOperators() {
+    @DisplayName("B60: a malformed head is logged, and the feed continues after the repair")
+    void malformedHeadIsLogged() {
         ListAppender<ILoggingEvent> lines = new ListAppender<>();
         Logger log = (Logger) LoggerFactory.getLogger(Sweeper.class);
         lines.start();
         log.addAppender(lines);
         Version head = put("k", "1");
-        try (Told told = following()) {
-            server.call("HSET", "kv:{t}", "head", "nonsense");
+        try (Told recorder = subscribe()) {
+            server.call("HSET", "kv:{t}", "head", "garbage");
 
             await().atMost(BOUND)
                     .untilAsserted(() -> assertThat(List.copyOf(lines.list))
@@ -252,20 +252,20 @@ class RedisHostileDataTest {
                             .allMatch(line -> line.getFormattedMessage().contains("'t'")));
 
             server.call("HSET", "kv:{t}", "head", VersionText.text(head));
-            assertReaches(told, put("k", "2"));
+            assertReaches(recorder, put("k", "2"));
         } finally {
             log.detachAppender(lines);
         }
     }
 
     @Test
-    @DisplayName("B60: leases are not renewed where the list of due topics is none")
-    void leasesAreNotRenewedWhereTheListOfDueTopicsIsNone() {
+    @DisplayName("B60: leases are not renewed if the expiry index has a wrong type")
+    void mistypedExpiryIndexPreventsRenewals() {
         TopicOptions idle = new TopicOptions(Retention.changes(256), true, 60_000);
         commit("t", idle, Mutation.put("k", text("1"), LeaseRule.set("lease", Duration.ofSeconds(30))));
         String before = String.valueOf(server.call("ZSCORE", "lease:{t}", "k"));
         server.call("DEL", "due");
-        server.call("SET", "due", "nonsense");
+        server.call("SET", "due", "garbage");
 
         assertThatThrownBy(() -> answer(backend.keepAlive(List.of(new Lease("t", "k", "lease")))))
                 .isInstanceOf(RejectedException.class)
@@ -274,55 +274,55 @@ class RedisHostileDataTest {
         assertThatThrownBy(() -> answer(backend.read("t", Selection.keys("k"))))
                 .isInstanceOf(RejectedException.class)
                 .hasMessageContaining("due");
-        assertOthersGoOn();
+        assertOtherTopicsWork();
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"kv:{t}", "stream:{t}", "req:{t}", "lease:{t}", "keys:{t}"})
-    @DisplayName("B60: keys of a wrong type are refused by name and concern nobody else")
-    void keysOfAWrongTypeAreRefusedByNameAndConcernNobodyElse(String key) {
+    @DisplayName("B60: a key of a wrong type is rejected by name and affects no other topic")
+    void mistypedKeyIsRejectedAndAffectsNoOtherTopic(String key) {
         LeaseRule lease = LeaseRule.set("lease", Duration.ofSeconds(30));
         commit("t", TopicOptions.defaults(), Mutation.put("k", text("1"), lease));
-        try (Told told = following()) {
+        try (Told recorder = subscribe()) {
             server.call("DEL", key);
-            server.call("SET", key, "nonsense");
+            server.call("SET", key, "garbage");
 
             assertThatThrownBy(() -> commit("t", TopicOptions.defaults(), Mutation.put("new", text("2"), lease)))
                     .isInstanceOf(RejectedException.class)
                     .hasMessageContaining(key);
-            assertOthersGoOn();
+            assertOtherTopicsWork();
 
             server.call("DEL", key);
-            assertReaches(told, insist("after"));
+            assertReaches(recorder, putAtCurrentHead("after"));
         }
     }
 
     // ----------------------------------------------------------------------------------------------------------------
 
-    private Told following() {
-        Told told = Told.follow(backend, "t", Scope.entries());
-        await().atMost(BOUND).until(told::isCurrent);
-        return told;
+    private Told subscribe() {
+        Told recorder = Told.follow(backend, "t", Scope.entries());
+        await().atMost(BOUND).until(recorder::isCurrent);
+        return recorder;
     }
 
-    private static void assertReaches(Told told, Version version) {
+    private static void assertReaches(Told recorder, Version version) {
         await().atMost(BOUND).untilAsserted(() -> {
-            assertThat(told.position()).isEqualTo(version);
-            assertThat(told.isCurrent()).isTrue();
+            assertThat(recorder.position()).isEqualTo(version);
+            assertThat(recorder.isCurrent()).isTrue();
         });
     }
 
-    private void assertOthersGoOn() {
-        try (Told told = Told.follow(backend, "other", Scope.entries())) {
+    private void assertOtherTopicsWork() {
+        try (Told recorder = Told.follow(backend, "other", Scope.entries())) {
             assertReaches(
-                    told,
+                    recorder,
                     commit("other", TopicOptions.defaults(), Mutation.put("k", text("1")))
                             .head());
         }
     }
 
-    /** By somebody who asks for the head first, as one has to whose knowledge may be of a lost history. */
-    private Version insist(String value) {
+    /** Reads the head before the commit, because the known version may belong to a lost history. */
+    private Version putAtCurrentHead(String value) {
         Version head = answer(backend.read("t", Selection.none())).head();
         return ((Committed) answer(backend.commit(Commit.of(
                         "t",
@@ -359,7 +359,7 @@ class RedisHostileDataTest {
                         value);
     }
 
-    /** Nonsense, and what was sensible once: a record that was cut short or of which bytes were changed. */
+    /** Returns random bytes, a truncated record or a corrupted record. */
     private byte[] garbage(int number) {
         List<byte[]> kinds = new ArrayList<>();
         byte[] any = new byte[random.nextInt(200)];

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** When an idle topic is dropped, by a clock that is moved by hand. */
+/** Tests when an idle topic is dropped. The tests control the clock of the scripts. */
 @Timeout(120)
 @ServerTest
 class RedisIdleTopicTest extends RedisTestCase {
@@ -46,12 +46,12 @@ class RedisIdleTopicTest extends RedisTestCase {
     }
 
     @Test
-    void topicIsKeptWhenItsFollowersAreCutOffJustWhenItIsDue() {
+    void topicIsKeptWhileItsSubscribersReconnect() {
         SyncBackend other = fixture.open();
         try (other;
-                Told told = Told.follow(other, "t", Scope.log())) {
+                Told recorder = Told.follow(other, "t", Scope.log())) {
             commit(1);
-            eventually().until(told::isCurrent);
+            eventually().until(recorder::isCurrent);
             for (int i = 0; i < 2; i++) {
                 fixture.cut(other);
                 eventually().until(() -> !isFollowed());
@@ -62,12 +62,12 @@ class RedisIdleTopicTest extends RedisTestCase {
                 fixture.advance(fixture.secondLook());
             }
             assertThat(isKept()).isTrue();
-            assertThat(told.resets()).isZero();
+            assertThat(recorder.resets()).isZero();
         }
     }
 
     @Test
-    void topicIsDroppedWhenItHasNoFollowersForLong() {
+    void topicIsDroppedAfterTwoSweepsWithoutSubscribers() {
         commit(1);
         fixture.advance(IDLE);
         fixture.advance(Duration.ofSeconds(4));
@@ -78,7 +78,7 @@ class RedisIdleTopicTest extends RedisTestCase {
     }
 
     @Test
-    void topicThatIsUsedBetweenTheTwoLooksIsNotIdle() {
+    void useBetweenTwoSweepsRestartsTheIdleTime() {
         commit(1);
         fixture.advance(IDLE);
 
@@ -90,7 +90,7 @@ class RedisIdleTopicTest extends RedisTestCase {
     }
 
     @Test
-    void idleTopicLeavesAMarkThatPasses() {
+    void droppedTopicLeavesAnExpiringMarker() {
         CommitResult committed = commit(1);
 
         fixture.advance(IDLE);

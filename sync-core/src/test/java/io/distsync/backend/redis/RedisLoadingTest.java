@@ -125,19 +125,19 @@ class RedisLoadingTest {
     void rejectedCommitMakesSubscriptionsStaleBeforeTheNextHeartbeat() {
         Commit commit = Commit.of("t", new RequestId(1, 1), Version.ABSENT, List.of(), List.of(Mutation.add("n", 1)));
         try (SyncBackend backend = builder().heartbeat(RARE_HEARTBEAT).build();
-                Told told = Told.follow(backend, "t", Scope.entries())) {
-            await().atMost(BOUND).until(told::isCurrent);
+                Told recorder = Told.follow(backend, "t", Scope.entries())) {
+            await().atMost(BOUND).until(recorder::isCurrent);
             startLoading();
 
             assertThatThrownBy(() -> answer(backend.commit(commit))).isInstanceOf(BackendUnavailableException.class);
-            await().atMost(BOUND).until(told::wasLost);
+            await().atMost(BOUND).until(recorder::wasLost);
 
             finishLoading();
 
-            await().atMost(BOUND).until(told::isCurrent);
+            await().atMost(BOUND).until(recorder::isCurrent);
             assertThat(answer(backend.commit(commit)).head().revision()).isEqualTo(1);
-            await().atMost(BOUND).until(() -> told.changes().size() == 1);
-            assertThat(told.resets()).isZero();
+            await().atMost(BOUND).until(() -> recorder.changes().size() == 1);
+            assertThat(recorder.resets()).isZero();
         }
     }
 
@@ -145,13 +145,13 @@ class RedisLoadingTest {
     void backendThatStartsWhileRedisLoadsConnectsAfterwards() {
         startLoading();
         try (SyncBackend backend = builder().build();
-                Told told = Told.follow(backend, "t", Scope.entries())) {
+                Told recorder = Told.follow(backend, "t", Scope.entries())) {
             assertReadsFailAtConnect(backend);
-            assertThat(told.isCurrent()).isFalse();
+            assertThat(recorder.isCurrent()).isFalse();
 
             finishLoading();
 
-            await().atMost(BOUND).until(told::isCurrent);
+            await().atMost(BOUND).until(recorder::isCurrent);
         }
     }
 

@@ -6,7 +6,6 @@ import io.distsync.lock.LockConformance;
 import io.distsync.testsupport.tier.ServerTest;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** Locks on Redis. */
 @ServerTest
 class RedisLockConformanceTest extends LockConformance {
 

@@ -23,7 +23,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** A cluster older than 7.0; for {@code -Dsync.test.redis=<path of a 6.2>}. */
+/** Tests a cluster older than 7.0. It runs only with {@code -Dsync.test.redis=<path of Redis 6.2>}. */
 @ServerTest
 @FullBuildTest
 class RedisOldClusterTest {
@@ -32,7 +32,7 @@ class RedisOldClusterTest {
     final NothingLeftBehind nothingLeftBehind = new NothingLeftBehind();
 
     @Test
-    void clusterWithoutChannelsOfShardsIsRefusedBeforeAnythingIsWritten() {
+    void clusterWithoutShardedChannelsIsRejectedBeforeAnyWrite() {
         try (RedisCluster cluster = RedisCluster.start(3, Durability.NONE)) {
             assumeFalse(cluster.hasShardedChannels(), "the cluster is new enough");
             RedisURI seed =

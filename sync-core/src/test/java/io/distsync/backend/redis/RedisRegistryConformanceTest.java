@@ -8,7 +8,6 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** Registries on Redis. */
 @ServerTest
 class RedisRegistryConformanceTest extends RegistryConformance {
 

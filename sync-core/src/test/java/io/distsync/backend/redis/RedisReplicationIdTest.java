@@ -44,14 +44,14 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** A server takes another replication id for many reasons, and only some of them mean that it may have lost something. */
+/** Tests which changes of the replication id open an epoch. Only some of them indicate a possible data loss. */
 @ServerTest
 class RedisReplicationIdTest {
 
     private static final Duration BOUND = Duration.ofSeconds(30);
 
-    /** Nodes with this heartbeat do not notice by themselves that the id changes. */
-    private static final Duration UNNOTICED = Duration.ofMinutes(1);
+    /** With this interval, no heartbeat detects the new id during a test. */
+    private static final Duration RARE_HEARTBEAT = Duration.ofMinutes(1);
 
     private static RedisClient driver;
 
@@ -166,11 +166,11 @@ class RedisReplicationIdTest {
     }
 
     @Test
-    void nodeThatWasAwayOpensOneEpochForAll() {
-        try (SyncBackend one = open(UNNOTICED)) {
+    void nodeThatConnectsLaterOpensOnlyOneEpoch() {
+        try (SyncBackend one = open(RARE_HEARTBEAT)) {
             write(one, Mutation.add("n", 1));
             attach(replica, server);
-            try (SyncBackend later = open(UNNOTICED)) {
+            try (SyncBackend later = open(RARE_HEARTBEAT)) {
                 for (int i = 0; i < 5; i++) {
                     write(later, Mutation.add("n", 1));
                     write(one, Mutation.add("n", 1));
@@ -182,14 +182,14 @@ class RedisReplicationIdTest {
 
     @Test
     void serverThatWasAReplicaForAMomentOpensAnEpoch() {
-        try (SyncBackend one = open(UNNOTICED)) {
+        try (SyncBackend one = open(RARE_HEARTBEAT)) {
             write(one, Mutation.add("n", 1));
             attach(replica, server);
             replica.call("REPLICAOF", "NO", "ONE");
             attach(server, replica);
             server.call("REPLICAOF", "NO", "ONE");
 
-            server.call("SCRIPT", "FLUSH"); // so that the node asks the server who it is
+            server.call("SCRIPT", "FLUSH"); // makes the node read the id again
             write(one, Mutation.add("n", 1));
 
             assertThat(epochs).hasSize(2);
@@ -198,12 +198,12 @@ class RedisReplicationIdTest {
     }
 
     @Test
-    void serverWithoutAnIdIsRefused() {
+    void serverWithoutAnIdIsRejected() {
         ClientResources resources = ClientResources.builder()
                 .nettyCustomizer(new NettyCustomizer() {
                     @Override
                     public void afterChannelInitialized(Channel channel) {
-                        channel.pipeline().addFirst(new Hiding("master_replid:"));
+                        channel.pipeline().addFirst(new FieldHider("master_replid:"));
                     }
                 })
                 .build();
@@ -221,13 +221,13 @@ class RedisReplicationIdTest {
         }
     }
 
-    /** Makes a field of INFO unreadable, as a proxy that leaves it out. */
-    private static final class Hiding extends ChannelInboundHandlerAdapter {
+    /** Hides a field of INFO, as some proxies do. */
+    private static final class FieldHider extends ChannelInboundHandlerAdapter {
 
         private final byte[] field;
         private int matched;
 
-        Hiding(String field) {
+        FieldHider(String field) {
             this.field = field.getBytes(StandardCharsets.US_ASCII);
         }
 
@@ -238,7 +238,7 @@ class RedisReplicationIdTest {
                 byte next = bytes.getByte(i);
                 matched = next == field[matched] ? matched + 1 : next == field[0] ? 1 : 0;
                 if (matched == field.length) {
-                    bytes.setByte(i, '-'); // in place of the colon
+                    bytes.setByte(i, '-'); // replaces the colon
                     matched = 0;
                 }
             }

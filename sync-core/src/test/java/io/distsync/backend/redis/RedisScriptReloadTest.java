@@ -23,11 +23,11 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** A server forgets scripts when somebody flushes them, or when others have loaded too many. */
+/** Tests the recovery from a flushed script cache, and that the scripts of other clients cause no eviction. */
 @ServerTest
 class RedisScriptReloadTest extends RedisTestCase {
 
-    /** Commands that send the text of a script. */
+    /** Matches the statistics of commands that send a script text. */
     private static final Pattern LOADS = Pattern.compile("cmdstat_(?:eval|script(?:\\|load)?):calls=(\\d+)");
 
     private SyncBackend backend;
@@ -37,7 +37,7 @@ class RedisScriptReloadTest extends RedisTestCase {
         backend = open(RedisURI.create("127.0.0.1", server.port()));
     }
 
-    /** Without sweeps, which run scripts, too. */
+    /** Opens a backend with rare sweeps and heartbeats, so that a test can count scripts and pause the server. */
     private static SyncBackend open(RedisURI uri) {
         SyncBackend opened =
                 RedisSyncBackend.builder(driver, uri).sweep(Duration.ofHours(1)).build();
@@ -64,7 +64,7 @@ class RedisScriptReloadTest extends RedisTestCase {
     }
 
     @Test
-    void scriptsOfOthersDoNotEvictThem() {
+    void scriptsOfOtherClientsCauseNoEviction() {
         for (int i = 0; i < 600; i++) {
             server.call("EVAL", "return " + i, "0");
         }

@@ -6,7 +6,6 @@ import io.distsync.semaphore.SemaphoreConformance;
 import io.distsync.testsupport.tier.ServerTest;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** Semaphores on Redis. */
 @ServerTest
 class RedisSemaphoreConformanceTest extends SemaphoreConformance {
 

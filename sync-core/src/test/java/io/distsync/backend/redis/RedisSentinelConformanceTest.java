@@ -10,7 +10,7 @@ import io.lettuce.core.RedisClient;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 
-/** The SPI by way of sentinels; where a case restarts the store, they fail over. */
+/** Runs the backend conformance suite through sentinels. Each restart is a failover. */
 @ServerTest
 @FullBuildTest
 class RedisSentinelConformanceTest extends SyncBackendConformance {

@@ -28,7 +28,7 @@ final class RedisSentinelFixture extends RedisServersFixture {
     @Override
     public void restart() {
         sentinels.failOver();
-        awaitAnswers();
+        awaitReconnects();
     }
 
     @Override
@@ -53,7 +53,7 @@ final class RedisSentinelFixture extends RedisServersFixture {
 
     @Override
     public void plantForeignData(String topic) {
-        sentinels.master().call("SET", "kv:{" + topic + "}", "somebody else's");
+        sentinels.master().call("SET", "kv:{" + topic + "}", "foreign data");
     }
 
     @Override

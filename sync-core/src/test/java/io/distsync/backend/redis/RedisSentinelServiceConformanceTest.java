@@ -10,7 +10,7 @@ import io.lettuce.core.RedisClient;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 
-/** The service by way of sentinels, which have failed over before. */
+/** Runs the service conformance suite through sentinels, after a failover. */
 @ServerTest
 @FullBuildTest
 class RedisSentinelServiceConformanceTest extends SyncServiceConformance {

@@ -24,7 +24,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** A fail-over that the sentinels make. */
+/** Tests discovery and failover with Redis Sentinel. */
 @ServerTest
 @FullBuildTest
 class RedisSentinelTest {
@@ -35,14 +35,14 @@ class RedisSentinelTest {
     final NothingLeftBehind nothingLeftBehind = new NothingLeftBehind();
 
     @Test
-    void whatWasReplicatedSurvivesAndFollowersGoOn() {
+    void replicatedCommitsAndSubscriptionsSurviveAFailover() {
         try (RedisSentinels sentinels = RedisSentinels.start(Durability.NONE)) {
             RedisURI.Builder uri = RedisURI.builder().withSentinelMasterId(RedisSentinels.MASTER);
             sentinels.sentinels().forEach(sentinel -> uri.withSentinel("127.0.0.1", sentinel.port()));
             try (SyncBackend backend = RedisSyncBackend.builder(uri.build()).build();
-                    Told told = Told.follow(backend, "t", Scope.entries())) {
+                    Told recorder = Told.follow(backend, "t", Scope.entries())) {
                 Committed before = add(backend, 1, Version.ABSENT);
-                await().atMost(BOUND).until(() -> before.head().equals(told.position()));
+                await().atMost(BOUND).until(() -> before.head().equals(recorder.position()));
                 await().atMost(BOUND)
                         .until(() -> String.valueOf(sentinels.second().call("EXISTS", "kv:{t}"))
                                 .equals("1"));
@@ -56,10 +56,10 @@ class RedisSentinelTest {
                 assertThat(text(backend)).isEqualTo("2");
                 assertThat(after.head().epoch()).isGreaterThan(before.head().epoch());
                 assertThat(after.head().revision()).isEqualTo(2);
-                await().atMost(BOUND).until(() -> after.head().equals(told.position()));
-                await().atMost(BOUND).until(told::isCurrent);
-                assertThat(told.resets()).isZero();
-                assertThat(told.changes()).hasSizeBetween(1, 2);
+                await().atMost(BOUND).until(() -> after.head().equals(recorder.position()));
+                await().atMost(BOUND).until(recorder::isCurrent);
+                assertThat(recorder.resets()).isZero();
+                assertThat(recorder.changes()).hasSizeBetween(1, 2);
             }
         }
     }
@@ -77,14 +77,14 @@ class RedisSentinelTest {
     }
 
     private static Committed add(SyncBackend backend, long sequence, Version known) {
-        return insist(backend, commit(sequence, known));
+        return commitWithRetries(backend, commit(sequence, known));
     }
 
     private static Commit commit(long sequence, Version known) {
         return Commit.of("t", new RequestId(5, sequence), known, List.of(), List.of(Mutation.add("n", 1)));
     }
 
-    private static Committed insist(SyncBackend backend, Commit commit) {
+    private static Committed commitWithRetries(SyncBackend backend, Commit commit) {
         CommitResult result = await().atMost(BOUND)
                 .pollInterval(Duration.ofMillis(20))
                 .ignoreExceptions()

@@ -37,7 +37,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A server that does not suit, or does not let the user do everything, is refused at connect and says why. */
+/** Tests that the handshake rejects an unsuitable server or missing permissions, and reports the reason. */
 @ServerTest
 class RedisServerCheckTest extends RedisTestCase {
 
@@ -60,7 +60,7 @@ class RedisServerCheckTest extends RedisTestCase {
 
     @ParameterizedTest
     @ValueSource(strings = {"info", "eval", "evalsha", "subscribe", "unsubscribe", "psetex", "wait"})
-    void missingRightIsNamedBeforeAnythingIsApplied(String command) {
+    void missingPermissionIsNamedBeforeAnyWrite(String command) {
         grant(ALL + " -" + command);
         try (SyncBackend backend =
                 asShop().waitForReplicas(1, Duration.ofMillis(1)).build()) {
@@ -72,7 +72,7 @@ class RedisServerCheckTest extends RedisTestCase {
     }
 
     @Test
-    void allMissingRightsAreNamedTogether() {
+    void allMissingPermissionsAreNamedTogether() {
         grant(ALL + " -subscribe -zadd -publish -wait");
         try (SyncBackend backend = asShop().build()) {
             assertThatThrownBy(() -> commit(backend, 1))
@@ -89,15 +89,14 @@ class RedisServerCheckTest extends RedisTestCase {
         }
     }
 
-    /** Every rule of the guide is enough for all that a backend does. */
     @Test
-    void rightsOfTheGuideAreEnough() {
-        for (String rule : rulesOfTheGuide()) {
+    void documentedPermissionsSuffice() {
+        for (String rule : documentedAclRules()) {
             server.call("FLUSHALL");
             server.call("ACL", "LOG", "RESET");
             grant(rule);
             try (SyncBackend backend = asShop().sweep(Duration.ofMillis(20)).build();
-                    Told told = Told.follow(backend, "t", Scope.log())) {
+                    Told recorder = Told.follow(backend, "t", Scope.log())) {
                 assertThat(commit(backend, 1)).isInstanceOf(Committed.class);
                 Committed leased = (Committed) answer(backend.commit(Commit.of(
                         "t",
@@ -107,21 +106,21 @@ class RedisServerCheckTest extends RedisTestCase {
                         List.of(Mutation.add("leased", 1, LeaseRule.set("owner", Duration.ofSeconds(1)))))));
                 assertThat(answer(backend.keepAlive(List.of(new Lease("t", "leased", "owner")))))
                         .isEmpty();
-                await().atMost(BOUND).until(() -> told.changes().size() == 3);
+                await().atMost(BOUND).until(() -> recorder.changes().size() == 3);
                 assertThat(answer(backend.history("t", Version.ABSENT, 10))).isNotNull();
                 assertThat(answer(backend.read("t", Selection.keys("leased"))).entries())
                         .isEmpty();
                 assertThat(leased.head().revision()).isEqualTo(2);
             }
             assertThat((List<?>) server.call("ACL", "LOG"))
-                    .as("refused, apart from what the driver and the details of health can do without")
+                    .as("denied commands, except the optional CLIENT and CONFIG")
                     .filteredOn(entry -> !entry.toString().matches(".* object, (client|config).*"))
                     .isEmpty();
         }
     }
 
-    /** The rights, which follow the name and password of the user. */
-    static List<String> rulesOfTheGuide() {
+    /** Returns the ACL rules from the guide, without user name and password. */
+    static List<String> documentedAclRules() {
         List<String> rules = RULE.matcher(Repository.read("docs/guide.md"))
                 .results()
                 .map(rule -> rule.group(1))
@@ -131,28 +130,28 @@ class RedisServerCheckTest extends RedisTestCase {
     }
 
     @Test
-    void refusedServerIsTriedAgainWithGrowingPauses() {
+    void rejectedHandshakeIsRetriedWithBackoff() {
         grant(ALL + " -subscribe");
         try (SyncBackend backend = asShop().build();
-                Told told = Told.follow(backend, "t", Scope.log())) {
-            assertPausesGrow();
+                Told recorder = Told.follow(backend, "t", Scope.log())) {
+            assertBacksOff();
             grant(ALL);
-            await().atMost(BOUND).until(told::isCurrent);
+            await().atMost(BOUND).until(recorder::isCurrent);
         }
     }
 
     @Test
-    void refusedSubscriptionIsTriedAgainWithGrowingPauses() {
-        grant("~shop:* resetchannels &shop:watch:{a} +@all"); // all that the check can see is allowed
+    void rejectedSubscriptionIsRetriedWithBackoff() {
+        grant("~shop:* resetchannels &shop:watch:{a} +@all"); // allows only the channel that the check uses
         try (SyncBackend backend = asShop().build();
-                Told told = Told.follow(backend, "t", Scope.log())) {
-            assertPausesGrow();
-            assertThat(told.isCurrent()).isFalse();
+                Told recorder = Told.follow(backend, "t", Scope.log())) {
+            assertBacksOff();
+            assertThat(recorder.isCurrent()).isFalse();
         }
     }
 
-    /** Each attempt opens two connections. Without growing pauses there are more than thirty attempts in a second. */
-    private void assertPausesGrow() {
+    /** Each attempt opens two connections. Without back-off there are more than thirty attempts per second. */
+    private void assertBacksOff() {
         await().atMost(BOUND).until(() -> proxy.accepted() >= 6);
         long start = System.nanoTime();
         int before = proxy.accepted();
@@ -162,7 +161,7 @@ class RedisServerCheckTest extends RedisTestCase {
     }
 
     @Test
-    void rightThatIsTakenAwayLaterLeavesOneCommitUnknownAndIsNamedToTheOthers() {
+    void revokedPermissionLeavesOneCommitUnknownAndRejectsLaterOnes() {
         grant(ALL);
         try (SyncBackend backend =
                 asShop().waitForReplicas(1, Duration.ofMillis(1)).build()) {
@@ -178,7 +177,7 @@ class RedisServerCheckTest extends RedisTestCase {
     }
 
     @Test
-    void nodeOfAClusterIsRefusedByABackendOfOneServer() {
+    void standaloneBackendRejectsACluster() {
         try (RedisCluster cluster = RedisCluster.start(1, Durability.NONE)) {
             RedisURI uri = RedisURI.create("127.0.0.1", cluster.masters().get(0).port());
             try (SyncBackend backend = RedisSyncBackend.builder(driver, uri).build()) {
@@ -191,7 +190,7 @@ class RedisServerCheckTest extends RedisTestCase {
     }
 
     @Test
-    void singleServerIsRefusedByABackendOfACluster() {
+    void clusterBackendRejectsAStandaloneServer() {
         RedisURI uri = RedisURI.create("127.0.0.1", server.port());
         RedisClusterClient cluster = RedisClusterClient.create(driver.getResources(), uri);
         try (SyncBackend backend = RedisSyncBackend.builder(cluster, uri).build()) {
@@ -205,7 +204,7 @@ class RedisServerCheckTest extends RedisTestCase {
     }
 
     @Test
-    void sentinelIsNotTakenForAServer() {
+    void standaloneBackendRejectsASentinel() {
         try (RedisServer sentinel = RedisServer.startSentinel(List.of());
                 SyncBackend backend = RedisSyncBackend.builder(driver, RedisURI.create("127.0.0.1", sentinel.port()))
                         .build()) {

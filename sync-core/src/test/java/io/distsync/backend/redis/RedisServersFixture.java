@@ -13,29 +13,29 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
 
-/** Several real servers on their own clock, among which clients find their way by themselves. Shared by the cases. */
+/** A fixture on several real servers that the clients discover. The tests share the servers and use the real clock. */
 abstract class RedisServersFixture implements BackendFixture {
 
     private static final Duration BOUND = Duration.ofSeconds(30);
     private static final Duration POLL = Duration.ofMillis(5);
     private static final Duration SWEEP = Duration.ofMillis(50);
-    private static final String NO_PROXY = "clients find the servers by themselves, past any proxy";
+    private static final String NO_PROXY = "clients discover the servers and bypass any proxy";
 
-    private final Function<RedisSyncBackend.Builder, SyncBackend> making;
+    private final Function<RedisSyncBackend.Builder, SyncBackend> backendFactory;
     private final List<SyncBackend> clients = new ArrayList<>();
 
-    /** @param making what becomes of the settings of a client: a backend that stands on it, perhaps */
-    RedisServersFixture(Function<RedisSyncBackend.Builder, SyncBackend> making) {
-        this.making = making;
+    /** @param backendFactory creates each backend from its Redis builder */
+    RedisServersFixture(Function<RedisSyncBackend.Builder, SyncBackend> backendFactory) {
+        this.backendFactory = backendFactory;
     }
 
-    /** A client of these servers, not yet built. */
+    /** Returns a builder for a backend on these servers. */
     abstract RedisSyncBackend.Builder client();
 
     @Override
     public final SyncBackend open() {
         SyncBackend backend =
-                making.apply(client().heartbeat(Duration.ofSeconds(1)).sweep(SWEEP));
+                backendFactory.apply(client().heartbeat(Duration.ofSeconds(1)).sweep(SWEEP));
         clients.add(backend);
         return backend;
     }
@@ -44,10 +44,11 @@ abstract class RedisServersFixture implements BackendFixture {
     public final Map<Capability, String> lacking() {
         Map<Capability, String> lacking = new EnumMap<>(Capability.class);
         lacking.put(
-                Capability.WALL_CLOCK, "Redis counts leases by the wall clock of its machine, so a jump moves them");
-        lacking.put(Capability.TIME, "the servers' clock is the machine's; shown on one server");
-        lacking.put(Capability.REFUSAL, "shown on one server");
-        lacking.put(Capability.REWIND, "shown on one server");
+                Capability.WALL_CLOCK,
+                "Redis measures leases with the wall clock of its machine, so a clock jump affects them");
+        lacking.put(Capability.TIME, "the servers use the real clock; the standalone suite covers this");
+        lacking.put(Capability.REFUSAL, "the standalone suite covers this");
+        lacking.put(Capability.REWIND, "the standalone suite covers this");
         lacking.put(Capability.CONNECTION, NO_PROXY);
         lacking.put(Capability.SILENCE, NO_PROXY);
         lacking.put(Capability.LOST_REPLY, NO_PROXY);
@@ -64,8 +65,8 @@ abstract class RedisServersFixture implements BackendFixture {
         return 2 * retained + 512;
     }
 
-    /** Waits until each client reaches the servers again: eight topics are on any of three of them, nearly always. */
-    final void awaitAnswers() {
+    /** Waits until each client has reconnected. The eight topics spread the reads over the servers. */
+    final void awaitReconnects() {
         for (SyncBackend client : clients) {
             for (String topic : List.of("a", "b", "c", "d", "e", "f", "g", "h")) {
                 await().atMost(BOUND)
@@ -81,6 +82,6 @@ abstract class RedisServersFixture implements BackendFixture {
 
     @Override
     public final void close() {
-        // the servers are shared, clients are closed by the suite
+        // The servers are shared, and the suite closes the clients.
     }
 }

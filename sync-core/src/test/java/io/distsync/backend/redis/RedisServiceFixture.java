@@ -9,13 +9,13 @@ import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 
-/** Real servers for services; each node has a backend of its own. */
+/** A service fixture on real servers. Each node has its own backend. */
 public final class RedisServiceFixture implements ServiceFixture {
 
     private final BackendFixture store;
     private final List<SyncBackend> nodes = new ArrayList<>();
 
-    /** @param store closed with this */
+    /** @param store the backend fixture, which this fixture closes */
     public RedisServiceFixture(BackendFixture store) {
         this.store = store;
     }
@@ -30,13 +30,13 @@ public final class RedisServiceFixture implements ServiceFixture {
     @Override
     public Map<Capability, String> missing() {
         Map<Capability, String> missing = new EnumMap<>(Capability.class);
-        missing.put(Capability.FEED_DELAY, "a feed that is held back is found by its heartbeat and opened anew");
+        missing.put(Capability.FEED_DELAY, "the heartbeat detects a delayed feed and reconnects");
         store.lacking().forEach((lacking, reason) -> {
             switch (lacking) {
                 case TIME -> missing.put(Capability.STORE_TIME, reason);
                 case CONNECTION -> missing.put(Capability.CONNECTION, reason);
                 default -> {
-                    // the cases of the service do not need it
+                    // The service suite needs no other capability.
                 }
             }
         });

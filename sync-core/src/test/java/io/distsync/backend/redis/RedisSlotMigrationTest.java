@@ -51,8 +51,7 @@ import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Commits while the slot of their topic is migrating. Redis then refuses each command on a key that does not exist, even in
- * the middle of a script.
+ * Tests commits to a migrating slot. Redis then rejects each command on a missing key, even in the middle of a script.
  */
 @ServerTest
 @FullBuildTest
@@ -77,7 +76,7 @@ class RedisSlotMigrationTest {
     private long requests;
     private Version known = Version.ABSENT;
 
-    /** @param mutations of a topic in which one key has an entry, with a lease: the one that the change has added */
+    /** @param mutations creates the mutations from the change that added the only leased entry of the topic */
     private record Shape(String name, Selection selection, Function<Change, List<Mutation>> mutations) {
 
         @Override
@@ -162,17 +161,16 @@ class RedisSlotMigrationTest {
         backend.close();
     }
 
-    /** @param trims whether the commit also trims the log and begins the next generation of remembered requests */
+    /** @param trims whether the commit also trims the log and starts a new generation of the request memory */
     @ParameterizedTest(name = "{0}, trims: {1}")
     @MethodSource("commits")
-    @DisplayName("B8: a commit to a slot that is migrating is applied once and as a whole")
-    void commitIsAppliedOnceAndAsAWhole(Shape shape, boolean trims) {
-        try (Told told = Told.follow(backend, topic, Scope.log())) {
+    @DisplayName("B8: a commit to a migrating slot is applied once and atomically")
+    void commitIsAppliedOnceAndAtomically(Shape shape, boolean trims) {
+        try (Told recorder = Told.follow(backend, topic, Scope.log())) {
             Change last = fillTopic(trims);
             Version before = known;
             SlotMigration migration = new SlotMigration(cluster, SlotHash.getSlot(topic));
-            // Redis runs a script only if all its keys exist, and this one is otherwise written when an idle topic is
-            // dropped.
+            // Redis runs a script only if all its keys exist. Normally, only dropping an idle topic creates this key.
             migration.source().call("SET", floor(), "0");
             migration.begin();
 
@@ -182,35 +180,36 @@ class RedisSlotMigrationTest {
                     deletes ? List.of(Check.versionIs(last.key(), last.version())) : List.of(),
                     mutations,
                     shape.selection());
-            List<Committed> answers = new ArrayList<>();
+            List<Committed> results = new ArrayList<>();
             do {
-                attempt(commit, answers);
+                attempt(commit, results);
             } while (migration.moveKey());
             migration.finish();
-            Committed committed = insist(commit);
+            Committed committed = commitWithRetries(commit);
 
-            assertThat(answers).extracting(Committed::outcomes).allMatch(committed.outcomes()::equals);
+            assertThat(results).extracting(Committed::outcomes).allMatch(committed.outcomes()::equals);
             assertThat(committed.head().revision()).isEqualTo(before.revision() + mutations.size());
             List<Entry> entries = answer(backend.read(topic, ALL)).entries();
-            await().atMost(BOUND).until(() -> committed.head().equals(told.position()));
-            assertThat(told.resets()).isZero();
-            assertThat(resultOf(told.changes())).isEqualTo(versions(entries));
+            await().atMost(BOUND).until(() -> committed.head().equals(recorder.position()));
+            assertThat(recorder.resets()).isZero();
+            assertThat(resultOf(recorder.changes())).isEqualTo(versions(entries));
             assertThat(answer(backend.keepAlive(leases(entries))))
-                    .as("leases that are gone")
+                    .as("lost leases")
                     .isEmpty();
         }
     }
 
     /**
-     * Makes enough changes for the topic to have every key.
+     * Commits enough changes to create every Redis key of the topic.
      *
-     * @param full whether the next commit finds the log and the memory of requests full
-     * @return the change that added the only entry with a name
+     * @param full whether to fill the log and the request memory
+     * @return the change that added the only entry with a non-empty key
      */
     private Change fillTopic(boolean full) {
         fill(250);
         fill(50);
-        Change last = insist(commit(List.of(), List.of(enter()), NONE)).outcome(0);
+        Change last =
+                commitWithRetries(commit(List.of(), List.of(enter()), NONE)).outcome(0);
         if (full) {
             fill(199);
             fill(139);
@@ -219,7 +218,7 @@ class RedisSlotMigrationTest {
     }
 
     private void fill(int changes) {
-        insist(commit(List.of(), Collections.nCopies(changes, put("")), NONE));
+        commitWithRetries(commit(List.of(), Collections.nCopies(changes, put("")), NONE));
     }
 
     private String floor() {
@@ -230,23 +229,23 @@ class RedisSlotMigrationTest {
         return new Commit(topic, new RequestId(9, ++requests), known, checks, mutations, selection, OPTIONS);
     }
 
-    /** Sends the commit once. If that fails, the failure has to say that the commit was not applied. */
-    private void attempt(Commit commit, List<Committed> answers) {
+    /** Sends the commit once. A failure must report that the commit was not applied. */
+    private void attempt(Commit commit, List<Committed> results) {
         try {
-            answers.add((Committed) answer(backend.commit(commit)));
+            results.add((Committed) answer(backend.commit(commit)));
         } catch (NotAppliedException refused) {
-            // the sender repeats it
+            // The caller retries.
         }
     }
 
-    private Committed insist(Commit commit) {
-        List<Committed> answers = new ArrayList<>();
+    private Committed commitWithRetries(Commit commit) {
+        List<Committed> results = new ArrayList<>();
         await().atMost(BOUND).pollInterval(Duration.ofMillis(5)).until(() -> {
-            attempt(commit, answers);
-            return !answers.isEmpty();
+            attempt(commit, results);
+            return !results.isEmpty();
         });
-        known = answers.get(0).head();
-        return answers.get(0);
+        known = results.get(0).head();
+        return results.get(0);
     }
 
     private static Map<String, Version> resultOf(List<Change> changes) {

@@ -21,7 +21,6 @@ final class RedisStore {
         return driver;
     }
 
-    /** Cases on it. */
     RedisFixture fixture() {
         return new RedisFixture(server, driver);
     }

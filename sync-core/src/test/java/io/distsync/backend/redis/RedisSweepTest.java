@@ -33,14 +33,14 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Which topics are swept when, by a clock that is moved by hand. */
+/** Tests when topics are swept, and in which order. The tests control the clock of the scripts. */
 @ServerTest
 class RedisSweepTest extends RedisTestCase {
 
     private static final Duration LEASE = Duration.ofSeconds(10);
     private static final Duration IDLE = Duration.ofSeconds(20);
     private static final Duration NEVER = Duration.ofHours(1);
-    private static final Duration PUT_OFF = Duration.ofMillis(500);
+    private static final Duration POSTPONEMENT = Duration.ofMillis(500);
 
     private long requests;
 
@@ -61,7 +61,7 @@ class RedisSweepTest extends RedisTestCase {
     @ValueSource(booleans = {false, true})
     @DisplayName("S11: a topic is not due while its leases are renewed")
     void topicIsNotDueWhileItsLeasesAreRenewed(boolean general) {
-        try (SyncBackend backend = open(NEVER, general ? RedisFixture::leavingAll : UnaryOperator.identity())) {
+        try (SyncBackend backend = open(NEVER, general ? RedisFixture::alwaysFallingBack : UnaryOperator.identity())) {
             Committed entered = enter(backend, "lock", TopicOptions.defaults());
             Lease lease =
                     new Lease("lock", Objects.requireNonNull(entered.outcome(0)).key(), "lease");
@@ -78,7 +78,7 @@ class RedisSweepTest extends RedisTestCase {
     @ParameterizedTest(name = "general scripts only: {0}")
     @ValueSource(booleans = {false, true})
     void topicIsNotDueWhenItsLastLeaseIsReleased(boolean general) {
-        try (SyncBackend backend = open(NEVER, general ? RedisFixture::leavingAll : UnaryOperator.identity())) {
+        try (SyncBackend backend = open(NEVER, general ? RedisFixture::alwaysFallingBack : UnaryOperator.identity())) {
             TopicOptions kept = TopicOptions.defaults();
             TopicOptions idle = kept.withIdleMillis(IDLE.toMillis());
             leave(backend, enter(backend, "idle", idle), "idle", idle);
@@ -94,7 +94,7 @@ class RedisSweepTest extends RedisTestCase {
 
     @Test
     @DisplayName("S11: all topics that are due are swept in one round")
-    void allThatIsDueIsSweptInOneRound() {
+    void allDueTopicsAreSweptInOneRound() {
         int topics = 1_500;
         TopicOptions idle = TopicOptions.defaults().withIdleMillis(LEASE.toMillis());
         try (SyncBackend writer = open(NEVER, UnaryOperator.identity())) {
@@ -130,7 +130,7 @@ class RedisSweepTest extends RedisTestCase {
         server.call("ZADD", "due", "9", "lock");
         server.call("ZADD", "expiring", "9", "lock");
 
-        assertThat(lookForDueTopics()).isEqualTo(List.of(0L, "lock", "idle1", "idle2"));
+        assertThat(listDueTopics()).isEqualTo(List.of(0L, "lock", "idle1", "idle2"));
     }
 
     @Test
@@ -138,22 +138,22 @@ class RedisSweepTest extends RedisTestCase {
         for (int i = 1; i <= 5; i++) {
             server.call("ZADD", "due", String.valueOf(i), "idle" + i);
         }
-        assertThat(lookForDueTopics()).isEqualTo(List.of(0L, "idle1", "idle2"));
-        assertThat(lookForDueTopics()).isEqualTo(List.of(0L, "idle3", "idle4"));
-        assertThat(lookForDueTopics()).isEqualTo(List.of(1L, "idle5"));
+        assertThat(listDueTopics()).isEqualTo(List.of(0L, "idle1", "idle2"));
+        assertThat(listDueTopics()).isEqualTo(List.of(0L, "idle3", "idle4"));
+        assertThat(listDueTopics()).isEqualTo(List.of(1L, "idle5"));
 
-        advance(PUT_OFF);
-        assertThat(lookForDueTopics()).isEqualTo(List.of(0L, "idle5", "idle1"));
+        advance(POSTPONEMENT);
+        assertThat(listDueTopics()).isEqualTo(List.of(0L, "idle5", "idle1"));
     }
 
-    /** As the sweeper of one node does, with at most two topics of each list. */
-    private static Object lookForDueTopics() {
+    /** Runs {@code due.lua} with a limit of two topics from each index. */
+    private static Object listDueTopics() {
         String script = Objects.requireNonNull(new Scripts("", "watch:", false, false, RedisFixture::onTestClock)
                         .forIncarnation("test", List.of())
                         .get(Kind.DUE))
                 .text();
-        String putOff = String.valueOf(PUT_OFF.toMillis());
-        return Objects.requireNonNull(server.call("EVAL", script, "2", "expiring", "due", "2", putOff));
+        String postponement = String.valueOf(POSTPONEMENT.toMillis());
+        return Objects.requireNonNull(server.call("EVAL", script, "2", "expiring", "due", "2", postponement));
     }
 
     // ----------------------------------------------------------------------------------------------------------------
@@ -178,7 +178,7 @@ class RedisSweepTest extends RedisTestCase {
         assertThat(answer(backend.commit(commit))).isInstanceOf(Committed.class);
     }
 
-    /** Of a queue, as locks have it. */
+    /** Returns a mutation that appends a queue entry, as a lock does. */
     private static Mutation entry() {
         return Mutation.putSequential("q/", Payload.ofBytes(new byte[] {1}), LeaseRule.set("lease", LEASE));
     }

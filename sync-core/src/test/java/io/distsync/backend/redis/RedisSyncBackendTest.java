@@ -63,7 +63,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What is particular to Redis; everything else is in the conformance suite. */
+/** Tests behaviour that is specific to Redis. The conformance suite covers the rest. */
 @ServerTest
 class RedisSyncBackendTest {
 
@@ -109,7 +109,7 @@ class RedisSyncBackendTest {
     }
 
     @Test
-    void restartWithDataOpensANewEpochAndTheChainGoesOn() {
+    void restartWithDataOpensANewEpochAndContinuesTheChain() {
         Change before = put("key", "1");
         restart();
 
@@ -124,7 +124,7 @@ class RedisSyncBackendTest {
     }
 
     @Test
-    void commitThatSelectsNoKeysIsAnswered() {
+    void commitMaySelectNoKeys() {
         put("key", "1");
 
         Committed committed = (Committed) answer(backend.commit(new Commit(
@@ -154,25 +154,25 @@ class RedisSyncBackendTest {
     }
 
     @Test
-    void companionOfAnotherTypeIsRefusedBeforeAnythingIsWritten() {
+    void mistypedIndexKeyIsRejectedBeforeAnyWrite() {
         Change before = put("key", "1");
-        for (String companion : List.of("lease:{t}", "req:{t}", "due")) {
+        for (String indexKey : List.of("lease:{t}", "req:{t}", "due")) {
             server.call("RENAME", "stream:{t}", "saved");
-            server.call("SET", companion, "somebody else's");
+            server.call("SET", indexKey, "foreign data");
             server.call("RENAME", "saved", "stream:{t}");
 
             assertThatThrownBy(() -> commit(Mutation.put("key", text("2"), LeaseRule.set("id", Duration.ofHours(1)))))
-                    .as(companion)
+                    .as(indexKey)
                     .isInstanceOf(RejectedException.class)
-                    .hasMessageContaining(companion);
-            server.call("DEL", companion);
+                    .hasMessageContaining(indexKey);
+            server.call("DEL", indexKey);
         }
         assertThat(head()).isEqualTo(before.version());
         assertThat(server.call("XLEN", "stream:{t}")).isEqualTo(1L);
     }
 
     @Test
-    void fullMemoryIsNotAppliedAndPasses() {
+    void commitIsNotAppliedWhileMemoryIsFull() {
         put("key", "1");
         server.call("CONFIG", "SET", "maxmemory", "1");
         try {
@@ -189,11 +189,11 @@ class RedisSyncBackendTest {
     @Test
     void serverThatMayNotWriteToItsDiskStaysConnected() throws IOException {
         Path obstacle = Path.of(folder(), "dump.rdb", "in the way");
-        Files.deleteIfExists(obstacle.getParent()); // left by a replica that was served, in Redis 6.2
+        Files.deleteIfExists(obstacle.getParent()); // Redis 6.2 leaves this file after a replica has synchronized
         Files.createDirectories(obstacle);
         try (SyncBackend quick = builder().heartbeat(Duration.ofMillis(50)).build();
-                Told told = Told.follow(quick, "t", Scope.entries())) {
-            await().atMost(BOUND).until(told::isCurrent);
+                Told recorder = Told.follow(quick, "t", Scope.entries())) {
+            await().atMost(BOUND).until(recorder::isCurrent);
             put("key", "1");
             server.call("CONFIG", "SET", "save", "3600 1");
             server.call("BGSAVE");
@@ -206,7 +206,7 @@ class RedisSyncBackendTest {
 
             assertThat(answer(quick.read("t", Selection.keys("key"))).entries()).hasSize(1);
             assertThat(quick.info().unreachableSince()).isNull();
-            assertThat(told.wasLost()).isFalse();
+            assertThat(recorder.wasLost()).isFalse();
         } finally {
             server.call("CONFIG", "SET", "save", "");
             Files.delete(obstacle);
@@ -230,7 +230,7 @@ class RedisSyncBackendTest {
     }
 
     @Test
-    void logIsTrimmedOnAcrossARestart() {
+    void trimmingContinuesAfterARestart() {
         TopicOptions options = TopicOptions.defaults().withRetention(Retention.changes(256));
         for (int i = 0; i < 350; i++) {
             commit(options, Mutation.put("key", text(Integer.toString(i))));
@@ -243,12 +243,12 @@ class RedisSyncBackendTest {
     }
 
     @Test
-    void nothingExpiresBeforeItsOwnerCouldRenewAfterARestart() {
+    void restartGivesHoldersTimeToRenew() {
         Duration ttl = Duration.ofSeconds(2);
         commit(Mutation.put("long", text("1"), LeaseRule.set("id", Duration.ofHours(1))));
         commit(Mutation.put("key", text("1"), LeaseRule.set("id", ttl)));
         restart();
-        server.call("ZADD", "lease:{t}", "1", "key"); // as if the server had been away for long
+        server.call("ZADD", "lease:{t}", "1", "key"); // simulates a long outage
         server.call("ZADD", "due", "1", "t");
 
         assertThat(answer(backend.keepAlive(List.of(new Lease("t", "key", "id")))))
@@ -258,32 +258,32 @@ class RedisSyncBackendTest {
 
     @Test
     void leaseExpiresByTheServersClock() {
-        try (Told told = Told.follow(backend, "t", Scope.log())) {
+        try (Told recorder = Told.follow(backend, "t", Scope.log())) {
             commit(Mutation.put("key", text("1"), LeaseRule.set("id", Duration.ofMillis(200))));
 
-            await().atMost(BOUND).until(() -> told.changes().size() == 2);
-            assertThat(told.changes().get(1).cause()).isEqualTo(Change.Cause.EXPIRED);
+            await().atMost(BOUND).until(() -> recorder.changes().size() == 2);
+            assertThat(recorder.changes().get(1).cause()).isEqualTo(Change.Cause.EXPIRED);
         }
         await().atMost(BOUND).until(() -> Long.valueOf(0).equals(server.call("ZCARD", "due")));
     }
 
     @Test
     void largeCommitIsReadFromTheLog() {
-        try (Told told = Told.follow(backend, "t", Scope.entries())) {
-            await().atMost(BOUND).until(told::isCurrent);
+        try (Told recorder = Told.follow(backend, "t", Scope.entries())) {
+            await().atMost(BOUND).until(recorder::isCurrent);
             Payload large = Payload.ofBytes(new byte[200_000]);
 
             Committed committed = commit(Mutation.put("a", large), Mutation.put("b", large));
 
-            await().atMost(BOUND).until(() -> told.changes().size() == 2);
-            assertThat(told.changes()).isEqualTo(committed.outcomes());
-            assertThat(told.resets()).isZero();
+            await().atMost(BOUND).until(() -> recorder.changes().size() == 2);
+            assertThat(recorder.changes()).isEqualTo(committed.outcomes());
+            assertThat(recorder.resets()).isZero();
         }
     }
 
     @ParameterizedTest
     @EnumSource
-    void pageOfLargeEntriesEndsEarlyAndFewOfThemAreReadForIt(Order order) {
+    void pageOfLargeEntriesEndsEarlyWithoutReadingTheRest(Order order) {
         for (int i = 10; i < 50; i++) {
             put("p/" + i, "x".repeat(500_000));
         }
@@ -295,34 +295,34 @@ class RedisSyncBackendTest {
         assertThat(page.more()).isTrue();
         assertThat(page.entries()).hasSize(9).isEqualTo(general.entries());
         assertThat(String.valueOf(server.call("INFO", "commandstats")))
-                .as("head, and sixteen entries")
+                .as("one read for the head and one for sixteen entries")
                 .contains("cmdstat_hmget:calls=2,");
         Range rest = new Range("p/", page.entries().get(8).key(), 9, order);
         assertThat(answer(backend.read("t", rest)).entries()).hasSize(9).doesNotContainAnyElementsOf(page.entries());
     }
 
     @Test
-    void foreignMessageOnTheChannelIsNoHarm() {
-        try (Told told = Told.follow(backend, "t", Scope.entries())) {
-            await().atMost(BOUND).until(told::isCurrent);
-            server.call("PUBLISH", "watch:{t}", "no message of ours");
+    void malformedChannelMessageIsSkipped() {
+        try (Told recorder = Told.follow(backend, "t", Scope.entries())) {
+            await().atMost(BOUND).until(recorder::isCurrent);
+            server.call("PUBLISH", "watch:{t}", "malformed message");
             server.call("PUBLISH", "watch:{t}", "");
 
             Change change = put("key", "1");
 
-            await().atMost(BOUND).until(() -> change.version().equals(told.position()));
-            await().atMost(BOUND).until(told::isCurrent);
+            await().atMost(BOUND).until(() -> change.version().equals(recorder.position()));
+            await().atMost(BOUND).until(recorder::isCurrent);
         }
     }
 
     @Test
-    void lostMessageIsFoundByTheHead() {
+    void headCheckDetectsALostMessage() {
         try (SyncBackend quick = builder().heartbeat(Duration.ofMillis(50)).build();
-                Told told = Told.follow(quick, "t", Scope.entries())) {
-            await().atMost(BOUND).until(told::isCurrent);
+                Told recorder = Told.follow(quick, "t", Scope.entries())) {
+            await().atMost(BOUND).until(recorder::isCurrent);
             Change first = put("key", "1");
-            await().atMost(BOUND).until(() -> first.version().equals(told.position()));
-            // A state that moved on without a word, as if the message had been lost on its way.
+            await().atMost(BOUND).until(() -> first.version().equals(recorder.position()));
+            // Advances the state without a message, as if the message had been lost.
             server.call("COPY", "kv:{t}", "kv:{u}");
             server.call("COPY", "stream:{t}", "stream:{u}");
             commitTo("u", Mutation.put("key", text("2")));
@@ -335,8 +335,8 @@ class RedisSyncBackendTest {
                     "stream:{u}",
                     "stream:{t}");
 
-            await().atMost(BOUND).until(() -> told.changes().size() == 2);
-            assertThat(told.resets()).isZero();
+            await().atMost(BOUND).until(() -> recorder.changes().size() == 2);
+            assertThat(recorder.resets()).isZero();
         }
     }
 
@@ -357,21 +357,21 @@ class RedisSyncBackendTest {
         RedisURI second = RedisURI.create("127.0.0.1", server.port());
         second.setDatabase(2);
         try (SyncBackend other = RedisSyncBackend.builder(driver, second).build();
-                Told told = Told.follow(other, "t", Scope.entries())) {
-            await().atMost(BOUND).until(told::isCurrent);
+                Told recorder = Told.follow(other, "t", Scope.entries())) {
+            await().atMost(BOUND).until(recorder::isCurrent);
             put("key", "in the first database");
 
             Committed committed = (Committed) answer(other.commit(
                     Commit.of("t", new RequestId(9, 1), Version.ABSENT, List.of(), List.of(Mutation.add("n", 1)))));
 
-            await().atMost(BOUND).until(() -> committed.head().equals(told.position()));
-            assertThat(told.changes()).isEqualTo(committed.outcomes());
+            await().atMost(BOUND).until(() -> committed.head().equals(recorder.position()));
+            assertThat(recorder.changes()).isEqualTo(committed.outcomes());
         }
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"xadd", "hset", "unlink", "rename", "zadd", "set", "xtrim", "publish", "pubsub"})
-    void userWithoutARightIsRefusedForGood(String command) {
+    void userWithoutAPermissionIsRejected(String command) {
         assertThatThrownBy(() -> commitAs("~*", "&*", "+@all", "-" + command))
                 .isInstanceOf(RejectedException.class)
                 .hasMessageContaining(command.toUpperCase(Locale.ROOT))
@@ -380,21 +380,21 @@ class RedisSyncBackendTest {
     }
 
     @Test
-    void userOfAnotherPrefixIsRefusedForGood() {
+    void userOfAnotherPrefixIsRejected() {
         assertThatThrownBy(() -> commitAs("~other:*", "&shop:*", "+@all")).isInstanceOf(RejectedException.class);
         assertThatThrownBy(() -> commitAs("~shop:*", "&other:*", "+@all")).isInstanceOf(RejectedException.class);
         assertThat(server.call("DBSIZE")).isEqualTo(0L);
     }
 
-    /** The rule that the guide gives. */
+    /** Uses the ACL rule from the guide. */
     @Test
-    void userWithTheRightsOfThePrefixIsServed() {
+    void userWithPermissionsForThePrefixIsServed() {
         assertThat(commitAs("~shop:*", "&shop:*", "+@all", "-@admin", "-@dangerous", "+info"))
                 .isInstanceOf(Committed.class);
     }
 
     @Test
-    void whenTheFileIsSyncedIsUnknownToAUserWhoMayNotAsk() {
+    void fsyncSettingIsUnknownWithoutConfigPermission() {
         Map<String, String> details = as(
                 other -> {
                     assertThat(answer(other.read("t", Selection.none())).entries())
@@ -415,7 +415,7 @@ class RedisSyncBackendTest {
     }
 
     @Test
-    void detailsNameTheReasonOfARefusal() {
+    void detailsNameTheReasonForARejection() {
         Map<String, String> details = as(
                 other -> {
                     assertThatThrownBy(() -> answer(other.read("t", Selection.none())))
@@ -430,15 +430,15 @@ class RedisSyncBackendTest {
         assertThat(details.get("problem")).contains("refuses this client", "NOPERM");
     }
 
-    private static CommitResult commitAs(String... rights) {
+    private static CommitResult commitAs(String... permissions) {
         Commit commit = Commit.of("t", new RequestId(9, 1), Version.ABSENT, List.of(), List.of(Mutation.add("n", 1)));
-        return as(other -> answer(other.commit(commit)), rights);
+        return as(other -> answer(other.commit(commit)), permissions);
     }
 
-    /** What comes of it for a user with these rights, who keeps to a prefix. */
-    private static <R> R as(Function<SyncBackend, R> use, String... rights) {
+    /** Applies the action to a backend with the prefix {@code shop:} whose user has the given permissions. */
+    private static <R> R as(Function<SyncBackend, R> action, String... permissions) {
         List<String> user = new ArrayList<>(List.of("ACL", "SETUSER", "shop", "on", ">secret", "resetchannels"));
-        user.addAll(List.of(rights));
+        user.addAll(List.of(permissions));
         server.call(user.toArray(String[]::new));
         RedisURI uri = RedisURI.builder()
                 .withHost("127.0.0.1")
@@ -447,7 +447,7 @@ class RedisSyncBackendTest {
                 .build();
         try (SyncBackend other =
                 RedisSyncBackend.builder(driver, uri).prefix("shop:").build()) {
-            return use.apply(other);
+            return action.apply(other);
         } finally {
             server.call("ACL", "DELUSER", "shop");
         }
@@ -455,16 +455,16 @@ class RedisSyncBackendTest {
 
     @Test
     void commitWaitsForReplicas() {
-        try (SyncBackend patient =
+        try (SyncBackend replicated =
                         builder().waitForReplicas(1, Duration.ofMillis(300)).build();
                 RedisServer replica = RedisServer.start(Durability.NONE)) {
             Commit commit =
                     Commit.of("t", new RequestId(9, 1), Version.ABSENT, List.of(), List.of(Mutation.add("n", 1)));
-            assertThatThrownBy(() -> answer(patient.commit(commit)))
+            assertThatThrownBy(() -> answer(replicated.commit(commit)))
                     .isInstanceOf(OutcomeUnknownException.class)
                     .hasMessageContaining("0 of 1 replicas");
-            assertThatThrownBy(() -> answer(patient.commit(commit)))
-                    .as("a repeat of what was applied")
+            assertThatThrownBy(() -> answer(replicated.commit(commit)))
+                    .as("retry of an applied commit")
                     .isInstanceOf(OutcomeUnknownException.class)
                     .hasMessageContaining("0 of 1 replicas");
 
@@ -473,23 +473,25 @@ class RedisSyncBackendTest {
                     .until(() ->
                             String.valueOf(replica.call("INFO", "replication")).contains("master_link_status:up"));
 
-            await().atMost(BOUND).ignoreExceptions().until(() -> answer(patient.commit(commit)) instanceof Committed);
+            await().atMost(BOUND)
+                    .ignoreExceptions()
+                    .until(() -> answer(replicated.commit(commit)) instanceof Committed);
             assertThat(replica.call("HGET", "kv:{t}", "pn")).isEqualTo("1");
         }
     }
 
     @Test
-    void commitsThatWaitForReplicasShareAQuestionAndHoldNothingUp() {
-        try (SyncBackend patient = waitingForLong().build();
+    void concurrentCommitsShareOneWaitAndDoNotBlockReads() {
+        try (SyncBackend replicated = withLongReplicaTimeout().build();
                 RedisServer replica = RedisServer.start(Durability.NONE)) {
-            assertThat(answer(patient.read("t0", Selection.none())).head()).isEqualTo(Version.ABSENT); // is connected
+            assertThat(answer(replicated.read("t0", Selection.none())).head()).isEqualTo(Version.ABSENT); // connects
             server.call("CONFIG", "RESETSTAT");
             List<CompletableFuture<CommitResult>> commits = IntStream.range(0, 20)
-                    .mapToObj(i -> patient.commit(addition(i)).toCompletableFuture())
+                    .mapToObj(i -> replicated.commit(addition(i)).toCompletableFuture())
                     .toList();
 
-            assertThat(answer(patient.read("t0", Selection.keys("n"))).entries())
-                    .as("answered behind the commits, but not behind their confirmations")
+            assertThat(answer(replicated.read("t0", Selection.keys("n"))).entries())
+                    .as("the read follows the commits but does not wait for their confirmation")
                     .hasSize(1);
             assertThat(commits).noneMatch(CompletableFuture::isDone);
             replica.call("REPLICAOF", "127.0.0.1", String.valueOf(server.port()));
@@ -497,46 +499,47 @@ class RedisSyncBackendTest {
             commits.forEach(commit -> assertThat(answer(commit)).isInstanceOf(Committed.class));
             assertThat(replica.call("HGET", "kv:{t19}", "pn")).isEqualTo("1");
             assertThat(String.valueOf(server.call("INFO", "commandstats")))
-                    .as("one question for the first commit, one for all that came meanwhile")
+                    .as("one WAIT for the first commit and one for all later commits")
                     .contains("cmdstat_wait:calls=2,");
         }
     }
 
     @Test
-    void commitIsUnknownWhereTheConnectionForConfirmationsBreaksAndAnotherIsOpened() {
-        try (SyncBackend patient = waitingForLong().build()) {
-            CompletionStage<CommitResult> commit = patient.commit(addition(0));
-            await().atMost(BOUND).until(() -> waiting() != null);
-            server.call("CLIENT", "KILL", "ID", Objects.requireNonNull(waiting()));
+    void brokenConnectionLeavesTheCommitUnknownAndIsReplaced() {
+        try (SyncBackend replicated = withLongReplicaTimeout().build()) {
+            CompletionStage<CommitResult> commit = replicated.commit(addition(0));
+            await().atMost(BOUND).until(() -> blockedClientId() != null);
+            server.call("CLIENT", "KILL", "ID", Objects.requireNonNull(blockedClientId()));
 
             assertThatThrownBy(() -> answer(commit))
                     .isInstanceOf(OutcomeUnknownException.class)
                     .hasMessageContaining("replicas");
             CompletionStage<CommitResult> repeat =
-                    await().atMost(BOUND).until(() -> patient.commit(addition(0)), it -> waiting() != null);
+                    await().atMost(BOUND).until(() -> replicated.commit(addition(0)), it -> blockedClientId() != null);
             assertThat(repeat.toCompletableFuture()).isNotDone();
         }
     }
 
     @Test
-    void clientThatReconnectsByItselfIsRefused() {
-        RedisClient careless = RedisClient.create(driver.getResources());
+    void clientWithAutoReconnectIsRejected() {
+        RedisClient reconnecting = RedisClient.create(driver.getResources());
         try {
-            assertThat(careless.getOptions().isAutoReconnect()).isTrue();
+            assertThat(reconnecting.getOptions().isAutoReconnect()).isTrue();
             assertThatIllegalArgumentException()
-                    .isThrownBy(() -> RedisSyncBackend.builder(careless, RedisURI.create("127.0.0.1", server.port())))
+                    .isThrownBy(
+                            () -> RedisSyncBackend.builder(reconnecting, RedisURI.create("127.0.0.1", server.port())))
                     .withMessageContaining("autoReconnect");
-            careless.setOptions(RedisSyncBackend.safe(ClientOptions.create()));
-            RedisSyncBackend.builder(careless, RedisURI.create("127.0.0.1", server.port()))
+            reconnecting.setOptions(RedisSyncBackend.safe(ClientOptions.create()));
+            RedisSyncBackend.builder(reconnecting, RedisURI.create("127.0.0.1", server.port()))
                     .build()
                     .close();
         } finally {
-            careless.shutdown();
+            reconnecting.shutdown();
         }
     }
 
     @Test
-    void settingsOutOfRangeAreRefusedByName() {
+    void settingsOutOfRangeAreRejectedByName() {
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> builder().prefix("{tag}"))
                 .withMessageContaining("{tag}");
@@ -569,27 +572,27 @@ class RedisSyncBackendTest {
     }
 
     @Test
-    void serverMayBeAwayAtFirst() {
+    void serverMayBeDownAtStartup() {
         server.kill();
         try (SyncBackend early = builder().build();
-                Told told = Told.follow(early, "t", Scope.entries())) {
+                Told recorder = Told.follow(early, "t", Scope.entries())) {
             assertThat(early.info().unreachableSince()).isNotNull();
             assertThatThrownBy(() -> answer(early.read("t", Selection.none())))
                     .isInstanceOf(BackendUnavailableException.class);
-            assertThat(told.isCurrent()).isFalse();
+            assertThat(recorder.isCurrent()).isFalse();
 
             server.start();
 
-            await().atMost(BOUND).until(told::isCurrent);
+            await().atMost(BOUND).until(recorder::isCurrent);
             assertThat(early.info().unreachableSince()).isNull();
             assertThat(early.info().details()).containsEntry("durability", "append-only file, appendfsync always");
         } finally {
-            awaitAnswer();
+            awaitReconnect();
         }
     }
 
     @Test
-    void edgeOfATrimmedLogIsTheEndOfACommit() {
+    void logIsTrimmedAtACommitBoundary() {
         for (int i = 0; i < 8; i++) {
             Mutation[] many = new Mutation[256];
             for (int j = 0; j < many.length; j++) {
@@ -609,19 +612,19 @@ class RedisSyncBackendTest {
 
     // ----------------------------------------------------------------------------------------------------------------
 
-    /** A backend whose commits wait as long as may be for a replica; there is none, unless a test starts it. */
-    private static RedisSyncBackend.Builder waitingForLong() {
+    /** Returns a builder with the longest replica timeout. The server has no replica unless a test starts one. */
+    private static RedisSyncBackend.Builder withLongReplicaTimeout() {
         return builder().heartbeat(Duration.ofMinutes(1)).waitForReplicas(1, Duration.ofMinutes(1));
     }
 
-    /** The first commit to a topic of that number. */
+    /** Returns the first commit to the topic with the given number. */
     private static Commit addition(int topic) {
         return Commit.of(
                 "t" + topic, new RequestId(9, topic + 1), Version.ABSENT, List.of(), List.of(Mutation.add("n", 1)));
     }
 
-    /** The id of a connection on which replicas are being waited for, or {@code null}. */
-    private static @Nullable String waiting() {
+    /** Returns the id of a connection that is blocked in WAIT, or {@code null}. */
+    private static @Nullable String blockedClientId() {
         return String.valueOf(server.call("CLIENT", "LIST"))
                 .lines()
                 .filter(line -> line.contains("cmd=wait") && line.contains("flags=b"))
@@ -633,10 +636,10 @@ class RedisSyncBackendTest {
     private void restart() {
         server.kill();
         server.start();
-        awaitAnswer();
+        awaitReconnect();
     }
 
-    private void awaitAnswer() {
+    private void awaitReconnect() {
         await().atMost(BOUND)
                 .pollInterval(Duration.ofMillis(5))
                 .ignoreExceptions()

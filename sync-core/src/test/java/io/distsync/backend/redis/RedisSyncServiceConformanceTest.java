@@ -6,7 +6,6 @@ import io.distsync.SyncServiceConformance;
 import io.distsync.testsupport.tier.ServerTest;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** The service on Redis. */
 @ServerTest
 class RedisSyncServiceConformanceTest extends SyncServiceConformance {
 

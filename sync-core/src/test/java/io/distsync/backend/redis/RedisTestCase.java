@@ -9,7 +9,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** Tests with a server and a driver of their own. The server is empty before each test. */
+/** A base class that gives each test class its own server and client. The server is empty before each test. */
 abstract class RedisTestCase {
 
     static RedisServer server;

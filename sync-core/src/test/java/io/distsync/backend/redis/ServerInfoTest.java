@@ -13,11 +13,11 @@ import org.junit.jupiter.params.provider.ValueSource;
 class ServerInfoTest {
 
     /** A primary that never was a replica. */
-    private static final String BEFORE = said("a", "1", "0", "0");
+    private static final String BEFORE = infoText("a", "1", "0", "0");
 
     @ParameterizedTest
     @ValueSource(strings = {"2.8.24", "5.0.14", "6.0.20"})
-    void serverBelow62IsRefused(String version) {
+    void serverBelow62IsRejected(String version) {
         ServerInfo info = of("redis_version:" + version);
 
         assertThatThrownBy(() -> info.requireUsable(false))
@@ -28,7 +28,7 @@ class ServerInfoTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"6.0.20", "6.2.16", "6.9.9"})
-    void clusterBelow70IsRefused(String version) {
+    void clusterBelow70IsRejected(String version) {
         ServerInfo info = of("redis_version:" + version);
 
         assertThatThrownBy(() -> info.requireUsable(true))
@@ -46,20 +46,20 @@ class ServerInfoTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"redis_version:7.0.0", "redis_version:10.0.1", "redis_version:unheard-of", "other:1"})
-    void newEnoughServerOfAClusterIsUsableAndOneThatDoesNotSay(String line) {
+    void clusterWithARecentOrUnknownVersionIsUsable(String line) {
         assertThatCode(() -> of(line).requireUsable(true)).doesNotThrowAnyException();
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"role:slave", "loading:1"})
-    void serverThatCannotServeNowMayServeLater(String line) {
+    void replicaOrLoadingServerIsUnavailable(String line) {
         ServerInfo info = of("redis_version:7.4.1\r\n" + line);
 
         assertThatThrownBy(() -> info.requireUsable(false)).isInstanceOf(BackendUnavailableException.class);
     }
 
     @Test
-    void serverThatDoesNotNameItsHistoryIsRefused() {
+    void serverWithoutAReplicationIdIsRejected() {
         ServerInfo info = ServerInfo.parse("redis_version:7.4.1\r\nrun_id:a\r\nrole:master");
 
         assertThatThrownBy(() -> info.requireUsable(false))
@@ -68,26 +68,26 @@ class ServerInfoTest {
     }
 
     @Test
-    void historyAloneIdentifiesAServer() {
+    void replicationIdAloneIdentifiesAServer() {
         ServerInfo info = ServerInfo.parse("redis_version:7.4.1\r\nmaster_replid:c");
 
         assertThatCode(() -> info.requireUsable(false)).doesNotThrowAnyException();
         assertThat(info.incarnation()).isEqualTo("-c");
     }
 
-    // --- the same memory under another id ---------------------------------------------------------------------------
+    // --- a new id with the same data --------------------------------------------------------------------------------
 
     @Test
-    void otherIdWithoutAPredecessorIsTheSameMemory() {
-        ServerInfo second = asSuccessorOf(BEFORE, said("a", "2", "0", "0"), true);
-        ServerInfo third = of(said("a", "3", "0", "0")).asSuccessorOf(second, true);
+    void newIdWithoutAPromotionKeepsTheData() {
+        ServerInfo second = asSuccessorOf(BEFORE, infoText("a", "2", "0", "0"), true);
+        ServerInfo third = of(infoText("a", "3", "0", "0")).asSuccessorOf(second, true);
 
         assertThat(second.former()).containsExactly("a-1");
         assertThat(third.former()).containsExactly("a-1", "a-2");
         assertThat(third.asSuccessorOf(third, false).former()).isEqualTo(third.former());
     }
 
-    /** In this order: another process, a promotion, data from a primary, and a server that does not say. */
+    /** The cases are a restart, a promotion, data from another primary, and two servers that omit a field. */
     @ParameterizedTest
     @ValueSource(
             strings = {
@@ -97,28 +97,28 @@ class ServerInfoTest {
                 "run_id:a\r\nmaster_replid:2\r\ntotal_net_repl_input_bytes:0",
                 "master_replid:2\r\nmaster_replid2:0\r\ntotal_net_repl_input_bytes:0"
             })
-    void otherIdIsAnotherMemoryInCaseOfDoubt(String now) {
+    void newIdCountsAsARestartInCaseOfDoubt(String now) {
         assertThat(asSuccessorOf(BEFORE, now, true).former()).isEmpty();
     }
 
     @Test
-    void otherIdIsAnotherMemoryForANodeThatWasAway() {
-        assertThat(asSuccessorOf(BEFORE, said("a", "2", "0", "0"), false).former())
+    void newIdCountsAsARestartWithoutARecentHeartbeat() {
+        assertThat(asSuccessorOf(BEFORE, infoText("a", "2", "0", "0"), false).former())
                 .isEmpty();
     }
 
     @Test
-    void otherIdAfterAPromotionIsAnotherMemory() {
-        assertThat(asSuccessorOf(said("a", "1", "9", "0"), said("a", "2", "0", "0"), true)
+    void newIdAfterAPromotionCountsAsARestart() {
+        assertThat(asSuccessorOf(infoText("a", "1", "9", "0"), infoText("a", "2", "0", "0"), true)
                         .former())
                 .isEmpty();
     }
 
-    private static ServerInfo asSuccessorOf(String before, String now, boolean watched) {
-        return of(now).asSuccessorOf(of(before), watched);
+    private static ServerInfo asSuccessorOf(String before, String now, boolean recentlyConfirmed) {
+        return of(now).asSuccessorOf(of(before), recentlyConfirmed);
     }
 
-    private static String said(String run, String id, String former, String received) {
+    private static String infoText(String run, String id, String former, String received) {
         return "run_id:" + run + "\r\nmaster_replid:" + id + "\r\nmaster_replid2:" + former
                 + "\r\ntotal_net_repl_input_bytes:" + received;
     }

@@ -11,11 +11,11 @@ import org.junit.jupiter.api.Test;
 
 class ServerRightsTest {
 
-    /** The first text in a call, or in a table that is unpacked for one. */
+    /** Matches the command name in a call, or in a table that is unpacked into a call. */
     private static final Pattern COMMAND = Pattern.compile("(?:redis\\.p?call\\(\\s*|\\{)'([A-Z]{3,})'");
 
     @Test
-    void rightToEachCommandOfTheScriptsIsChecked() {
+    void permissionCheckCoversEveryCommandOfTheScripts() {
         Set<String> used = Repository.files("sync-core/src/main/resources/io/distsync/backend/redis", ".lua").stream()
                 .filter(script -> !script.endsWith("rights.lua"))
                 .flatMap(script -> commands(Repository.read(script)))

@@ -6,27 +6,27 @@ import io.lettuce.core.cluster.SlotHash;
 import java.util.List;
 import java.util.Objects;
 
-/** Moves a slot with its keys from its first master to the next one, in the steps of {@code redis-cli --cluster reshard}. */
+/** Moves a slot from its initial primary to the next one, with the steps of {@code redis-cli --cluster reshard}. */
 final class SlotMigration {
 
     private final List<RedisServer> masters;
-    private final int owner;
+    private final int sourceIndex;
     private final String slot;
 
     SlotMigration(RedisCluster cluster, int slot) {
         this.masters = cluster.masters();
-        this.owner = owner(cluster, slot);
+        this.sourceIndex = sourceIndex(cluster, slot);
         this.slot = String.valueOf(slot);
     }
 
-    /** The master that a slot belongs to from the start of the cluster. */
-    private static int owner(RedisCluster cluster, int slot) {
+    /** Returns the index of the primary that initially holds the slot. */
+    private static int sourceIndex(RedisCluster cluster, int slot) {
         int size = cluster.masters().size();
-        int owner = 0;
-        while (slot >= (owner + 1) * SlotHash.SLOT_COUNT / size) {
-            owner++;
+        int sourceIndex = 0;
+        while (slot >= (sourceIndex + 1) * SlotHash.SLOT_COUNT / size) {
+            sourceIndex++;
         }
-        return owner;
+        return sourceIndex;
     }
 
     /** Marks the slot as migrating. All its keys are still on the source. */
@@ -54,7 +54,7 @@ final class SlotMigration {
     /** Moves the keys that are left and gives the slot to the target. */
     void finish() {
         while (moveKey()) {
-            // the next one
+            // Continues until the source has no keys.
         }
         String id = id(target());
         target().call("CLUSTER", "SETSLOT", slot, "NODE", id);
@@ -64,11 +64,11 @@ final class SlotMigration {
     }
 
     RedisServer source() {
-        return masters.get(owner);
+        return masters.get(sourceIndex);
     }
 
     private RedisServer target() {
-        return masters.get((owner + 1) % masters.size());
+        return masters.get((sourceIndex + 1) % masters.size());
     }
 
     private static String id(RedisServer master) {

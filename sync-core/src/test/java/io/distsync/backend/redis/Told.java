@@ -12,7 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Remembers what a follower is told. */
+/** A subscription that records its notifications. */
 public final class Told implements ChangeListener, AutoCloseable {
 
     private final List<Change> changes = new ArrayList<>();
@@ -22,11 +22,11 @@ public final class Told implements ChangeListener, AutoCloseable {
     private @Nullable Version position;
     private @Nullable Subscription subscription;
 
-    /** Follows a topic from its beginning until it is closed. */
+    /** Subscribes to a topic from its beginning. */
     public static Told follow(SyncBackend backend, String topic, Scope scope) {
-        Told told = new Told();
-        told.subscription = backend.follow(topic, Version.ABSENT, scope, told);
-        return told;
+        Told recorder = new Told();
+        recorder.subscription = backend.follow(topic, Version.ABSENT, scope, recorder);
+        return recorder;
     }
 
     @Override
@@ -66,7 +66,7 @@ public final class Told implements ChangeListener, AutoCloseable {
         return !states.isEmpty() && states.get(states.size() - 1) == FeedState.CURRENT;
     }
 
-    /** Whether it ever was not connected since it was current for the first time. */
+    /** Returns whether the subscription became stale after it was first current. */
     public synchronized boolean wasLost() {
         int first = states.indexOf(FeedState.CURRENT);
         return first >= 0 && states.subList(first, states.size()).contains(FeedState.STALE);
