@@ -39,8 +39,10 @@ class RedisScriptReloadTest extends RedisTestCase {
 
     /** Opens a backend with rare sweeps and heartbeats, so that a test can count scripts and pause the server. */
     private static SyncBackend open(RedisURI uri) {
-        SyncBackend opened =
-                RedisSyncBackend.builder(driver, uri).sweep(Duration.ofHours(1)).build();
+        SyncBackend opened = RedisSyncBackend.builder(driver, uri)
+                .heartbeat(Duration.ofMinutes(1))
+                .sweep(Duration.ofHours(1))
+                .build();
         assertThat(answer(opened.read("connected", Selection.none())).head()).isEqualTo(Version.ABSENT);
         return opened;
     }
@@ -55,9 +57,15 @@ class RedisScriptReloadTest extends RedisTestCase {
         server.call("SCRIPT", "FLUSH");
         server.call("CONFIG", "RESETSTAT");
 
-        List<CompletableFuture<CommitResult>> commits = IntStream.range(0, 500)
-                .mapToObj(i -> backend.commit(firstCommit(i)).toCompletableFuture())
-                .toList();
+        List<CompletableFuture<CommitResult>> commits;
+        server.pause(); // keeps all commits in flight
+        try {
+            commits = IntStream.range(0, 500)
+                    .mapToObj(i -> backend.commit(firstCommit(i)).toCompletableFuture())
+                    .toList();
+        } finally {
+            server.resume();
+        }
 
         assertThat(commits).allSatisfy(commit -> assertThat(answer(commit)).isInstanceOf(Committed.class));
         assertThat(loads()).isLessThanOrEqualTo(Kind.values().length + 1);
