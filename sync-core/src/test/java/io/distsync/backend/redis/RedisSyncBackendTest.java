@@ -6,10 +6,8 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import io.distsync.NothingLeftBehind;
 import io.distsync.backend.Change;
 import io.distsync.backend.Commit;
-import io.distsync.backend.CommitResult;
 import io.distsync.backend.CommitResult.Committed;
 import io.distsync.backend.History;
 import io.distsync.backend.Lease;
@@ -26,87 +24,27 @@ import io.distsync.backend.SyncBackend;
 import io.distsync.backend.TopicOptions;
 import io.distsync.backend.TopicOptions.Retention;
 import io.distsync.error.BackendUnavailableException;
-import io.distsync.error.OutcomeUnknownException;
 import io.distsync.error.RejectedException;
-import io.distsync.testsupport.redis.RedisServer;
-import io.distsync.testsupport.redis.RedisServer.Durability;
 import io.distsync.testsupport.tier.ServerTest;
 import io.distsync.version.Version;
 import io.lettuce.core.ClientOptions;
 import io.lettuce.core.RedisClient;
 import io.lettuce.core.RedisURI;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
-import java.util.Map;
 import java.util.Objects;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
-import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.IntStream;
-import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests behaviour that is specific to Redis. The conformance suite covers the rest. */
 @ServerTest
-class RedisSyncBackendTest {
-
-    private static final Duration BOUND = Duration.ofSeconds(30);
-
-    private static RedisServer server;
-    private static RedisClient driver;
-
-    @RegisterExtension
-    final NothingLeftBehind nothingLeftBehind = new NothingLeftBehind();
-
-    private final AtomicLong sequence = new AtomicLong();
-    private SyncBackend backend;
-    private Version known;
-
-    @BeforeAll
-    static void start() {
-        server = RedisServer.start(Durability.ALWAYS);
-        driver = RedisFixture.driver();
-    }
-
-    @AfterAll
-    static void stop() {
-        driver.shutdown();
-        server.close();
-    }
-
-    @BeforeEach
-    void open() {
-        server.call("FLUSHALL");
-        known = Version.ABSENT;
-        backend = builder().build();
-    }
-
-    @AfterEach
-    void close() {
-        backend.close();
-    }
-
-    private static RedisSyncBackend.Builder builder() {
-        return RedisSyncBackend.builder(driver, RedisURI.create("127.0.0.1", server.port()))
-                .sweep(Duration.ofMillis(50));
-    }
+class RedisSyncBackendTest extends DurableRedisTestCase {
 
     @Test
     void restartWithDataOpensANewEpochAndContinuesTheChain() {
@@ -369,157 +307,6 @@ class RedisSyncBackendTest {
         }
     }
 
-    @ParameterizedTest
-    @ValueSource(strings = {"xadd", "hset", "unlink", "rename", "zadd", "set", "xtrim", "publish", "pubsub"})
-    void userWithoutAPermissionIsRejected(String command) {
-        assertThatThrownBy(() -> commitAs("~*", "&*", "+@all", "-" + command))
-                .isInstanceOf(RejectedException.class)
-                .hasMessageContaining(command.toUpperCase(Locale.ROOT))
-                .hasMessageNotContaining("secret");
-        assertThat(server.call("DBSIZE")).isEqualTo(0L);
-    }
-
-    @Test
-    void userOfAnotherPrefixIsRejected() {
-        assertThatThrownBy(() -> commitAs("~other:*", "&shop:*", "+@all")).isInstanceOf(RejectedException.class);
-        assertThatThrownBy(() -> commitAs("~shop:*", "&other:*", "+@all")).isInstanceOf(RejectedException.class);
-        assertThat(server.call("DBSIZE")).isEqualTo(0L);
-    }
-
-    /** Uses the ACL rule from the guide. */
-    @Test
-    void userWithPermissionsForThePrefixIsServed() {
-        assertThat(commitAs("~shop:*", "&shop:*", "+@all", "-@admin", "-@dangerous", "+info"))
-                .isInstanceOf(Committed.class);
-    }
-
-    @Test
-    void fsyncSettingIsUnknownWithoutConfigPermission() {
-        Map<String, String> details = as(
-                other -> {
-                    assertThat(answer(other.read("t", Selection.none())).entries())
-                            .isEmpty();
-                    return other.info().details();
-                },
-                "~shop:*",
-                "&shop:*",
-                "+@all",
-                "-@admin",
-                "-@dangerous",
-                "+info");
-
-        assertThat(details)
-                .containsEntry(
-                        "durability",
-                        "append-only file, appendfsync unknown: this user may not read the configuration");
-    }
-
-    @Test
-    void detailsNameTheReasonForARejection() {
-        Map<String, String> details = as(
-                other -> {
-                    assertThatThrownBy(() -> answer(other.read("t", Selection.none())))
-                            .isInstanceOf(RejectedException.class);
-                    return other.info().details();
-                },
-                "~*",
-                "&*",
-                "+@all",
-                "-info");
-
-        assertThat(details.get("problem")).contains("refuses this client", "NOPERM");
-    }
-
-    private static CommitResult commitAs(String... permissions) {
-        Commit commit = Commit.of("t", new RequestId(9, 1), Version.ABSENT, List.of(), List.of(Mutation.add("n", 1)));
-        return as(other -> answer(other.commit(commit)), permissions);
-    }
-
-    /** Applies the action to a backend with the prefix {@code shop:} whose user has the given permissions. */
-    private static <R> R as(Function<SyncBackend, R> action, String... permissions) {
-        List<String> user = new ArrayList<>(List.of("ACL", "SETUSER", "shop", "on", ">secret", "resetchannels"));
-        user.addAll(List.of(permissions));
-        server.call(user.toArray(String[]::new));
-        RedisURI uri = RedisURI.builder()
-                .withHost("127.0.0.1")
-                .withPort(server.port())
-                .withAuthentication("shop", "secret".toCharArray())
-                .build();
-        try (SyncBackend other =
-                RedisSyncBackend.builder(driver, uri).prefix("shop:").build()) {
-            return action.apply(other);
-        } finally {
-            server.call("ACL", "DELUSER", "shop");
-        }
-    }
-
-    @Test
-    void commitWaitsForReplicas() {
-        try (SyncBackend replicated =
-                        builder().waitForReplicas(1, Duration.ofMillis(300)).build();
-                RedisServer replica = RedisServer.start(Durability.NONE)) {
-            Commit commit =
-                    Commit.of("t", new RequestId(9, 1), Version.ABSENT, List.of(), List.of(Mutation.add("n", 1)));
-            assertThatThrownBy(() -> answer(replicated.commit(commit)))
-                    .isInstanceOf(OutcomeUnknownException.class)
-                    .hasMessageContaining("0 of 1 replicas");
-            assertThatThrownBy(() -> answer(replicated.commit(commit)))
-                    .as("retry of an applied commit")
-                    .isInstanceOf(OutcomeUnknownException.class)
-                    .hasMessageContaining("0 of 1 replicas");
-
-            replica.call("REPLICAOF", "127.0.0.1", String.valueOf(server.port()));
-            await().atMost(BOUND)
-                    .until(() ->
-                            String.valueOf(replica.call("INFO", "replication")).contains("master_link_status:up"));
-
-            await().atMost(BOUND)
-                    .ignoreExceptions()
-                    .until(() -> answer(replicated.commit(commit)) instanceof Committed);
-            assertThat(replica.call("HGET", "kv:{t}", "pn")).isEqualTo("1");
-        }
-    }
-
-    @Test
-    void concurrentCommitsShareOneWaitAndDoNotBlockReads() {
-        try (SyncBackend replicated = withLongReplicaTimeout().build();
-                RedisServer replica = RedisServer.start(Durability.NONE)) {
-            assertThat(answer(replicated.read("t0", Selection.none())).head()).isEqualTo(Version.ABSENT); // connects
-            server.call("CONFIG", "RESETSTAT");
-            List<CompletableFuture<CommitResult>> commits = IntStream.range(0, 20)
-                    .mapToObj(i -> replicated.commit(addition(i)).toCompletableFuture())
-                    .toList();
-
-            assertThat(answer(replicated.read("t0", Selection.keys("n"))).entries())
-                    .as("the read follows the commits but does not wait for their confirmation")
-                    .hasSize(1);
-            assertThat(commits).noneMatch(CompletableFuture::isDone);
-            replica.call("REPLICAOF", "127.0.0.1", String.valueOf(server.port()));
-
-            commits.forEach(commit -> assertThat(answer(commit)).isInstanceOf(Committed.class));
-            assertThat(replica.call("HGET", "kv:{t19}", "pn")).isEqualTo("1");
-            assertThat(String.valueOf(server.call("INFO", "commandstats")))
-                    .as("one WAIT for the first commit and one for all later commits")
-                    .contains("cmdstat_wait:calls=2,");
-        }
-    }
-
-    @Test
-    void brokenConnectionLeavesTheCommitUnknownAndIsReplaced() {
-        try (SyncBackend replicated = withLongReplicaTimeout().build()) {
-            CompletionStage<CommitResult> commit = replicated.commit(addition(0));
-            await().atMost(BOUND).until(() -> blockedClientId() != null);
-            server.call("CLIENT", "KILL", "ID", Objects.requireNonNull(blockedClientId()));
-
-            assertThatThrownBy(() -> answer(commit))
-                    .isInstanceOf(OutcomeUnknownException.class)
-                    .hasMessageContaining("replicas");
-            CompletionStage<CommitResult> repeat =
-                    await().atMost(BOUND).until(() -> replicated.commit(addition(0)), it -> blockedClientId() != null);
-            assertThat(repeat.toCompletableFuture()).isNotDone();
-        }
-    }
-
     @Test
     void clientWithAutoReconnectIsRejected() {
         RedisClient reconnecting = RedisClient.create(driver.getResources());
@@ -608,76 +395,5 @@ class RedisSyncBackendTest {
         History.Changes page = (History.Changes) answer(backend.history("t", oldest, 10));
         assertThat(page.changes()).hasSize(256);
         assertThat(page.changes().get(0).previousLink()).isEqualTo(oldest.link());
-    }
-
-    // ----------------------------------------------------------------------------------------------------------------
-
-    /** Returns a builder with the longest replica timeout. The server has no replica unless a test starts one. */
-    private static RedisSyncBackend.Builder withLongReplicaTimeout() {
-        return builder().heartbeat(Duration.ofMinutes(1)).waitForReplicas(1, Duration.ofMinutes(1));
-    }
-
-    /** Returns the first commit to the topic with the given number. */
-    private static Commit addition(int topic) {
-        return Commit.of(
-                "t" + topic, new RequestId(9, topic + 1), Version.ABSENT, List.of(), List.of(Mutation.add("n", 1)));
-    }
-
-    /** Returns the id of a connection that is blocked in WAIT, or {@code null}. */
-    private static @Nullable String blockedClientId() {
-        return String.valueOf(server.call("CLIENT", "LIST"))
-                .lines()
-                .filter(line -> line.contains("cmd=wait") && line.contains("flags=b"))
-                .map(line -> line.substring("id=".length(), line.indexOf(' ')))
-                .findFirst()
-                .orElse(null);
-    }
-
-    private void restart() {
-        server.kill();
-        server.start();
-        awaitReconnect();
-    }
-
-    private void awaitReconnect() {
-        await().atMost(BOUND)
-                .pollInterval(Duration.ofMillis(5))
-                .ignoreExceptions()
-                .until(() -> head() != null);
-    }
-
-    private Version head() {
-        return answer(backend.read("t", Selection.none())).head();
-    }
-
-    private Change put(String key, String value) {
-        return Objects.requireNonNull(commit(Mutation.put(key, text(value))).outcome(0));
-    }
-
-    private Committed commit(Mutation... mutations) {
-        return commit(TopicOptions.defaults(), mutations);
-    }
-
-    private Committed commit(TopicOptions options, Mutation... mutations) {
-        Committed committed = (Committed) answer(backend.commit(new Commit(
-                "t",
-                new RequestId(7, sequence.incrementAndGet()),
-                known,
-                List.of(),
-                List.of(mutations),
-                Selection.none(),
-                options)));
-        known = committed.head();
-        return committed;
-    }
-
-    private void commitTo(String topic, Mutation mutation) {
-        CommitResult result = answer(backend.commit(
-                Commit.of(topic, new RequestId(7, sequence.incrementAndGet()), known, List.of(), List.of(mutation))));
-        assertThat(result).isInstanceOf(Committed.class);
-    }
-
-    private static Payload text(String text) {
-        return Payload.ofBytes(text.getBytes(StandardCharsets.UTF_8));
     }
 }
