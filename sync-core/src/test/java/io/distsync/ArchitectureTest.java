@@ -25,7 +25,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 
-/** The borders between the packages of this module; with one jar for all backends nothing else holds them. */
+/** Enforces the dependencies between packages, which all share one jar. */
 @AnalyzeClasses(
         packages = "io.distsync",
         importOptions = {ImportOption.DoNotIncludeTests.class, WithoutTestSupport.class})
@@ -40,6 +40,7 @@ class ArchitectureTest {
     private static final String VERSION = "io.distsync.version..";
     private static final String ERROR = "io.distsync.error..";
     private static final String TIME = "io.distsync.time..";
+    private static final String CONCURRENT = "io.distsync.concurrent..";
     private static final String LOG = "io.distsync.log..";
     private static final String[] BACKENDS = {LOCAL, REDIS, KAFKA};
     private static final String[] RECIPES = {
@@ -54,7 +55,7 @@ class ArchitectureTest {
         "io.distsync.event..",
         "io.distsync.config.."
     };
-    private static final DescribedPredicate<JavaClass> OURS = resideInAPackage("io.distsync..");
+    private static final DescribedPredicate<JavaClass> LIBRARY = resideInAPackage("io.distsync..");
 
     @ArchTest
     static final ArchRule packagesAreFreeOfCycles = slices().assignedFrom(new OneSlicePerPackage())
@@ -64,7 +65,7 @@ class ArchitectureTest {
             .because("a package in a cycle can neither be understood nor moved to a module of its own");
 
     @ArchTest
-    static final ArchRule spiStandsOnLeavesOnly = classes()
+    static final ArchRule spiDependsOnLeavesOnly = classes()
             .that()
             .resideInAPackage(SPI)
             .should()
@@ -80,7 +81,7 @@ class ArchitectureTest {
             .should()
             .dependOnClassesThat(resideInAPackage(ROOT).or(resideInAnyPackage(RECIPES)))
             .allowEmptyShould(true)
-            .because("the service stands on the backends, and what a backend knows of it every other must know too");
+            .because("the service and the recipes are built on the backends");
 
     @ArchTest
     static final ArchRule backendsDoNotKnowEachOther = slices().matching("io.distsync.backend.(*)..")
@@ -89,7 +90,7 @@ class ArchitectureTest {
             .ignoreDependency(resideInAnyPackage(BACKENDS), resideInAPackage(SUPPORT))
             .ignoreDependency(resideInAPackage(KAFKA), resideInAPackage(REDIS)) // its store
             .allowEmptyShould(true)
-            .because("each must be usable, and removable, without the others; what they share is in support");
+            .because("each backend must work without the others; shared code belongs in support");
 
     @ArchTest
     static final ArchRule onlyTheServiceNamesABackend = noClasses()
@@ -116,35 +117,43 @@ class ArchitectureTest {
             .that()
             .resideInAPackage(VERSION)
             .should()
-            .dependOnClassesThat(OURS.and(resideOutsideOfPackage(VERSION)).and(resideOutsideOfPackage(LOG)))
+            .dependOnClassesThat(LIBRARY.and(resideOutsideOfPackage(VERSION)).and(resideOutsideOfPackage(LOG)))
             .allowEmptyShould(true)
-            .because("everything imports versions, so whatever they import would be in a cycle");
+            .because("everything imports versions, so a dependency would create a cycle");
 
     @ArchTest
     static final ArchRule timeIsALeaf = noClasses()
             .that()
             .resideInAPackage(TIME)
             .should()
-            .dependOnClassesThat(OURS.and(resideOutsideOfPackage(TIME)).and(resideOutsideOfPackage(LOG)))
+            .dependOnClassesThat(LIBRARY.and(resideOutsideOfPackage(TIME)).and(resideOutsideOfPackage(LOG)))
             .allowEmptyShould(true)
-            .because("everything imports time, so whatever it imports would be in a cycle");
+            .because("everything imports time, so a dependency would create a cycle");
+
+    @ArchTest
+    static final ArchRule concurrencyDependsOnTimeOnly = noClasses()
+            .that()
+            .resideInAPackage(CONCURRENT)
+            .should()
+            .dependOnClassesThat(LIBRARY.and(resideOutsideOfPackage(CONCURRENT)).and(resideOutsideOfPackage(TIME)))
+            .because("the service, the backends and the recipes all use this package");
 
     @ArchTest
     static final ArchRule logIsALeaf = noClasses()
             .that()
             .resideInAPackage(LOG)
             .should()
-            .dependOnClassesThat(OURS.and(resideOutsideOfPackage(LOG)))
-            .because("everything logs, so whatever they import would be in a cycle");
+            .dependOnClassesThat(LIBRARY.and(resideOutsideOfPackage(LOG)))
+            .because("everything logs, so a dependency would create a cycle");
 
     @ArchTest
     static final ArchRule errorsKnowVersionsOnly = noClasses()
             .that()
             .resideInAPackage(ERROR)
             .should()
-            .dependOnClassesThat(OURS.and(resideOutsideOfPackage(ERROR)).and(resideOutsideOfPackage(VERSION)))
+            .dependOnClassesThat(LIBRARY.and(resideOutsideOfPackage(ERROR)).and(resideOutsideOfPackage(VERSION)))
             .allowEmptyShould(true)
-            .because("every ring throws errors; the version in conflict is all they need to tell");
+            .because("every layer throws these exceptions");
 
     @ArchTest
     static final ArchRule lettuceStaysInItsBackend = noClasses()
