@@ -9,6 +9,7 @@ import io.distsync.SyncTopic;
 import io.distsync.Topic;
 import io.distsync.Versioned;
 import io.distsync.boot.SyncListener;
+import io.distsync.testsupport.net.Ports;
 import java.util.Map;
 import java.util.Objects;
 import java.util.stream.Stream;
@@ -49,6 +50,10 @@ import org.springframework.stereotype.Component;
  */
 @ExtendWith(OutputCaptureExtension.class)
 class FailureAnalysisTest {
+
+    // No server listens on these reserved ports. With the default ports, a client could reach a developer's own server.
+    private static final int REDIS_PORT = Ports.free();
+    private static final String KAFKA_ADDRESS = "127.0.0.1:" + Ports.free();
 
     private final ApplicationContextRunner runner = new ApplicationContextRunner()
             .withConfiguration(AutoConfigurations.of(
@@ -93,7 +98,10 @@ class FailureAnalysisTest {
     @Test
     void staticMasterReplicaIsRejected(CapturedOutput output) {
         startAndExpectFailure(
-                Redis.class, null, "--sync.mode=redis", "--spring.data.redis.masterreplica.nodes=127.0.0.1:7000");
+                Redis.class,
+                null,
+                "--sync.mode=redis",
+                "--spring.data.redis.masterreplica.nodes=127.0.0.1:" + REDIS_PORT);
 
         assertThat(output).contains("has a static master/replica configuration").contains("to sentinels");
     }
@@ -347,6 +355,10 @@ class FailureAnalysisTest {
             Class<?> source, @Nullable ResourceLoader resources, String... arguments) {
         SpringApplication application = new SpringApplicationBuilder(App.class, source)
                 .web(WebApplicationType.NONE)
+                .properties(
+                        "spring.data.redis.host=127.0.0.1",
+                        "spring.data.redis.port=" + REDIS_PORT,
+                        "spring.kafka.bootstrap-servers=" + KAFKA_ADDRESS)
                 .bannerMode(Banner.Mode.OFF)
                 .build();
         if (resources != null) {
@@ -372,12 +384,12 @@ class FailureAnalysisTest {
 
         @Bean
         LettuceConnectionFactory one() {
-            return new LettuceConnectionFactory("localhost", 6379);
+            return new LettuceConnectionFactory("127.0.0.1", REDIS_PORT);
         }
 
         @Bean
         LettuceConnectionFactory other() {
-            return new LettuceConnectionFactory("localhost", 6380);
+            return new LettuceConnectionFactory("127.0.0.1", REDIS_PORT);
         }
     }
 
@@ -391,17 +403,17 @@ class FailureAnalysisTest {
 
         @Bean
         KafkaAdmin admin() {
-            return new KafkaAdmin(Map.of("bootstrap.servers", "127.0.0.1:1"));
+            return new KafkaAdmin(Map.of("bootstrap.servers", KAFKA_ADDRESS));
         }
 
         @Bean
         ProducerFactory<?, ?> one() {
-            return new DefaultKafkaProducerFactory<>(Map.of("bootstrap.servers", "127.0.0.1:1"));
+            return new DefaultKafkaProducerFactory<>(Map.of("bootstrap.servers", KAFKA_ADDRESS));
         }
 
         @Bean
         ProducerFactory<?, ?> other() {
-            return new DefaultKafkaProducerFactory<>(Map.of("bootstrap.servers", "127.0.0.1:2"));
+            return new DefaultKafkaProducerFactory<>(Map.of("bootstrap.servers", KAFKA_ADDRESS));
         }
     }
 
@@ -411,7 +423,7 @@ class FailureAnalysisTest {
 
         @Bean
         KafkaAdmin admin() {
-            return new KafkaAdmin(Map.of("bootstrap.servers", "127.0.0.1:1"));
+            return new KafkaAdmin(Map.of("bootstrap.servers", KAFKA_ADDRESS));
         }
 
         @Bean
