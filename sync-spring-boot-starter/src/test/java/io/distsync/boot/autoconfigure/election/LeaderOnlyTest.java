@@ -19,10 +19,12 @@ import io.distsync.boot.autoconfigure.lock.SyncLockAutoConfiguration;
 import io.distsync.election.RevocationReason;
 import io.distsync.lease.FencingToken;
 import io.distsync.lock.SyncLocks;
+import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CyclicBarrier;
 import java.util.concurrent.TimeUnit;
@@ -41,6 +43,7 @@ import org.springframework.context.annotation.Lazy;
 import org.springframework.context.event.EventListener;
 import org.springframework.scheduling.annotation.EnableScheduling;
 import org.springframework.scheduling.annotation.Scheduled;
+import org.springframework.util.ReflectionUtils;
 import reactor.core.publisher.Mono;
 
 /**
@@ -61,6 +64,15 @@ class LeaderOnlyTest {
     @AfterEach
     void close() {
         store.close();
+    }
+
+    /** Returns a proxy of the store that withholds every reply until the given stage completes. */
+    private SyncBackend storeSilentUntil(CompletionStage<?> released) {
+        return (SyncBackend) Proxy.newProxyInstance(
+                getClass().getClassLoader(), new Class<?>[] {SyncBackend.class}, (proxy, method, arguments) -> {
+                    Object result = ReflectionUtils.invokeMethod(method, store, arguments);
+                    return result instanceof CompletionStage<?> reply ? released.thenCompose(ignored -> reply) : result;
+                });
     }
 
     private static void awaitLeader(ApplicationContext context) {
@@ -105,13 +117,20 @@ class LeaderOnlyTest {
 
     @Test
     void firstCallIsSkippedAfterTimeout() {
-        store.delay(Duration.ofDays(1));
-        nodes.withPropertyValues("sync.timeout=200ms", "sync.shutdown-grace=0s").run(context -> {
-            Importer importer = context.getBean(Importer.class);
-            importer.importNext();
-            assertThat(importer.runs()).isEmpty();
-            store.delay(Duration.ZERO);
-        });
+        CompletableFuture<Boolean> repliesReleased = new CompletableFuture<>();
+        nodes.withBean(
+                        "silentStore",
+                        SyncBackend.class,
+                        () -> storeSilentUntil(repliesReleased),
+                        definition -> definition.setPrimary(true))
+                .withPropertyValues("sync.timeout=200ms", "sync.shutdown-grace=0s")
+                .run(context -> {
+                    Importer importer = context.getBean(Importer.class);
+                    importer.importNext();
+                    assertThat(importer.runs()).isEmpty();
+                    // Closing the context waits for the replies that are still in flight.
+                    repliesReleased.complete(true);
+                });
     }
 
     @Test
