@@ -98,6 +98,16 @@ class ActuatorTest {
         assertThat(api.get("/actuator/" + endpoint).status()).isEqualTo(404);
     }
 
+    @Test
+    void localModeStartsNoKafkaClient() {
+        api.post("/api/state/increment");
+
+        assertThat(api.get("/actuator/health").json().at("/status").asString()).isEqualTo("UP");
+        assertThat(Thread.getAllStackTraces().keySet())
+                .extracting(Thread::getName)
+                .noneMatch(name -> name.startsWith("kafka-") && name.contains("client"));
+    }
+
     private double updates() {
         return api.get("/actuator/metrics/sync.updates")
                 .json()

@@ -10,6 +10,7 @@ import io.distsync.testsupport.kafka.EmbeddedKafka;
 import io.distsync.testsupport.kafka.KafkaBroker;
 import io.distsync.testsupport.redis.RedisServer;
 import io.distsync.testsupport.redis.RedisServer.Durability;
+import io.distsync.testsupport.tier.FullBuildTest;
 import io.distsync.testsupport.tier.ServerTest;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -23,6 +24,7 @@ import java.util.TreeSet;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Test;
 import org.springframework.boot.SpringApplication;
 import org.springframework.context.ConfigurableApplicationContext;
@@ -30,7 +32,6 @@ import org.yaml.snakeyaml.Yaml;
 import tools.jackson.databind.JsonNode;
 
 /** The dashboard and the alerts ask for what an application in Kafka mode, which has every meter, shows to Prometheus. */
-@ServerTest
 class DashboardTest {
 
     /** They tell once more what the meters tell, and are there with a tracer only. */
@@ -55,70 +56,6 @@ class DashboardTest {
     /** The values of each label of each metric. */
     private static Map<String, Map<String, Set<String>>> shown;
 
-    @BeforeAll
-    static void scrape() {
-        try (RedisServer redis = RedisServer.start(Durability.NONE);
-                KafkaBroker kafka = EmbeddedKafka.launch();
-                ConfigurableApplicationContext context = start(redis, kafka)) {
-            Api api = new Api(Integer.parseInt(context.getEnvironment().getRequiredProperty("local.server.port")));
-            api.post("/api/state/increment");
-            api.post("/api/guarded/write");
-            context.getBean(SyncSemaphores.class)
-                    .semaphore("exports", 2)
-                    .tryAcquire(PATIENCE)
-                    .orElseThrow()
-                    .close();
-            await().atMost(PATIENCE)
-                    .until(() -> api.get("/actuator/prometheus").text().contains("\nsync_leader{"));
-            String text = api.get("/actuator/prometheus").text();
-            families = FAMILY.matcher(text)
-                    .results()
-                    .map(found -> found.group(1))
-                    .collect(Collectors.toCollection(TreeSet::new));
-            shown = new HashMap<>();
-            SAMPLE.matcher(text).results().forEach(sample -> {
-                Map<String, Set<String>> labels = shown.computeIfAbsent(sample.group(1), name -> new HashMap<>());
-                if (sample.group(2) != null) {
-                    LABEL.matcher(sample.group(2))
-                            .results()
-                            .forEach(label -> labels.computeIfAbsent(label.group(1), name -> new HashSet<>())
-                                    .add(label.group(2)));
-                }
-            });
-        }
-    }
-
-    @Test
-    void everyQueryOfTheDashboardNamesWhatIsShown() {
-        JsonNode dashboard = dashboard();
-        List<String> wrong = new ArrayList<>();
-        dashboard.at("/templating/list").values().stream()
-                .filter(variable -> variable.at("/type").asString().equals("query"))
-                .forEach(variable -> check(variable.at("/definition").asString(), wrong));
-        for (JsonNode target : targets(dashboard)) {
-            Promql query = check(target.at("/expr").asString(), wrong);
-            assertThat(query.selectors())
-                    .as("variables of the dashboard in " + target)
-                    .allSatisfy(it -> assertThat(it.values()).containsKeys("application", "instance"));
-            checkText(target.at("/legendFormat").asString(), query, wrong);
-        }
-        assertThat(wrong).isEmpty();
-        assertThat(targets(dashboard)).hasSizeGreaterThan(40);
-    }
-
-    @Test
-    void everyFamilyHasAPanel() {
-        Set<String> asked = targets(dashboard()).stream()
-                .flatMap(target -> Promql.of(target.at("/expr").asString()).selectors().stream())
-                .map(Promql.Selector::metric)
-                .collect(Collectors.toSet());
-        assertThat(families.stream()
-                        .filter(family ->
-                                !TIMER_OF_AN_OBSERVATION.matcher(family).matches()))
-                .hasSizeGreaterThan(28)
-                .allMatch(family -> asked.contains(family) || asked.contains(family + "_count"));
-    }
-
     @Test
     void panelsLieBesideEachOther() {
         boolean[][] taken = new boolean[500][24];
@@ -134,16 +71,6 @@ class DashboardTest {
                 }
             }
         }
-    }
-
-    @Test
-    void everyAlertNamesWhatIsShown() {
-        List<String> wrong = new ArrayList<>();
-        for (JsonNode rule : rules()) {
-            Promql query = check(rule.at("/expr").asString(), wrong);
-            checkText(rule.at("/annotations/summary").asString(), query, wrong);
-        }
-        assertThat(wrong).isEmpty();
     }
 
     @Test
@@ -170,13 +97,94 @@ class DashboardTest {
         assertThat(anchors).containsAll(led.values());
     }
 
-    @Test
-    void namesThatAreNotShownAreFound() {
-        List<String> wrong = new ArrayList<>();
-        check("sum by (region) (rate(sync_updates_total{outcome=\"lost\", kind=\"a\"}[5m])) / sync_nothing", wrong);
-        assertThat(wrong)
-                .containsExactlyInAnyOrder(
-                        "sync_updates_total{kind}", "sync_updates_total{outcome=lost}", "sync_nothing", "{region}");
+    /** Compares the queries with the metrics of a node in Kafka mode, which exposes every meter. */
+    @Nested
+    @ServerTest
+    @FullBuildTest
+    class Queries {
+
+        @BeforeAll
+        static void scrape() {
+            try (RedisServer redis = RedisServer.start(Durability.NONE);
+                    KafkaBroker kafka = EmbeddedKafka.launch();
+                    ConfigurableApplicationContext context = start(redis, kafka)) {
+                Api api = new Api(Integer.parseInt(context.getEnvironment().getRequiredProperty("local.server.port")));
+                api.post("/api/state/increment");
+                api.post("/api/guarded/write");
+                context.getBean(SyncSemaphores.class)
+                        .semaphore("exports", 2)
+                        .tryAcquire(PATIENCE)
+                        .orElseThrow()
+                        .close();
+                await().atMost(PATIENCE)
+                        .until(() -> api.get("/actuator/prometheus").text().contains("\nsync_leader{"));
+                String text = api.get("/actuator/prometheus").text();
+                families = FAMILY.matcher(text)
+                        .results()
+                        .map(found -> found.group(1))
+                        .collect(Collectors.toCollection(TreeSet::new));
+                shown = new HashMap<>();
+                SAMPLE.matcher(text).results().forEach(sample -> {
+                    Map<String, Set<String>> labels = shown.computeIfAbsent(sample.group(1), name -> new HashMap<>());
+                    if (sample.group(2) != null) {
+                        LABEL.matcher(sample.group(2))
+                                .results()
+                                .forEach(label -> labels.computeIfAbsent(label.group(1), name -> new HashSet<>())
+                                        .add(label.group(2)));
+                    }
+                });
+            }
+        }
+
+        @Test
+        void everyQueryOfTheDashboardNamesWhatIsShown() {
+            JsonNode dashboard = dashboard();
+            List<String> wrong = new ArrayList<>();
+            dashboard.at("/templating/list").values().stream()
+                    .filter(variable -> variable.at("/type").asString().equals("query"))
+                    .forEach(variable -> check(variable.at("/definition").asString(), wrong));
+            for (JsonNode target : targets(dashboard)) {
+                Promql query = check(target.at("/expr").asString(), wrong);
+                assertThat(query.selectors())
+                        .as("variables of the dashboard in " + target)
+                        .allSatisfy(it -> assertThat(it.values()).containsKeys("application", "instance"));
+                checkText(target.at("/legendFormat").asString(), query, wrong);
+            }
+            assertThat(wrong).isEmpty();
+            assertThat(targets(dashboard)).hasSizeGreaterThan(40);
+        }
+
+        @Test
+        void everyFamilyHasAPanel() {
+            Set<String> asked = targets(dashboard()).stream()
+                    .flatMap(target -> Promql.of(target.at("/expr").asString()).selectors().stream())
+                    .map(Promql.Selector::metric)
+                    .collect(Collectors.toSet());
+            assertThat(families.stream()
+                            .filter(family ->
+                                    !TIMER_OF_AN_OBSERVATION.matcher(family).matches()))
+                    .hasSizeGreaterThan(28)
+                    .allMatch(family -> asked.contains(family) || asked.contains(family + "_count"));
+        }
+
+        @Test
+        void everyAlertNamesWhatIsShown() {
+            List<String> wrong = new ArrayList<>();
+            for (JsonNode rule : rules()) {
+                Promql query = check(rule.at("/expr").asString(), wrong);
+                checkText(rule.at("/annotations/summary").asString(), query, wrong);
+            }
+            assertThat(wrong).isEmpty();
+        }
+
+        @Test
+        void namesThatAreNotShownAreFound() {
+            List<String> wrong = new ArrayList<>();
+            check("sum by (region) (rate(sync_updates_total{outcome=\"lost\", kind=\"a\"}[5m])) / sync_nothing", wrong);
+            assertThat(wrong)
+                    .containsExactlyInAnyOrder(
+                            "sync_updates_total{kind}", "sync_updates_total{outcome=lost}", "sync_nothing", "{region}");
+        }
     }
 
     private static Promql check(String expression, List<String> wrong) {

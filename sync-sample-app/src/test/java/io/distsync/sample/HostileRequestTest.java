@@ -9,6 +9,7 @@ import java.io.InputStream;
 import java.net.InetAddress;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
 import java.util.Locale;
 import java.util.Random;
 import java.util.stream.Stream;
@@ -191,6 +192,17 @@ class HostileRequestTest {
         assertHarmless(send(method + " /actuator/sync HTTP/1.1", ""));
         assertHarmless(send(method + " /app.js HTTP/1.1", ""));
         assertHarmless(send(method + " /api/events HTTP/1.1", ""));
+    }
+
+    @Test
+    void invalidRequestIdIsReplaced() {
+        for (String id : List.of("with blank", "semi;colon", "<script>", "%0d%0aX-Injected: 1", "x".repeat(65))) {
+            Api.Answer answer =
+                    new Api(port).call("GET", "/api/state", null, RequestIdFilter.HEADER, id, "Accept", "*/*");
+
+            assertThat(answer.status()).as(id).isEqualTo(200);
+            assertThat(answer.header(RequestIdFilter.HEADER)).as(id).matches("[0-9a-f-]{36}");
+        }
     }
 
     @Test

@@ -8,6 +8,7 @@ import io.distsync.testsupport.kafka.EmbeddedKafka;
 import io.distsync.testsupport.kafka.KafkaBroker;
 import io.distsync.testsupport.redis.RedisServer;
 import io.distsync.testsupport.redis.RedisServer.Durability;
+import io.distsync.testsupport.tier.FullBuildTest;
 import io.distsync.testsupport.tier.ServerTest;
 import java.time.Duration;
 import java.util.Arrays;
@@ -21,6 +22,7 @@ import tools.jackson.databind.JsonNode;
 
 /** Two nodes on one Redis and one Kafka, as browsers and load balancers see them. */
 @ServerTest
+@FullBuildTest
 class KafkaModeTest {
 
     private static final Duration PATIENCE = Duration.ofSeconds(60);
@@ -99,22 +101,6 @@ class KafkaModeTest {
                 kafka.start();
                 awaitHealth(context, "UP");
             }
-        }
-    }
-
-    @Test
-    void otherModesLeaveKafkaAlone() {
-        try (ConfigurableApplicationContext context = start("--sync.mode=local")) {
-            apiOf(context).post("/api/state/increment");
-            assertThat(apiOf(context)
-                            .get("/actuator/health")
-                            .json()
-                            .at("/status")
-                            .asString())
-                    .isEqualTo("UP");
-            assertThat(Thread.getAllStackTraces().keySet())
-                    .extracting(Thread::getName)
-                    .noneMatch(name -> name.startsWith("kafka-") && name.contains("client"));
         }
     }
 

@@ -7,6 +7,7 @@ import io.distsync.sample.Api.Answer;
 import io.distsync.sample.EventClient.Event;
 import io.distsync.testsupport.redis.RedisServer;
 import io.distsync.testsupport.redis.RedisServer.Durability;
+import io.distsync.testsupport.tier.FullBuildTest;
 import io.distsync.testsupport.tier.ServerTest;
 import java.time.Duration;
 import java.util.List;
@@ -67,6 +68,7 @@ class RedisModeTest {
     }
 
     @Test
+    @FullBuildTest
     void nodesAreListedAndAnotherLeadsWhenTheLeaderStops() throws Exception {
         try (RedisServer redis = RedisServer.start(Durability.NONE);
                 ConfigurableApplicationContext other = start(redis, "other");
@@ -101,6 +103,7 @@ class RedisModeTest {
     }
 
     @Test
+    @FullBuildTest
     void leaderThatIsClosedIsFollowedAndItsLockHandedOver() {
         try (RedisServer redis = RedisServer.start(Durability.NONE);
                 ConfigurableApplicationContext other = start(redis, "other")) {
@@ -124,6 +127,7 @@ class RedisModeTest {
     }
 
     @Test
+    @FullBuildTest
     void tokenOfOneNodeIsRefusedOnceTheOtherHasWrittenWithANewerOne() {
         try (RedisServer redis = RedisServer.start(Durability.NONE);
                 ConfigurableApplicationContext one = start(redis, "one");

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.distsync.sample.Api.Answer;
+import io.distsync.testsupport.tier.FullBuildTest;
 import io.distsync.testsupport.tier.ServerTest;
 import java.time.Duration;
 import java.util.Arrays;
@@ -12,9 +13,11 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.springframework.boot.SpringApplication;
+import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.mock.env.MockEnvironment;
 
 @ExtendWith(OutputCaptureExtension.class)
 @ServerTest
@@ -32,9 +35,7 @@ class SampleApplicationTest {
 
     @Test
     void emptyHostIsTheDefault() {
-        try (ConfigurableApplicationContext context = start("--sample.host=", "--sample.node=alone")) {
-            assertThat(context.getBean(SampleProperties.class).host()).isEqualTo("localhost");
-        }
+        assertThat(bind("sample.host", "").host()).isEqualTo("localhost");
     }
 
     @Test
@@ -54,7 +55,7 @@ class SampleApplicationTest {
 
     @Test
     void lastLineOfTheStartSaysWhatToOpen(CapturedOutput output) {
-        try (ConfigurableApplicationContext context = start()) {
+        try (ConfigurableApplicationContext context = start("--sample.host=")) {
             assertThat(output.getOut().lines().reduce("", (before, line) -> line))
                     .contains("Open http://localhost:"
                             + context.getEnvironment().getProperty("local.server.port") + " in a browser");
@@ -65,7 +66,7 @@ class SampleApplicationTest {
     void settingsOutOfRangeAreRefused() {
         assertThatThrownBy(() -> properties("", 0, Duration.ofSeconds(1))).hasMessageContaining("sample.max-streams");
         assertThatThrownBy(() -> properties("", 1, Duration.ZERO)).hasMessageContaining("sample.heartbeat");
-        assertThatThrownBy(() -> start("--sample.heartbeat=1d"))
+        assertThatThrownBy(() -> bind("sample.heartbeat", "1d"))
                 .hasRootCauseMessage("sample.heartbeat must be from 50ms to 5m, but is PT24H");
     }
 
@@ -84,6 +85,7 @@ class SampleApplicationTest {
     }
 
     @Test
+    @FullBuildTest
     void twoNodesInOneProcessKeepTheirLocalStatesApart() {
         try (ConfigurableApplicationContext one = start("--sample.node=one");
                 ConfigurableApplicationContext other = start("--sample.node=other")) {
@@ -98,6 +100,11 @@ class SampleApplicationTest {
 
     private static Api apiOf(ConfigurableApplicationContext context) {
         return new Api(Integer.parseInt(context.getEnvironment().getRequiredProperty("local.server.port")));
+    }
+
+    private static SampleProperties bind(String property, String value) {
+        return Binder.get(new MockEnvironment().withProperty(property, value))
+                .bindOrCreate("sample", SampleProperties.class);
     }
 
     private static SampleProperties properties(String node, int maxStreams, Duration heartbeat) {

@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import io.distsync.sample.Api.Answer;
 import io.distsync.testsupport.redis.RedisServer;
 import io.distsync.testsupport.redis.RedisServer.Durability;
+import io.distsync.testsupport.tier.FullBuildTest;
 import io.distsync.testsupport.tier.ServerTest;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -23,6 +24,7 @@ import org.springframework.context.ConfigurableApplicationContext;
 /** A request, its trace and its id on the way to another node. */
 @ExtendWith(OutputCaptureExtension.class)
 @ServerTest
+@FullBuildTest
 class TracingTest {
 
     private static final Duration PATIENCE = Duration.ofSeconds(60);
@@ -55,19 +57,6 @@ class TracingTest {
                     .allSatisfy(line -> assertThat(traceOf(line)).isEqualTo(traceOf(updater)))
                     .as("each listener has a span of its own")
                     .doesNotHaveDuplicates();
-        }
-    }
-
-    @Test
-    void badIdIsReplaced() {
-        try (ConfigurableApplicationContext node = start()) {
-            for (String bad : List.of("with blank", "semi;colon", "<script>", "%0d%0aX-Injected: 1", "x".repeat(65))) {
-                Answer answer =
-                        apiOf(node).call("GET", "/api/state", null, RequestIdFilter.HEADER, bad, "Accept", "*/*");
-
-                assertThat(answer.status()).as(bad).isEqualTo(200);
-                assertThat(answer.header(RequestIdFilter.HEADER)).as(bad).matches("[0-9a-f-]{36}");
-            }
         }
     }
 
