@@ -1,5 +1,5 @@
-# Alerts of distsync, for Prometheus. Each leads to its section of the runbook. Numbers are a beginning: what is much depends on the
-# application. The label `application` is a common tag, see docs/metrics.md; `instance` is Prometheus's own.
+# Prometheus alerts for distsync. Each alert links to its runbook section. Adjust the thresholds to your application.
+# The `application` label is a common tag (see docs/metrics.md). Prometheus adds the `instance` label.
 groups:
   - name: distsync
     rules:
@@ -8,7 +8,7 @@ groups:
         labels:
           severity: critical
         annotations:
-          summary: "{{ $labels.instance }} has had no answer of the store for {{ $value | humanizeDuration }}"
+          summary: "{{ $labels.instance }} has been unable to reach the store for {{ $value | humanizeDuration }}"
           runbook: docs/runbook.md#the-store-does-not-answer
       - alert: SyncViewStale
         expr: max by (application, instance, topic) (sync_view_age_seconds) > 30
@@ -16,7 +16,7 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: "{{ $labels.instance }} has had no current view of {{ $labels.topic }} for {{ $value | humanizeDuration }}"
+          summary: "The view of {{ $labels.topic }} on {{ $labels.instance }} has been stale for {{ $value | humanizeDuration }}"
           runbook: docs/runbook.md#a-view-is-stale
       - alert: SyncUpdatesNotApplied
         expr: >-
@@ -34,14 +34,14 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: "{{ $value }} updates of {{ $labels.topic }} wait on {{ $labels.instance }}"
+          summary: "{{ $value }} updates of {{ $labels.topic }} are pending on {{ $labels.instance }}"
           runbook: docs/runbook.md#updates-are-not-applied
       - alert: SyncOutcomesUnknown
         expr: sum by (application, topic) (increase(sync_updates_total{outcome="unknown"}[10m])) > 0
         labels:
           severity: warning
         annotations:
-          summary: "Of some updates of {{ $labels.topic }} nobody knows whether they were applied"
+          summary: "Some updates of {{ $labels.topic }} have an unknown outcome"
           runbook: docs/runbook.md#outcomes-are-unknown
       - alert: SyncConflictsHigh
         expr: >-
@@ -51,21 +51,21 @@ groups:
         labels:
           severity: info
         annotations:
-          summary: "Commits of {{ $labels.topic }} meet {{ $value | humanize }} others on their way"
+          summary: "{{ $labels.topic }} averages {{ $value | humanize }} conflicts per commit"
           runbook: docs/runbook.md#many-conflicts
       - alert: SyncUndecodable
         expr: sum by (application, instance, topic) (increase(sync_undecodable_total[10m])) > 0
         labels:
           severity: critical
         annotations:
-          summary: "{{ $labels.instance }} cannot read what is stored in {{ $labels.topic }}"
+          summary: "{{ $labels.instance }} cannot decode a value in {{ $labels.topic }}"
           runbook: docs/runbook.md#a-value-cannot-be-decoded
       - alert: SyncListenerFailing
         expr: sum by (application, topic) (increase(sync_listener_deliveries_total{outcome="failure"}[10m])) > 0
         labels:
           severity: warning
         annotations:
-          summary: "A listener of {{ $labels.topic }} throws"
+          summary: "A listener of {{ $labels.topic }} is throwing exceptions"
           runbook: docs/runbook.md#a-listener-fails
       - alert: SyncListenerBehind
         expr: max by (application, instance, topic) (sync_listener_lag_changes) > 512
@@ -80,14 +80,14 @@ groups:
         labels:
           severity: info
         annotations:
-          summary: "Listeners of {{ $labels.topic }} were not told of some changes"
+          summary: "Listeners of {{ $labels.topic }} were reset and skipped changes"
           runbook: docs/runbook.md#a-listener-is-behind
       - alert: SyncBroadcastUnreachable
         expr: max by (application, instance) (sync_broadcast_unreachable_seconds) > 60
         labels:
           severity: warning
         annotations:
-          summary: "{{ $labels.instance }} has had no answer of Kafka for {{ $value | humanizeDuration }}"
+          summary: "{{ $labels.instance }} has been unable to reach Kafka for {{ $value | humanizeDuration }}"
           runbook: docs/runbook.md#changes-are-not-broadcast
       - alert: SyncBroadcastPending
         expr: max by (application) (sync_broadcast_pending_commits) > 1000
@@ -95,7 +95,7 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: "{{ $value }} commits wait for their broadcast; from 100,000 on (on a Redis Cluster: in one slot) some are dropped"
+          summary: "{{ $value }} commits are waiting in the outbox, which drops entries at 100,000 (per slot on Redis Cluster)"
           runbook: docs/runbook.md#changes-are-not-broadcast
       - alert: SyncLocksLost
         expr: >-
@@ -104,7 +104,7 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: "Holders have lost locks or permits before they gave them back"
+          summary: "Holders lost locks or permits before releasing them"
           runbook: docs/runbook.md#locks-are-lost
       - alert: SyncLocksStuck
         expr: >-
@@ -114,7 +114,7 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: "{{ $value }} claims wait for locks, and none has been granted"
+          summary: "{{ $value }} lock requests are waiting, and no lock has been granted for 10 minutes"
           runbook: docs/runbook.md#a-lock-seems-stuck
       - alert: SyncNoLeader
         expr: max by (application, election) (sync_leader) == 0
@@ -122,14 +122,14 @@ groups:
         labels:
           severity: critical
         annotations:
-          summary: "Nobody leads in {{ $labels.election }}"
+          summary: "Election {{ $labels.election }} has no leader"
           runbook: docs/runbook.md#the-leader-changes-or-there-is-none
       - alert: SyncLeaderFlapping
         expr: sum by (application, election) (increase(sync_leader_changes_total[15m])) > 4
         labels:
           severity: warning
         annotations:
-          summary: "{{ $labels.election }} has had {{ $value | humanize }} leaders in a quarter of an hour"
+          summary: "Election {{ $labels.election }} had {{ $value | humanize }} leader changes in 15 minutes"
           runbook: docs/runbook.md#the-leader-changes-or-there-is-none
       - alert: SyncServiceEmpty
         expr: max by (application, service) (sync_registry_instances{status="up"}) == 0
