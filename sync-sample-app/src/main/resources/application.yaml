@@ -4,7 +4,7 @@ spring:
   jackson:
     deserialization:
       accept-float-as-int: false
-      # A misspelt field would be ignored, and the real one emptied.
+      # Otherwise, a misspelt field would be ignored and the intended field cleared.
       fail-on-unknown-properties: true
     mapper:
       allow-coercion-of-scalars: false
@@ -19,21 +19,21 @@ spring:
         enabled: false
   servlet:
     multipart:
-      # Nothing is uploaded; without this a form that cannot be read would be an error of the node.
+      # The sample has no uploads. With multipart support, a malformed form would cause a server error.
       enabled: false
 
-# Nodes that are to share a state need --sync.mode=redis and a Redis, by default that on localhost:6379; or --sync.mode=kafka
-# and a Kafka as well, by default that on localhost:9092. Without that mode nothing connects to Kafka.
+# To share the state between nodes, use --sync.mode=redis, which needs Redis (default: localhost:6379), or
+# --sync.mode=kafka, which also needs Kafka (default: localhost:9092). The other modes never connect to Kafka.
 sync:
   prefix: "distsync-sample:"
 
 logging:
   pattern:
-    # Trace, span and request, on every node that has something to do with it.
+    # Logs the trace id, span id and request id on every node that a request affects.
     correlation: "[%X{traceId:-}-%X{spanId:-}] [%X{request-id:-}] "
   level:
-    # At INFO each client of Kafka lists all its settings, and at WARN each tells of every attempt to reach a broker that is
-    # away; the library tells once.
+    # Kafka clients log all their settings at INFO and every failed connection attempt at WARN.
+    # The library logs each outage once.
     org.apache.kafka.clients: error
     org.apache.kafka.common: warn
 
@@ -41,7 +41,7 @@ server:
   port: 8080
   shutdown: graceful
   tomcat:
-    # Also the longest wait for a client that does not read.
+    # Also limits how long a write waits for a client that does not read.
     connection-timeout: 10s
 
 management:
@@ -55,7 +55,7 @@ management:
       tag-fields: request-id
   metrics:
     tags:
-      # By which the dashboard tells applications apart.
+      # The dashboard uses this tag to distinguish applications.
       application: ${spring.application.name}
   endpoints:
     web:
@@ -71,7 +71,7 @@ management:
         readiness:
           include: readinessState, sync
   health:
-    # What stores the state is watched by the "sync" indicator, in every mode. Boot's own would report DOWN in local mode,
-    # because a Redis client is on the class path and nothing listens.
+    # The "sync" indicator checks the store in every mode. Spring Boot's Redis indicator would report DOWN in local mode,
+    # because a Redis client is on the class path but no server is running.
     redis:
       enabled: false

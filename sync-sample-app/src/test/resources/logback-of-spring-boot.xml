@@ -1,4 +1,4 @@
 <configuration>
-  <!-- What an application has that brings no configuration of its own. -->
+  <!-- Spring Boot's default logging configuration. -->
   <include resource="org/springframework/boot/logging/logback/base.xml"/>
 </configuration>

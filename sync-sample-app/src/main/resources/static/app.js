@@ -1,25 +1,25 @@
-// The live page. It keeps a small model, changes it as events arrive, and draws it at most once per frame.
-// Text from the state reaches the document as text only (textContent), never as markup.
+// The live page. Events update a small model, which is drawn at most once per frame.
+// Text from the state is always inserted with textContent, never as markup.
 
-const ROWS = 60;
-const SAMPLES = 120;
-const REMEMBERED = 3000;
+const MAX_ROWS = 60;
+const MAX_SAMPLES = 120;
+const MAX_TRACKED_CHANGES = 3000;
 const BURST = 500;
 const HOLD_SECONDS = 10;
-const CLAIM_MS = 1_500;
+const CLICK_MATCH_MS = 1_500;
 const REQUEST_TIMEOUT_MS = 15_000;
-const RETRY_MS = { first: 1_000, most: 10_000 };
-const LARGEST = 2n ** 63n - 1n;
+const RETRY_MS = { first: 1_000, max: 10_000 };
+const LONG_MAX = 2n ** 63n - 1n;
 
 const $ = (id) => document.getElementById(id);
 const integers = new Intl.NumberFormat('en');
-const calm = matchMedia('(prefers-reduced-motion: reduce)');
+const reducedMotion = matchMedia('(prefers-reduced-motion: reduce)');
 
-/** Points in time are milliseconds since the epoch with fractions, so that tabs of one browser can compare them. */
+/** Converts a timestamp to fractional Unix milliseconds, so that the tabs of one browser can compare times. */
 const absolute = (timeStamp) => performance.timeOrigin + timeStamp;
 const now = () => absolute(performance.now());
 
-/** JSON whose integers beyond 2^53 become BigInt, where the browser tells their digits. */
+/** Parses JSON. Integers beyond 2^53 become BigInt if the browser exposes their source text. */
 function parse(text) {
   return JSON.parse(text, (_, value, context) =>
     typeof value === 'number' && Number.isInteger(value) && !Number.isSafeInteger(value) && context?.source
@@ -27,14 +27,14 @@ function parse(text) {
       : value);
 }
 
-/** A whole number as people write it, such as 1000, 1,000, 1 000 or 1,00,000; null if the text is none. */
-function wholeNumber(text) {
-  const plain = text.normalize('NFKC').trim().replace('\u2212', '-'); // also full-width digits and the real minus sign
+/** Parses a whole number such as 1000, 1,000, 1 000 or 1,00,000. Returns null for any other text. */
+function parseWholeNumber(text) {
+  const plain = text.normalize('NFKC').trim().replace('\u2212', '-'); // accepts full-width digits and the Unicode minus
   const match = /^([+-]?)(\d+|\d{1,3}([, _'’])(?:\d{2,3}\3)*\d{3})$/.exec(plain);
   return match && BigInt(match[2].replace(/\D/g, '')) * (match[1] === '-' ? -1n : 1n);
 }
 
-/** Shows a number that may continue on the next line, but only between its groups of digits. */
+/** Shows a number that wraps only between digit groups. */
 function showNumber(element, value, sign = '') {
   const groups = (sign + integers.format(value)).split(',');
   element.replaceChildren(...groups.flatMap((group, index) =>
@@ -44,11 +44,11 @@ function showNumber(element, value, sign = '') {
 const keyOf = (view) => `${view.epoch}-${view.version}`;
 const isNewer = (a, b) => a.epoch > b.epoch || (a.epoch === b.epoch && a.version > b.version);
 
-/** A map that forgets its oldest entries. */
-class Recent extends Map {
+/** A map that evicts its oldest entry when it is full. */
+class BoundedMap extends Map {
   set(key, value) {
     super.set(key, value);
-    if (this.size > REMEMBERED) {
+    if (this.size > MAX_TRACKED_CHANGES) {
       this.delete(this.keys().next().value);
     }
     return this;
@@ -59,19 +59,19 @@ class Recent extends Map {
 
 const model = {
   connected: false,
-  view: null, // the state as the node last told it
+  view: null, // the latest state from the node
   seen: 0, // changes that arrived on this page
   rows: [], // newest first
   samples: [], // latencies in ms, oldest first
-  measured: 0, // how many there were
-  cluster: null, // the nodes as the node last told them
+  measured: 0, // total number of latency samples
+  cluster: null, // the latest list of nodes
 };
-const arrivals = new Recent(); // key -> when the change arrived here
-const clicks = new Recent(); // key -> { at, from }: which click made the change
+const arrivals = new BoundedMap(); // key -> arrival time of the change
+const clicks = new BoundedMap(); // key -> { at, from } of the click that caused the change
 
-let claiming = 0;
+let clickMatchTimer = 0;
 
-function arrived(view, name, at) {
+function onStateEvent(view, name, at) {
   const previous = model.view;
   model.view = view;
   if (name === 'snapshot' && previous && keyOf(previous) === keyOf(view)) {
@@ -81,11 +81,11 @@ function arrived(view, name, at) {
     model.seen += 1;
     arrivals.set(keyOf(view), at);
     addRow(rowOf(view, previous, name === 'reset'));
-    settle(keyOf(view));
-    claiming ||= setTimeout(() => {
-      claiming = 0;
+    recordLatency(keyOf(view));
+    clickMatchTimer ||= setTimeout(() => {
+      clickMatchTimer = 0;
       draw();
-    }, CLAIM_MS + 100);
+    }, CLICK_MATCH_MS + 100);
   }
 }
 
@@ -97,26 +97,26 @@ function rowOf(view, before, reset = false) {
     present: view.present,
     counter: view.value.counter,
     note: view.value.note,
-    what: reset ? skipped(view, before) : whatChanged(view, before),
+    what: reset ? describeReset(view, before) : describeChange(view, before),
     latency: null,
     from: null,
   };
 }
 
-function skipped(view, before) {
+function describeReset(view, before) {
   const count = before && before.epoch === view.epoch ? view.version - before.version - 1 : 0;
-  return { kind: 'skip', text: count > 0 ? `${integers.format(count)} skipped` : 'new history' };
+  return { kind: 'skip', text: count > 0 ? `${integers.format(count)} skipped` : 'new epoch' };
 }
 
-/** What the first change of a history comes after. */
-const NOTHING = { version: 0, present: false, value: { counter: 0, note: '' } };
+/** The state before the first change of an epoch. */
+const INITIAL_STATE = { version: 0, present: false, value: { counter: 0, note: '' } };
 
-/** What a change did, as far as the state before it is known. */
-function whatChanged(view, known) {
+/** Describes a change by comparing it with the previous state, if that state is known. */
+function describeChange(view, known) {
   if (!view.present) {
     return { kind: 'delete', text: 'deleted' };
   }
-  const before = view.version === 1 ? NOTHING : known;
+  const before = view.version === 1 ? INITIAL_STATE : known;
   if (before?.version !== view.version - 1) {
     return { kind: 'set', text: 'written' };
   }
@@ -133,21 +133,21 @@ function addRow(row) {
     return;
   }
   model.rows.splice(at < 0 ? model.rows.length : at, 0, row);
-  model.rows.length = Math.min(model.rows.length, ROWS);
+  model.rows.length = Math.min(model.rows.length, MAX_ROWS);
 }
 
-/** Once both the click that made a change and its arrival are known, so is its latency. */
-function settle(key) {
+/** Records the latency of a change once both its click and its arrival are known. */
+function recordLatency(key) {
   const click = clicks.get(key);
   const arrival = arrivals.get(key);
-  if (!click || arrival === undefined || click.settled) {
+  if (!click || arrival === undefined || click.recorded) {
     return;
   }
-  click.settled = true;
+  click.recorded = true;
   const latency = Math.max(0, arrival - click.at);
   model.measured += 1;
   model.samples.push(latency);
-  model.samples.splice(0, model.samples.length - SAMPLES);
+  model.samples.splice(0, model.samples.length - MAX_SAMPLES);
   const row = model.rows.find((candidate) => candidate.key === key);
   if (row) {
     row.latency = latency;
@@ -159,25 +159,25 @@ function settle(key) {
 
 const tabs = 'BroadcastChannel' in window ? new BroadcastChannel('distsync-sample') : null;
 
-function clicked(keys, at) {
-  remember(keys, at, 'this tab');
+function broadcastClick(keys, at) {
+  recordClick(keys, at, 'this tab');
   tabs?.postMessage({ keys, at });
 }
 
-function remember(keys, at, from) {
+function recordClick(keys, at, from) {
   for (const key of keys) {
-    clicks.set(key, { at, from, settled: false });
-    settle(key);
+    clicks.set(key, { at, from, recorded: false });
+    recordLatency(key);
   }
   draw();
 }
 
-tabs?.addEventListener('message', ({ data }) => remember(data.keys, data.at, 'other tab'));
+tabs?.addEventListener('message', ({ data }) => recordClick(data.keys, data.at, 'other tab'));
 
 // ------------------------------------------------------------------------------------------------------- drawing
 
 let drawing = false;
-let naming = 0;
+let titleTimer = 0;
 
 function draw() {
   if (!drawing && !document.hidden) {
@@ -192,12 +192,12 @@ function draw() {
       drawMessage();
     });
   }
-  // Frames pause in the background; the tab's name goes on.
-  naming ||= setTimeout(nameTab, 100);
+  // Background tabs get no animation frames, so a timer updates the title.
+  titleTimer ||= setTimeout(updateTitle, 100);
 }
 
-function nameTab() {
-  naming = 0;
+function updateTitle() {
+  titleTimer = 0;
   const { view } = model;
   if (view) {
     document.title = `${view.present ? integers.format(view.value.counter) : 'absent'} · distsync`;
@@ -227,7 +227,7 @@ function drawState() {
 
 const FEED_LEVELS = { CURRENT: 'good', RESYNCING: 'warn', STALE: 'bad' };
 
-/** What the node said of its view, as long as there is a connection to hear of another status. */
+/** Shows the node's feed status. The status is unknown while the page is disconnected. */
 function drawFeed(view) {
   if (model.connected) {
     pill($('feed'), view.status.toLowerCase(), FEED_LEVELS[view.status] ?? 'warn');
@@ -241,53 +241,53 @@ function pill(element, text, level) {
   element.dataset.level = level;
 }
 
-const counting = { shown: 0, target: 0, from: 0, since: 0, running: false };
+const animation = { shown: 0, target: 0, from: 0, since: 0, running: false };
 
-/** Lets the number run to its new value; at once where motion is unwanted or numbers are too large to calculate with. */
+/** Animates the counter to its new value, unless the user prefers reduced motion or a value is a BigInt. */
 function countTo(target) {
-  if (target === counting.target) {
+  if (target === animation.target) {
     return;
   }
-  const leap = calm.matches || typeof target === 'bigint' || typeof counting.shown === 'bigint';
-  counting.target = target;
-  counting.from = counting.shown;
-  counting.since = performance.now();
-  if (leap) {
+  const skipAnimation = reducedMotion.matches || typeof target === 'bigint' || typeof animation.shown === 'bigint';
+  animation.target = target;
+  animation.from = animation.shown;
+  animation.since = performance.now();
+  if (skipAnimation) {
     showCounter(target);
-  } else if (!counting.running) {
-    counting.running = true;
+  } else if (!animation.running) {
+    animation.running = true;
     requestAnimationFrame(count);
   }
 }
 
 function count(time) {
-  const { from, target, since } = counting;
+  const { from, target, since } = animation;
   if (typeof target === 'bigint' || typeof from === 'bigint') {
-    counting.running = false;
+    animation.running = false;
     return;
   }
   const progress = Math.min(1, Math.max(0, time - since) / 320);
   showCounter(progress === 1 ? target : Math.round(from + (target - from) * (1 - (1 - progress) ** 3)));
-  counting.running = progress < 1;
-  if (counting.running) {
+  animation.running = progress < 1;
+  if (animation.running) {
     requestAnimationFrame(count);
   }
 }
 
 function showCounter(value) {
-  counting.shown = value;
+  animation.shown = value;
   showNumber($('counter'), value);
   const { length } = $('counter').textContent;
   $('counter').dataset.size = length > 18 ? 'huge' : length > 10 ? 'long' : '';
 }
 
-let announcing = 0;
+let announceTimer = 0;
 
-/** Speaks the state, at most once in a while: a burst must not flood a screen reader. */
+/** Announces the state to screen readers. Throttling keeps a burst from flooding them. */
 function announce() {
-  if (!announcing) {
-    announcing = setTimeout(() => {
-      announcing = 0;
+  if (!announceTimer) {
+    announceTimer = setTimeout(() => {
+      announceTimer = 0;
       const { view } = model;
       $('announcement').textContent = view.present
         ? `Counter ${view.value.counter}, revision ${view.version}.`
@@ -354,25 +354,25 @@ function cell(row, className, text = '') {
 }
 
 function drawLatency(element, row) {
-  element.querySelector('.from').textContent = row.from ?? guess(row);
-  element.querySelector('.latency').textContent = row.latency === null ? '–' : spoken(row.latency);
+  element.querySelector('.from').textContent = row.from ?? unmatchedOrigin(row);
+  element.querySelector('.latency').textContent = row.latency === null ? '–' : formatDuration(row.latency);
 }
 
-/** A change nobody has claimed yet: the answer to the click that made it may still be on its way. */
-function guess(row) {
+/** Labels a change without a matching click. The label is blank while a click's response may still be in flight. */
+function unmatchedOrigin(row) {
   const arrival = arrivals.get(row.key);
-  return arrival === undefined ? 'earlier' : now() - arrival < CLAIM_MS ? '' : 'elsewhere';
+  return arrival === undefined ? 'earlier' : now() - arrival < CLICK_MATCH_MS ? '' : 'elsewhere';
 }
 
-/** A duration as a number and its unit, with three digits or so. */
-function measure(ms) {
+/** Returns a duration as [number, unit], with about three significant digits. */
+function durationParts(ms) {
   if (ms < 1) {
     return [(ms * 1000).toFixed(0), 'µs'];
   }
   return ms < 1000 ? [ms.toFixed(ms < 100 ? 1 : 0), 'ms'] : [(ms / 1000).toFixed(ms < 10_000 ? 2 : 1), 's'];
 }
 
-const spoken = (ms) => measure(ms).join(' ');
+const formatDuration = (ms) => durationParts(ms).join(' ');
 
 let charted = 0;
 
@@ -387,21 +387,21 @@ function drawTiming() {
   drawFigure('fastest', sorted[0]);
   drawFigure('slowest', sorted[sorted.length - 1]);
   $('timing-count').textContent = samples.length === 1 ? 'one change' : `last ${samples.length} changes`;
-  const slot = 240 / SAMPLES;
-  const first = SAMPLES - samples.length;
+  const barSpacing = 240 / MAX_SAMPLES;
+  const first = MAX_SAMPLES - samples.length;
   $('chart').replaceChildren(...samples.map((sample, index) => {
     const height = Math.max(1, (sample / sorted[sorted.length - 1]) * 56);
     const bar = document.createElementNS('http://www.w3.org/2000/svg', 'rect');
-    bar.setAttribute('x', ((first + index) * slot).toFixed(2));
+    bar.setAttribute('x', ((first + index) * barSpacing).toFixed(2));
     bar.setAttribute('y', (56 - height).toFixed(2));
-    bar.setAttribute('width', (slot * 0.7).toFixed(2));
+    bar.setAttribute('width', (barSpacing * 0.7).toFixed(2));
     bar.setAttribute('height', height.toFixed(2));
     return bar;
   }));
 }
 
 function drawFigure(id, ms) {
-  const [value, unit] = measure(ms);
+  const [value, unit] = durationParts(ms);
   $(id).textContent = value;
   $(`${id}-unit`).textContent = unit;
 }
@@ -411,14 +411,14 @@ function drawFigure(id, ms) {
 const leads = (node) => node.leaderSince !== null;
 const byTime = (a, b) => Date.parse(a.lock.at) - Date.parse(b.lock.at);
 
-/** Nodes say one after the other that they have the lock, or had it: the largest token is that of the latest holder. */
+/** Returns the holder. During a hand-off two nodes may report HELD, and the larger token is the newer grant. */
 const holder = (nodes) => nodes.filter((node) => node.lock?.state === 'HELD')
   .sort((a, b) => (a.lock.token < b.lock.token ? 1 : -1))[0];
 
-/** What this node says of itself. */
-const own = () => model.cluster?.nodes.find((node) => node.name === model.cluster.node);
+/** Returns this node's entry in the list of nodes. */
+const thisNode = () => model.cluster?.nodes.find((node) => node.name === model.cluster.node);
 
-/** From or until then, by the clock of this browser. */
+/** Formats whole seconds. Clock skew between browser and node can make the input negative. */
 const seconds = (ms) => `${Math.max(0, Math.round(ms / 1_000))} s`;
 
 function drawNodes() {
@@ -443,7 +443,7 @@ function drawNodes() {
     return row;
   }));
   const leader = nodes.find(leads);
-  tell($('leader'), leader ? `${leader.name} leads.` : 'No leader is known.');
+  setLiveText($('leader'), leader ? `${leader.name} is the leader.` : 'No leader is known.');
   $('resign').setAttribute('aria-disabled', leader?.name !== here);
 }
 
@@ -451,57 +451,57 @@ function drawLock() {
   const nodes = model.cluster?.nodes ?? [];
   const held = holder(nodes);
   const lost = nodes.filter((node) => node.lock?.state === 'LOST')
-    .map((node) => ` ${node.name} lost it at ${new Date(node.lock.at).toLocaleTimeString()}.`);
-  tell($('lock-holder'), (held ? `${held.name} holds it, with token ${shortened(held.lock.token)}.` : 'It is free.') + lost.join(''));
+    .map((node) => ` ${node.name} lost the lock at ${new Date(node.lock.at).toLocaleTimeString()}.`);
+  setLiveText($('lock-holder'), (held ? `${held.name} holds the lock with token ${shortToken(held.lock.token)}.` : 'The lock is free.') + lost.join(''));
   $('lock-remaining').textContent = held ? `for ${seconds(Date.parse(held.lock.at) - Date.now())} more` : '';
   const waiting = nodes.filter((node) => node.lock?.state === 'WAITING').sort(byTime).map((node) => node.name);
-  $('lock-waiting').textContent = waiting.length ? `In line: ${waiting.join(', ')}.` : 'Nobody waits.';
+  $('lock-waiting').textContent = waiting.length ? `Waiting: ${waiting.join(', ')}.` : 'No node is waiting.';
 }
 
-/** What a live region says is spoken again whenever it is set. */
-function tell(element, text) {
+/** Sets the text only if it differs, because screen readers announce every write to a live region. */
+function setLiveText(element, text) {
   if (element.textContent !== text) {
     element.textContent = text;
   }
 }
 
-/** A token without the zeros that both of its numbers begin with. */
-const shortened = (token) => token.split('-').map((number) => number.replace(/^0+(?=.)/, '')).join('-');
+/** Removes the leading zeros from both parts of a token. */
+const shortToken = (token) => token.split('-').map((number) => number.replace(/^0+(?=.)/, '')).join('-');
 
-// Durations go on while nothing else changes.
+// Refresh the displayed durations even if no event arrives.
 setInterval(() => {
   if (model.cluster) {
     draw();
   }
 }, 1_000);
 
-let sequel = null;
+let nextMessage = null;
 
-/** Says what a click did. What `next` returns takes the place of that as soon as it returns something. */
-function say(text, level = 'idle', next = null) {
+/** Shows the result of a click. Each redraw calls `next`, and the first text that it returns replaces the message. */
+function showMessage(text, level = 'idle', next = null) {
   $('message').textContent = text;
   $('message').dataset.level = level;
-  sequel = next;
+  nextMessage = next;
 }
 
 function drawMessage() {
-  const text = sequel?.();
+  const text = nextMessage?.();
   if (text) {
-    say(text);
+    showMessage(text);
   }
 }
 
 const LOCK_OUTCOMES = {
-  RELEASED: 'This node has given the lock back.',
+  RELEASED: 'This node has released the lock.',
   LOST: 'This node has lost the lock.',
   NOT_GRANTED: 'This node did not get the lock.',
 };
 
-/** Tells what becomes of the lock that this node holds or waits for from now on. */
+/** Returns a function that yields a message once this node's current lock request has ended. */
 function lockOutcome() {
-  const before = own()?.lock?.at;
+  const before = thisNode()?.lock?.at;
   return () => {
-    const lock = own()?.lock;
+    const lock = thisNode()?.lock;
     return lock && lock.at !== before ? LOCK_OUTCOMES[lock.state] : null;
   };
 }
@@ -515,7 +515,7 @@ function connect() {
   for (const name of ['snapshot', 'change', 'reset']) {
     source.addEventListener(name, (event) => {
       const at = now();
-      arrived(parse(event.data), name, at);
+      onStateEvent(parse(event.data), name, at);
       draw();
       if (name === 'snapshot') {
         fillFromHistory();
@@ -535,28 +535,28 @@ function connect() {
   });
   source.addEventListener('open', () => {
     retryMs = RETRY_MS.first;
-    connection(true, 'live', 'good');
+    setConnection(true, 'live', 'good');
   });
   source.addEventListener('error', () => {
     if (source.readyState === EventSource.CONNECTING) {
-      connection(false, 'reconnecting', 'warn');
+      setConnection(false, 'reconnecting', 'warn');
       return;
     }
-    // The node refused; the browser gives up then, this page does not.
+    // The browser does not reconnect after an error response, so the page retries with back-off.
     source.close();
-    connection(false, 'disconnected', 'bad');
+    setConnection(false, 'disconnected', 'bad');
     setTimeout(connect, retryMs * (0.5 + Math.random() / 2));
-    retryMs = Math.min(RETRY_MS.most, retryMs * 2);
+    retryMs = Math.min(RETRY_MS.max, retryMs * 2);
   });
 }
 
-function connection(connected, text, level) {
+function setConnection(connected, text, level) {
   model.connected = connected;
   pill($('stream'), text, level);
   draw();
 }
 
-/** Changes from before this page was connected; when they arrived is unknown, so they have no latency. */
+/** Loads the changes from before the page connected. They have no arrival time and therefore no latency. */
 async function fillFromHistory() {
   try {
     const response = await fetch('api/changes', { signal: AbortSignal.timeout(REQUEST_TIMEOUT_MS) });
@@ -566,14 +566,14 @@ async function fillFromHistory() {
       draw();
     }
   } catch {
-    // The list stays shorter; the stream reports the connection.
+    // The history is optional, and the event stream reports connection problems.
   }
 }
 
 // -------------------------------------------------------------------------------------------------------- clicks
 
-/** Sends a request. Resolves to the response and what it says, or to null after saying that there was none. */
-async function ask(method, path, body) {
+/** Sends a request and resolves to the response and its JSON body. On failure, shows an error and resolves to null. */
+async function request(method, path, body) {
   try {
     const response = await fetch(path, {
       method,
@@ -581,45 +581,45 @@ async function ask(method, path, body) {
       headers: body === undefined ? {} : { 'Content-Type': 'application/json' },
       signal: AbortSignal.timeout(REQUEST_TIMEOUT_MS),
     });
-    return { response, answer: parse(await response.text()) };
+    return { response, json: parse(await response.text()) };
   } catch {
-    say('No answer from the node: the change may or may not have been applied.', 'bad');
+    showMessage('No response from the node: the change may or may not have been applied.', 'bad');
     return null;
   }
 }
 
-/** Sends a change. Resolves to what the node answered, or to null after saying what went wrong, and `next` what follows. */
-async function change(method, path, { body, next } = {}) {
-  const asked = await ask(method, path, body);
-  if (!asked) {
+/** Sends a change and resolves to the result. On failure, shows an error (followed by `next`) and resolves to null. */
+async function sendChange(method, path, { body, next } = {}) {
+  const result = await request(method, path, body);
+  if (!result) {
     return null;
   }
-  const { response, answer } = asked;
+  const { response, json } = result;
   if (!response.ok) {
-    const marked = (answer.errors ?? []).map(({ field, message }) => mark(field, message)).some(Boolean);
+    const marked = (json.errors ?? []).map(({ field, message }) => setFieldError(field, message)).some(Boolean);
     if (marked) {
-      say('Not sent: please correct the marked field.', 'bad',
+      showMessage('Not sent: please correct the marked field.', 'bad',
         () => document.querySelector('[aria-invalid=true]') ? null : 'Ready to send.');
     } else {
-      say(answer.detail ?? answer.title ?? 'The node refused.', 'bad', next);
+      showMessage(json.detail ?? json.title ?? 'The node rejected the request.', 'bad', next);
     }
     return null;
   }
   const onNode = /dur=([\d.]+)/.exec(response.headers.get('Server-Timing') ?? '');
-  return { answer, onNodeMs: onNode ? Number(onNode[1]) : null };
+  return { json, onNodeMs: onNode ? Number(onNode[1]) : null };
 }
 
-function confirmed(what, at, onNodeMs) {
-  const share = onNodeMs === null ? '' : `, ${spoken(onNodeMs)} of it in the update on the node`;
-  say(`${what}, confirmed ${spoken(now() - at)} after the click${share}.`, 'good');
+function showConfirmation(summary, at, onNodeMs) {
+  const share = onNodeMs === null ? '' : ` (the update took ${formatDuration(onNodeMs)} on the node)`;
+  showMessage(`${summary}, confirmed ${formatDuration(now() - at)} after the click${share}.`, 'good');
 }
 
 $('increment').addEventListener('click', async (event) => {
   const at = absolute(event.timeStamp);
-  const result = await change('POST', 'api/state/increment');
+  const result = await sendChange('POST', 'api/state/increment');
   if (result) {
-    clicked([keyOf(result.answer)], at);
-    confirmed(`Revision ${integers.format(result.answer.version)}`, at, result.onNodeMs);
+    broadcastClick([keyOf(result.json)], at);
+    showConfirmation(`Revision ${integers.format(result.json.version)}`, at, result.onNodeMs);
   }
 });
 
@@ -631,13 +631,13 @@ $('burst').addEventListener('click', async (event) => {
   const at = absolute(event.timeStamp);
   button.setAttribute('aria-disabled', 'true');
   try {
-    const result = await change('POST', `api/state/burst?n=${BURST}`);
+    const result = await sendChange('POST', `api/state/burst?n=${BURST}`);
     if (result) {
-      const { increments, threads, micros, medianMicros, slowestMicros, revisions, state } = result.answer;
-      clicked(revisions.map((revision) => `${state.epoch}-${revision}`), at);
-      say(`${increments} increments by ${threads} threads in ${spoken(micros / 1000)} on ${state.node}: `
+      const { increments, threads, micros, medianMicros, slowestMicros, revisions, state } = result.json;
+      broadcastClick(revisions.map((revision) => `${state.epoch}-${revision}`), at);
+      showMessage(`${increments} increments by ${threads} threads in ${formatDuration(micros / 1000)} on ${state.node}: `
         + `${new Set(revisions).size} updates, each with its own revision. `
-        + `Median ${spoken(medianMicros / 1000)}, slowest ${spoken(slowestMicros / 1000)}.`, 'good');
+        + `Median ${formatDuration(medianMicros / 1000)}, slowest ${formatDuration(slowestMicros / 1000)}.`, 'good');
     }
   } finally {
     button.removeAttribute('aria-disabled');
@@ -647,50 +647,50 @@ $('burst').addEventListener('click', async (event) => {
 $('send-form').addEventListener('submit', async (event) => {
   event.preventDefault();
   const at = absolute(event.timeStamp);
-  ['counter', 'note'].forEach((field) => mark(field, ''));
-  const counter = wholeNumber($('send-counter').value);
-  if (counter === null || counter > LARGEST || counter < -LARGEST - 1n) {
-    mark('counter', counter === null ? 'Please enter a whole number, such as 1,000.'
-      : `Please enter a number from ${integers.format(-LARGEST - 1n)} to ${integers.format(LARGEST)}.`);
+  ['counter', 'note'].forEach((field) => setFieldError(field, ''));
+  const counter = parseWholeNumber($('send-counter').value);
+  if (counter === null || counter > LONG_MAX || counter < -LONG_MAX - 1n) {
+    setFieldError('counter', counter === null ? 'Please enter a whole number, such as 1,000.'
+      : `Please enter a number from ${integers.format(-LONG_MAX - 1n)} to ${integers.format(LONG_MAX)}.`);
     $('send-counter').focus();
     return;
   }
-  // Written by hand, because JSON.stringify knows no integers beyond 2^53.
+  // JSON.stringify cannot serialize a BigInt.
   const body = `{"counter":${counter},"note":${JSON.stringify($('send-note').value)}}`;
-  const result = await change('PUT', 'api/state', { body });
+  const result = await sendChange('PUT', 'api/state', { body });
   if (result) {
-    clicked([keyOf(result.answer)], at);
-    confirmed(`Sent as revision ${integers.format(result.answer.version)}`, at, result.onNodeMs);
+    broadcastClick([keyOf(result.json)], at);
+    showConfirmation(`Sent as revision ${integers.format(result.json.version)}`, at, result.onNodeMs);
   }
 });
 
 $('delete').addEventListener('click', async (event) => {
   const at = absolute(event.timeStamp);
-  const result = await change('DELETE', 'api/state');
-  if (result && !result.answer.deleted) {
-    say('There was nothing to delete.');
+  const result = await sendChange('DELETE', 'api/state');
+  if (result && !result.json.deleted) {
+    showMessage('There was nothing to delete.');
   } else if (result) {
-    const { state } = result.answer;
+    const { state } = result.json;
     if (!state.present) {
-      clicked([keyOf(state)], at);
+      broadcastClick([keyOf(state)], at);
     }
-    confirmed('Deleted', at, result.onNodeMs);
+    showConfirmation('Deleted', at, result.onNodeMs);
   }
 });
 
 $('resign').addEventListener('click', async (event) => {
   if (event.currentTarget.getAttribute('aria-disabled') === 'true') {
-    say('This node does not lead. Only the leader can resign.', 'idle',
-      () => own()?.leaderSince ? 'This node leads now.' : null);
-  } else if (await change('POST', 'api/nodes/resign')) {
-    say('Resigned: the next candidate leads, or this one again if there is no other.', 'good');
+    showMessage('This node is not the leader. Only the leader can resign.', 'idle',
+      () => thisNode()?.leaderSince ? 'This node is now the leader.' : null);
+  } else if (await sendChange('POST', 'api/nodes/resign')) {
+    showMessage('Resigned: the next candidate becomes the leader. If there is none, this node is elected again.', 'good');
   }
 });
 
 $('hold').addEventListener('click', async () => {
   const next = lockOutcome();
-  if (await change('POST', `api/lock/hold?seconds=${HOLD_SECONDS}`, { next })) {
-    say(`Asked for the lock: this node holds it for ${HOLD_SECONDS} s when its turn has come.`, 'good', next);
+  if (await sendChange('POST', `api/lock/hold?seconds=${HOLD_SECONDS}`, { next })) {
+    showMessage(`Requested the lock. After acquiring it, this node holds it for ${HOLD_SECONDS} s.`, 'good', next);
   }
 });
 
@@ -700,31 +700,31 @@ $('fence').addEventListener('click', async (event) => {
     return;
   }
   button.setAttribute('aria-disabled', 'true');
-  $('fence-result').textContent = 'Waits for the lock …';
-  const past = await change('POST', 'api/guarded/token');
-  const written = past && await change('POST', 'api/guarded/write');
-  const late = written && await ask('POST', `api/guarded/write?token=${past.answer.token}`);
-  if (late) {
-    const { response, answer } = late;
-    $('fence-result').textContent = `Took the lock with token ${shortened(past.answer.token)} and gave it back. `
-      + `The next holder wrote with ${shortened(written.answer.token)}: accepted as revision ${integers.format(written.answer.version)}. `
-      + `Then a write with the old token: ${response.ok ? 'accepted' : `refused (${response.status})`}. ${answer.detail ?? ''}`;
+  $('fence-result').textContent = 'Waiting for the lock …';
+  const released = await sendChange('POST', 'api/guarded/token');
+  const written = released && await sendChange('POST', 'api/guarded/write');
+  const staleWrite = written && await request('POST', `api/guarded/write?token=${released.json.token}`);
+  if (staleWrite) {
+    const { response, json } = staleWrite;
+    $('fence-result').textContent = `Acquired the lock with token ${shortToken(released.json.token)} and released it. `
+      + `The next holder wrote with ${shortToken(written.json.token)}: accepted as revision ${integers.format(written.json.version)}. `
+      + `Then a write with the old token: ${response.ok ? 'accepted' : `rejected (${response.status})`}. ${json.detail ?? ''}`;
   } else {
-    $('fence-result').textContent = 'Nothing was shown: the message above says why.';
+    $('fence-result').textContent = 'The demonstration failed. See the message above.';
   }
   button.removeAttribute('aria-disabled');
 });
 
 for (const field of ['counter', 'note']) {
-  $(`send-${field}`).addEventListener('input', () => mark(field, ''));
+  $(`send-${field}`).addEventListener('input', () => setFieldError(field, ''));
 }
 
 $('send-note').addEventListener('input', () => {
   $('send-note-length').textContent = `${integers.format($('send-note').value.length)} / 1,000`;
 });
 
-/** Shows what is wrong with a field of the form; true if there is such a field. */
-function mark(field, message) {
+/** Shows or clears the error of a form field. Returns whether the field exists. */
+function setFieldError(field, message) {
   const input = $(`send-${field}`);
   if (!input) {
     return false;

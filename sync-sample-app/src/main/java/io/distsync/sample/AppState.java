@@ -4,8 +4,8 @@ import io.distsync.SyncTopic;
 import java.util.Objects;
 
 /**
- * The state all nodes share. It is what the topic holds and nothing else: which node shows it, and how current that
- * node is, is said around it ({@link StateView}).
+ * The state that all nodes share. It contains only the stored data; {@link StateView} adds the node's name and feed
+ * status.
  */
 @SyncTopic("app_state")
 record AppState(long counter, String note) {
@@ -19,9 +19,9 @@ record AppState(long counter, String note) {
     }
 
     /**
-     * This state with a larger counter; pure, because an update may run more than once.
+     * Returns a copy with a larger counter. The method is pure, because an update function may run more than once.
      *
-     * @throws CounterOverflowException if the sum is no long
+     * @throws CounterOverflowException if the sum overflows a {@code long}
      */
     AppState plus(long by) {
         try {

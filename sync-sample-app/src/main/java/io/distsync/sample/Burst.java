@@ -19,7 +19,7 @@ import org.springframework.http.HttpStatus;
 import org.springframework.scheduling.concurrent.CustomizableThreadFactory;
 import org.springframework.stereotype.Component;
 
-/** Many increments at once: each an update of its own, made by threads that start together. */
+/** Runs many increments concurrently. Each increment is a separate update, and all threads start together. */
 @Component
 final class Burst implements DisposableBean {
 
@@ -29,7 +29,7 @@ final class Burst implements DisposableBean {
     private final StateUpdater updater;
     private final NodeView view;
     private final ExecutorService threads = threads();
-    private final Semaphore oneAtATime = new Semaphore(1);
+    private final Semaphore runPermit = new Semaphore(1);
 
     Burst(StateUpdater updater, NodeView view) {
         this.updater = updater;
@@ -37,19 +37,20 @@ final class Burst implements DisposableBean {
     }
 
     /**
-     * Makes the increments and waits for all of them.
+     * Runs the increments and waits until all have completed.
      *
-     * @throws BusyException if another burst is under way
-     * @throws BurstFailedException if not all of them were applied
+     * @throws BusyException if another burst is running
+     * @throws BurstFailedException if an increment failed
      */
     Result run(int increments) {
-        if (!oneAtATime.tryAcquire()) {
-            throw new BusyException(HttpStatus.TOO_MANY_REQUESTS, "Another burst is under way on this node.");
+        if (!runPermit.tryAcquire()) {
+            throw new BusyException(
+                    HttpStatus.TOO_MANY_REQUESTS, "Another burst is running on this node. Try again later.");
         }
         try {
-            return new Run(increments).go();
+            return new Run(increments).execute();
         } finally {
-            oneAtATime.release();
+            runPermit.release();
         }
     }
 
@@ -71,12 +72,12 @@ final class Burst implements DisposableBean {
     }
 
     /**
-     * What came of it.
+     * The result of a burst. Durations are in microseconds.
      *
-     * @param micros from the common start until the last increment was acknowledged, in microseconds
-     * @param medianMicros of one increment, from its call until it was acknowledged
-     * @param slowestMicros likewise
-     * @param revisions of the increments, ascending; others may have been written in between
+     * @param micros the time from the common start until the last increment was acknowledged
+     * @param medianMicros the median latency of an increment
+     * @param slowestMicros the maximum latency of an increment
+     * @param revisions the revisions of the increments in ascending order; other writers may cause gaps
      */
     record Result(
             int increments,
@@ -107,7 +108,7 @@ final class Burst implements DisposableBean {
             this.revisions = new long[increments];
         }
 
-        Result go() {
+        Result execute() {
             List<Future<?>> running = new ArrayList<>(workers);
             for (int i = 0; i < workers; i++) {
                 running.add(threads.submit(this::work));

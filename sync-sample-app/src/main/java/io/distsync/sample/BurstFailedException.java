@@ -1,6 +1,6 @@
 package io.distsync.sample;
 
-/** A burst stopped early; its cause says what happened to the increment that failed last. */
+/** Thrown when a burst stops early. The cause is the failure of one of its increments. */
 final class BurstFailedException extends RuntimeException {
 
     private static final long serialVersionUID = 1L;

@@ -2,7 +2,7 @@ package io.distsync.sample;
 
 import org.springframework.http.HttpStatus;
 
-/** The node does as much as it is willing to do at once; a later try may succeed. */
+/** Thrown when the node has reached a concurrency limit. A retry may succeed. */
 final class BusyException extends RuntimeException {
 
     private static final long serialVersionUID = 1L;

@@ -10,27 +10,29 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.stereotype.Component;
 
-/** Listens to the shared state and keeps the latest changes, for pages that were not there when they happened. */
+/** Records the latest changes of the shared state, so that a newly opened page can list them. */
 @Component
 final class ChangeLog {
 
     private static final Logger log = LoggerFactory.getLogger(ChangeLog.class);
-    private static final int KEPT = 100;
+    private static final int CAPACITY = 100;
 
     private final NodeView view;
-    private final Deque<Entry> newestFirst = new ArrayDeque<>(KEPT);
+    private final Deque<Entry> newestFirst = new ArrayDeque<>(CAPACITY);
 
     ChangeLog(NodeView view) {
         this.view = view;
     }
 
     @SyncListener
-    void changed(Versioned<AppState> state) {
+    void onChange(Versioned<AppState> state) {
         log.debug(
-                "{} is now {}", state.version(), state.present() ? state.value().counter() : "absent");
+                "Counter at version {} is {}",
+                state.version(),
+                state.present() ? state.value().counter() : "absent");
         Entry entry = new Entry(view.of(state), Instant.now());
         synchronized (newestFirst) {
-            if (newestFirst.size() == KEPT) {
+            if (newestFirst.size() == CAPACITY) {
                 newestFirst.removeLast();
             }
             newestFirst.addFirst(entry);
@@ -44,9 +46,9 @@ final class ChangeLog {
     }
 
     /**
-     * A change this node was told of.
+     * A change that this node received.
      *
-     * @param at when it arrived, by the clock of this node
+     * @param at the arrival time on this node's clock
      */
     record Entry(StateView state, Instant at) {}
 }

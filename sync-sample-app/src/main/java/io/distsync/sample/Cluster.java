@@ -15,7 +15,7 @@ import io.distsync.registry.RegistrationOptions;
 import io.distsync.registry.ServiceInstance;
 import io.distsync.registry.ServiceView;
 import io.distsync.registry.SyncRegistry;
-import io.distsync.sample.ClusterView.LockPart;
+import io.distsync.sample.ClusterView.LockActivity;
 import io.distsync.sample.ClusterView.Node;
 import java.time.Duration;
 import java.time.Instant;
@@ -29,20 +29,21 @@ import org.springframework.core.env.Environment;
 import org.springframework.stereotype.Component;
 
 /**
- * The nodes of the sample, of which this is one: it registers, and stands for election. What it has to say to the others,
- * its term and its part in the lock demonstration, is metadata of its registration, and goes with it.
+ * Registers this node, joins the election and lists all nodes. The node publishes its term and lock status as metadata
+ * of its registration, so both disappear with the registration.
  *
- * <p>The default phase of a {@link SmartLifecycle} starts last, when the server has its port, and stops first: the node
- * drains, and another one leads, while the server ends what is under way. The registry takes it off the list after that.
+ * <p>In the default {@link SmartLifecycle} phase, this bean starts after the server has bound its port and stops before
+ * the server. The node is therefore marked as draining and gives up leadership while the server completes its requests.
+ * The registry removes the node afterwards.
  */
 @Component
 final class Cluster implements SmartLifecycle {
 
     private static final Logger log = LoggerFactory.getLogger(Cluster.class);
 
-    private static final String NAME = "sample"; // of the service, and of the election
+    private static final String NAME = "sample"; // names both the service and the election
 
-    /** Short, so that a node that was killed is not listed for long. */
+    /** Uses a short lease, so that a killed node soon disappears from the list. */
     private static final RegistrationOptions OPTIONS =
             RegistrationOptions.defaults().withLease(Duration.ofSeconds(10));
 
@@ -65,7 +66,10 @@ final class Cluster implements SmartLifecycle {
         election = elections.observe(NAME);
     }
 
-    /** Does not wait for the store: a node starts without it too, and is a candidate once the registry has tried. */
+    /**
+     * Registers the node asynchronously, so that it can start while the store is unreachable. The node joins the
+     * election after the first registration attempt.
+     */
     @Override
     public void start() {
         running = true;
@@ -73,26 +77,26 @@ final class Cluster implements SmartLifecycle {
         ServiceInstance self = ServiceInstance.of(NAME, properties.host(), port)
                 .withId(properties.node())
                 .withMetadata(Map.of("started-at", Instant.now().toString()));
-        var unused = registry.registerAsync(self, OPTIONS).whenComplete((done, failure) -> {
+        var unused = registry.registerAsync(self, OPTIONS).whenComplete((created, failure) -> {
             if (failure == null) {
-                registered(done);
+                onRegistered(created);
             } else {
-                log.error("Node '{}' is not registered, and does not stand for election", properties.node(), failure);
+                log.error("Node '{}' is not registered and will not join the election", properties.node(), failure);
             }
         });
     }
 
-    /** Under the monitor, so that a node which stops meanwhile either leaves what it joins here, or does not join. */
-    private synchronized void registered(Registration done) {
-        registration = done;
+    /** Joins the election. The monitor ensures that a concurrent stop either prevents the candidacy or closes it. */
+    private synchronized void onRegistered(Registration created) {
+        registration = created;
         if (!running) {
-            drain(done);
+            drain(created);
             return;
         }
         candidacy = elections.join(NAME, new LeadershipListener() {
             @Override
             public void elected(LeaderTerm term) {
-                say(Map.of(
+                publish(Map.of(
                         "term",
                         term.token().toString(),
                         "term-since",
@@ -101,7 +105,7 @@ final class Cluster implements SmartLifecycle {
 
             @Override
             public void revoked(LeaderTerm term, RevocationReason reason) {
-                // Nothing to unsay: what was said is of this term, and the election names another one.
+                // The metadata can stay, because readers ignore it unless its token matches the current term.
             }
         });
     }
@@ -128,29 +132,29 @@ final class Cluster implements SmartLifecycle {
         return running;
     }
 
-    /** Ends the term of this node, if it leads; the next candidate is elected. */
+    /** Ends this node's term if it is the leader, so that the next candidate is elected. */
     void resign() {
         if (candidacy != null) {
             candidacy.resign();
         }
     }
 
-    /** Tells all nodes of this one's part in the lock demonstration, without waiting for it. */
-    void say(LockPart part) {
-        say(Map.of("lock", part.state(), "lock-token", part.token(), "lock-at", part.at()));
+    /** Publishes this node's lock status to all nodes asynchronously. */
+    void publish(LockActivity status) {
+        publish(Map.of("lock", status.state(), "lock-token", status.token(), "lock-at", status.at()));
     }
 
-    private void say(Map<String, String> what) {
+    private void publish(Map<String, String> entries) {
         if (registration != null) {
             var unused = registration.updateAsync(instance -> {
                 Map<String, String> metadata = new HashMap<>(instance.metadata());
-                metadata.putAll(what);
+                metadata.putAll(entries);
                 return instance.withMetadata(metadata);
             });
         }
     }
 
-    /** The nodes as this one knows them: local reads, no I/O. */
+    /** Returns the nodes from the local views, without I/O. */
     ClusterView latest() {
         String term =
                 election.leader().map(Leader::token).map(FencingToken::toString).orElse("");
@@ -162,13 +166,13 @@ final class Cluster implements SmartLifecycle {
                         .toList());
     }
 
-    /** Calls back whenever the nodes may have changed; calls may overlap. */
+    /** Notifies the listener whenever the nodes may have changed. Calls may overlap. */
     Subscription onChange(Runnable listener) {
-        Subscription ofNodes = instances.onChange((before, after) -> listener.run());
-        Subscription ofLeader = election.onChange(leader -> listener.run());
+        Subscription nodesSubscription = instances.onChange((before, after) -> listener.run());
+        Subscription leaderSubscription = election.onChange(leader -> listener.run());
         return () -> {
-            ofNodes.close();
-            ofLeader.close();
+            nodesSubscription.close();
+            leaderSubscription.close();
         };
     }
 
@@ -176,7 +180,10 @@ final class Cluster implements SmartLifecycle {
         return instance.id().equals(properties.node());
     }
 
-    /** Of itself a node knows more than the store does while that is away, and whether it leads it knows for certain. */
+    /**
+     * Describes this node from its own registration and candidacy, which remain accurate while the store is
+     * unreachable.
+     */
     private Node self(ServiceInstance listed) {
         String term = candidacy == null
                 ? ""
@@ -189,17 +196,19 @@ final class Cluster implements SmartLifecycle {
     }
 
     private static Node node(ServiceInstance instance, String term) {
-        Map<String, String> said = instance.metadata();
+        Map<String, String> metadata = instance.metadata();
         return new Node(
                 instance.id(),
                 instance.host(),
                 instance.port(),
                 instance.status().name(),
-                said.get("started-at"),
-                term.equals(said.get("term")) ? said.get("term-since") : null,
-                said.containsKey("lock")
-                        ? new LockPart(
-                                said.get("lock"), said.getOrDefault("lock-token", ""), said.getOrDefault("lock-at", ""))
+                metadata.get("started-at"),
+                term.equals(metadata.get("term")) ? metadata.get("term-since") : null,
+                metadata.containsKey("lock")
+                        ? new LockActivity(
+                                metadata.get("lock"),
+                                metadata.getOrDefault("lock-token", ""),
+                                metadata.getOrDefault("lock-at", ""))
                         : null);
     }
 }

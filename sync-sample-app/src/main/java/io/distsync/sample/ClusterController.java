@@ -11,7 +11,9 @@ import org.springframework.web.bind.annotation.RequestParam;
 import org.springframework.web.bind.annotation.ResponseStatus;
 import org.springframework.web.bind.annotation.RestController;
 
-/** The nodes, their leader, a lock and what it guards, over HTTP. What was only asked for is answered by 202. */
+/**
+ * The HTTP API for the nodes, the election, the lock and the guarded state. Asynchronous operations respond with 202.
+ */
 @RestController
 @RequestMapping("/api")
 final class ClusterController {
@@ -48,32 +50,35 @@ final class ClusterController {
     }
 
     @PostMapping("/guarded/token")
-    PastToken token() {
-        return new PastToken(guarded.pastToken().toString());
+    ReleasedToken token() {
+        return new ReleasedToken(guarded.acquireAndRelease().toString());
     }
 
     @PostMapping("/guarded/write")
-    GuardedUpdater.Written write(@RequestParam @Nullable String token) {
-        return token == null ? guarded.write() : guarded.write(granted(token));
+    GuardedUpdater.WriteResult write(@RequestParam @Nullable String token) {
+        return token == null ? guarded.write() : guarded.write(parseGrantedToken(token));
     }
 
-    /** A token nobody was granted would shut out all who are granted the lock from now on. */
-    private FencingToken granted(String text) {
-        FencingToken token = parsed(text);
-        if (token.compareTo(guarded.pastToken()) > 0) {
-            throw new InvalidInputException("token", "'token' was granted to nobody yet.");
+    /**
+     * Parses a token and rejects it if it is newer than the latest grant. Such a token would fence out all future
+     * holders.
+     */
+    private FencingToken parseGrantedToken(String text) {
+        FencingToken token = parseToken(text);
+        if (token.compareTo(guarded.acquireAndRelease()) > 0) {
+            throw new InvalidInputException("token", "'token' has not been granted yet.");
         }
         return token;
     }
 
-    private static FencingToken parsed(String text) {
+    private static FencingToken parseToken(String text) {
         try {
             return FencingToken.parse(text);
         } catch (IllegalArgumentException e) {
-            throw new InvalidInputException("token", "'token' is no fencing token.");
+            throw new InvalidInputException("token", "'token' is not a valid fencing token.");
         }
     }
 
-    /** The token of a grant that was given back. */
-    record PastToken(String token) {}
+    /** The fencing token of a released grant. */
+    record ReleasedToken(String token) {}
 }

@@ -4,19 +4,19 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The nodes of the sample as the HTTP API shows them.
+ * The list of nodes in an HTTP response.
  *
- * @param node the node that answers
- * @param status {@code CURRENT}, {@code STALE} or {@code RESYNCING}: how far its list can be trusted
+ * @param node the name of the responding node
+ * @param status the feed status of the list: {@code CURRENT}, {@code STALE} or {@code RESYNCING}
  */
 record ClusterView(String node, String status, List<Node> nodes) {
 
     /**
-     * What a node says of itself. Points in time are by its own clock, in ISO 8601.
+     * The data that a node publishes about itself. Timestamps use that node's clock and the ISO 8601 format.
      *
      * @param status {@code UP}, {@code DRAINING} or {@code DOWN}
-     * @param leaderSince {@code null} if it does not lead
-     * @param lock {@code null} if it has never asked for the lock
+     * @param leaderSince the start of the term, or {@code null} if the node is not the leader
+     * @param lock the latest lock activity, or {@code null} if the node has never requested the lock
      */
     record Node(
             String name,
@@ -25,14 +25,14 @@ record ClusterView(String node, String status, List<Node> nodes) {
             String status,
             @Nullable String startedAt,
             @Nullable String leaderSince,
-            @Nullable LockPart lock) {}
+            @Nullable LockActivity lock) {}
 
     /**
-     * What a node had to do last with the lock of the demonstration.
+     * A node's latest activity on the demo lock.
      *
      * @param state {@code WAITING}, {@code HELD}, {@code RELEASED}, {@code LOST} or {@code NOT_GRANTED}
-     * @param token of the grant; empty if there was none
-     * @param at when it will be given back if it is held, else since when this is the state
+     * @param token the fencing token while the lock is held, otherwise empty
+     * @param at the planned release time while the lock is held, otherwise the time of the state change
      */
-    record LockPart(String state, String token, String at) {}
+    record LockActivity(String state, String token, String at) {}
 }

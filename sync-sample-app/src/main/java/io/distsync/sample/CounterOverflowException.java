@@ -1,6 +1,6 @@
 package io.distsync.sample;
 
-/** The counter cannot grow by so much; the state stays as it is. */
+/** Thrown when an increment would overflow the counter. The state remains unchanged. */
 final class CounterOverflowException extends RuntimeException {
 
     private static final long serialVersionUID = 1L;

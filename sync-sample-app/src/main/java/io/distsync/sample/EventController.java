@@ -6,7 +6,7 @@ import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.RestController;
 import org.springframework.web.servlet.mvc.method.annotation.SseEmitter;
 
-/** The live feed of changes. */
+/** Streams changes to clients as server-sent events. */
 @RestController
 final class EventController {
 
@@ -18,7 +18,7 @@ final class EventController {
 
     @GetMapping(path = "/api/events", produces = MediaType.TEXT_EVENT_STREAM_VALUE)
     SseEmitter events(HttpServletResponse response) {
-        response.setHeader("X-Accel-Buffering", "no"); // reverse proxies must not collect events
+        response.setHeader("X-Accel-Buffering", "no"); // reverse proxies must not buffer events
         return streams.open();
     }
 }

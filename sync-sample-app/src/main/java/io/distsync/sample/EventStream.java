@@ -12,13 +12,13 @@ import org.springframework.web.servlet.mvc.method.annotation.SseEmitter;
 import org.springframework.web.servlet.mvc.method.annotation.SseEmitter.SseEventBuilder;
 
 /**
- * The events of one client, who is a listener of the shared state like any other: the library keeps its bounded buffer,
- * tells it every change in order, and lets nobody wait for it. Writing blocks while the client does not read; that
- * holds up this listener only, and if it misses too much it is told of a reset.
+ * The event stream of one client. It is an ordinary listener of the shared state, so the library delivers every change
+ * in order from a bounded buffer. A client that stops reading blocks only its own listener, and receives a reset if it
+ * falls too far behind.
  *
- * <p>Events are {@code snapshot} (first of all: the present state), {@code change}, {@code reset} (changes were skipped
- * up to this state) and {@code status} (the feed's status is another one); the id is {@code epoch-revision}. In between
- * come {@code nodes}: all nodes as they are now, whenever that is not what was sent last.
+ * <p>The first state event is {@code snapshot}. It is followed by {@code change} for each change, or by {@code reset}
+ * if changes were skipped. These events have the id {@code epoch-revision}. A {@code status} event reports a new feed
+ * status, and a {@code nodes} event carries the full list of nodes whenever the list changes.
  */
 final class EventStream implements SyncListenerCallbacks<AppState> {
 
@@ -27,14 +27,14 @@ final class EventStream implements SyncListenerCallbacks<AppState> {
     private final Runnable onFailure;
     private final SseEmitter emitter = new SseEmitter(0L);
 
-    /** Keeps the order of versions and the order of writes the same. */
-    private final ReentrantLock writing = new ReentrantLock();
+    /** Ensures that events are written in version order. */
+    private final ReentrantLock writeLock = new ReentrantLock();
 
-    private final AtomicBoolean pulsing = new AtomicBoolean();
-    private volatile long lastWrite = System.nanoTime();
+    private final AtomicBoolean heartbeatInFlight = new AtomicBoolean();
+    private volatile long lastWriteNanos = System.nanoTime();
     private volatile String lastStatus = "";
     private volatile @Nullable ClusterView lastNodes;
-    private @Nullable Version last;
+    private @Nullable Version lastVersion;
 
     EventStream(NodeView view, Cluster cluster, Runnable onFailure) {
         this.view = view;
@@ -47,26 +47,26 @@ final class EventStream implements SyncListenerCallbacks<AppState> {
     }
 
     /**
-     * Sends the present state, unless the listener was told of it already. To be called once the listener is
-     * registered: whatever is newer than the given state will then reach it as a change, and no change is lost between.
+     * Sends the current state, unless the listener has already received it. Call this method after registering the
+     * listener, so that no change is lost in between.
      */
-    void start(Versioned<AppState> present) {
-        tell("change", present);
+    void start(Versioned<AppState> current) {
+        sendState("change", current);
     }
 
     @Override
     public void onChange(Versioned<AppState> state) {
-        tell("change", state);
+        sendState("change", state);
     }
 
     @Override
     public void onReset(Version from, Version to, Versioned<AppState> current) {
-        tell("reset", current);
+        sendState("reset", current);
     }
 
-    /** Sends the nodes, unless they are what was sent last. */
+    /** Sends the list of nodes if it differs from the last list sent. */
     void nodesChanged() {
-        writing.lock();
+        writeLock.lock();
         try {
             ClusterView nodes = cluster.latest();
             if (!nodes.equals(lastNodes)) {
@@ -74,23 +74,26 @@ final class EventStream implements SyncListenerCallbacks<AppState> {
                 write(SseEmitter.event().name("nodes").data(nodes, MediaType.APPLICATION_JSON), lastStatus);
             }
         } finally {
-            writing.unlock();
+            writeLock.unlock();
         }
     }
 
-    /** Whether something other than a change has to be sent; never before the present state was. */
-    boolean needsPulse(long silenceNanos) {
-        boolean silent = System.nanoTime() - lastWrite >= silenceNanos;
+    /**
+     * Returns whether the stream is idle or has an unsent status or node list. Always returns {@code false} before the
+     * snapshot.
+     */
+    boolean needsHeartbeat(long maxIdleNanos) {
+        boolean idle = System.nanoTime() - lastWriteNanos >= maxIdleNanos;
         return !lastStatus.isEmpty()
-                && (silent
+                && (idle
                         || !lastStatus.equals(view.status())
                         || !cluster.latest().equals(lastNodes));
     }
 
-    /** Sends the nodes and the feed's status if they are others, and a comment at least: it shows that the stream is alive. */
-    void pulse() {
-        if (!pulsing.compareAndSet(false, true)) {
-            return; // the one before still waits for the client
+    /** Sends the nodes if they have changed, followed by either the new feed status or a keep-alive comment. */
+    void sendHeartbeat() {
+        if (!heartbeatInFlight.compareAndSet(false, true)) {
+            return; // the client still blocks the previous heartbeat
         }
         try {
             nodesChanged();
@@ -101,40 +104,40 @@ final class EventStream implements SyncListenerCallbacks<AppState> {
                             : SseEmitter.event().name("status").data(now, MediaType.APPLICATION_JSON),
                     now.status());
         } finally {
-            pulsing.set(false);
+            heartbeatInFlight.set(false);
         }
     }
 
-    private void tell(String name, Versioned<AppState> state) {
-        writing.lock();
+    private void sendState(String name, Versioned<AppState> state) {
+        writeLock.lock();
         try {
-            Version previous = last;
+            Version previous = lastVersion;
             if (previous != null && !state.version().isNewerThan(previous)) {
                 return;
             }
-            last = state.version();
-            StateView shown = view.of(state);
+            lastVersion = state.version();
+            StateView body = view.of(state);
             write(
                     SseEmitter.event()
-                            .id(shown.epoch() + "-" + shown.version())
+                            .id(body.epoch() + "-" + body.version())
                             .name(previous == null ? "snapshot" : name)
-                            .data(shown, MediaType.APPLICATION_JSON),
-                    shown.status());
+                            .data(body, MediaType.APPLICATION_JSON),
+                    body.status());
         } finally {
-            writing.unlock();
+            writeLock.unlock();
         }
     }
 
     private void write(SseEventBuilder event, String status) {
-        writing.lock();
+        writeLock.lock();
         try {
             emitter.send(event);
-            lastWrite = System.nanoTime();
+            lastWriteNanos = System.nanoTime();
             lastStatus = status;
         } catch (IOException | IllegalStateException e) {
-            onFailure.run(); // the client is gone, or the stream was completed
+            onFailure.run(); // the client disconnected, or the stream was completed
         } finally {
-            writing.unlock();
+            writeLock.unlock();
         }
     }
 }

@@ -24,9 +24,9 @@ import org.springframework.stereotype.Component;
 import org.springframework.web.servlet.mvc.method.annotation.SseEmitter;
 
 /**
- * The event streams of this node: a bounded number, each closed when its client is gone, and all of them when the
- * application stops. That comes first then (the default phase of a {@link SmartLifecycle}), because the server waits
- * for requests under way, and these would not end by themselves.
+ * Opens a bounded number of event streams and closes each stream when its client disconnects. On shutdown, this bean
+ * ends all streams before the server stops (the default {@link SmartLifecycle} phase). Otherwise, the graceful shutdown
+ * would wait for requests that never end.
  */
 @Component
 final class EventStreams implements SmartLifecycle, DisposableBean {
@@ -38,15 +38,18 @@ final class EventStreams implements SmartLifecycle, DisposableBean {
     private final Cluster cluster;
     private final long heartbeatNanos;
     private final long tickMillis;
-    private final Semaphore places;
-    private final Set<Open> open = ConcurrentHashMap.newKeySet();
+    private final Semaphore permits;
+    private final Set<OpenStream> open = ConcurrentHashMap.newKeySet();
 
-    /** Each task may wait for a slow client; a stream has few at a time: a pulse, and its end. */
+    /**
+     * A slow client can block any task. The pool stays bounded, because a stream runs only one heartbeat and its
+     * closing tasks.
+     */
     private final ExecutorService writers = Executors.newCachedThreadPool(threads("sample-events-writer-"));
 
-    private final ScheduledExecutorService clock =
+    private final ScheduledExecutorService scheduler =
             Executors.newSingleThreadScheduledExecutor(threads("sample-events-clock-"));
-    private @Nullable ScheduledFuture<?> ticking;
+    private @Nullable ScheduledFuture<?> tickTask;
     private volatile boolean running;
 
     EventStreams(NodeView view, Cluster cluster, SampleProperties properties, MeterRegistry meters) {
@@ -54,19 +57,18 @@ final class EventStreams implements SmartLifecycle, DisposableBean {
         this.cluster = cluster;
         this.heartbeatNanos = properties.heartbeat().toNanos();
         this.tickMillis = Math.min(TICK_MILLIS, properties.heartbeat().toMillis());
-        this.places = new Semaphore(properties.maxStreams());
+        this.permits = new Semaphore(properties.maxStreams());
         Gauge.builder("sample.event.streams", open, Set::size)
                 .description("Event streams open on this node")
                 .register(meters);
     }
 
-    /** Opens a stream. */
     SseEmitter open() {
-        if (!running || !places.tryAcquire()) {
+        if (!running || !permits.tryAcquire()) {
             throw new BusyException(
-                    HttpStatus.SERVICE_UNAVAILABLE, "This node opens no more event streams at the moment.");
+                    HttpStatus.SERVICE_UNAVAILABLE, "This node cannot open another event stream. Try again later.");
         }
-        Open stream = new Open();
+        OpenStream stream = new OpenStream();
         open.add(stream);
         stream.begin();
         if (!running) {
@@ -77,17 +79,17 @@ final class EventStreams implements SmartLifecycle, DisposableBean {
 
     @Override
     public synchronized void start() {
-        ticking = clock.scheduleWithFixedDelay(this::tick, tickMillis, tickMillis, TimeUnit.MILLISECONDS);
+        tickTask = scheduler.scheduleWithFixedDelay(this::tick, tickMillis, tickMillis, TimeUnit.MILLISECONDS);
         running = true;
     }
 
     @Override
     public synchronized void stop() {
         running = false;
-        if (ticking != null) {
-            ticking.cancel(false);
+        if (tickTask != null) {
+            tickTask.cancel(false);
         }
-        open.forEach(Open::end);
+        open.forEach(OpenStream::end);
     }
 
     @Override
@@ -97,14 +99,14 @@ final class EventStreams implements SmartLifecycle, DisposableBean {
 
     @Override
     public void destroy() {
-        clock.shutdownNow();
+        scheduler.shutdownNow();
         writers.shutdown();
     }
 
     private void tick() {
-        for (Open stream : open) {
-            if (stream.events.needsPulse(heartbeatNanos)) {
-                writers.execute(stream.events::pulse);
+        for (OpenStream stream : open) {
+            if (stream.events.needsHeartbeat(heartbeatNanos)) {
+                writers.execute(stream.events::sendHeartbeat);
             }
         }
     }
@@ -115,51 +117,51 @@ final class EventStreams implements SmartLifecycle, DisposableBean {
         return factory;
     }
 
-    /** A stream with its place and its subscriptions, given back together and once. */
-    private final class Open {
+    /** A stream with its permit and subscriptions, which are released together exactly once. */
+    private final class OpenStream {
 
         private final EventStream events = new EventStream(view, cluster, this::release);
         private final AtomicBoolean released = new AtomicBoolean();
-        private volatile @Nullable Subscription ofState;
-        private volatile @Nullable Subscription ofNodes;
+        private volatile @Nullable Subscription stateSubscription;
+        private volatile @Nullable Subscription nodesSubscription;
 
         void begin() {
             SseEmitter emitter = events.emitter();
             emitter.onCompletion(this::release);
             emitter.onTimeout(this::release);
             emitter.onError(error -> release());
-            ofState = view.follow(events);
+            stateSubscription = view.subscribe(events);
             events.start(view.versioned());
-            ofNodes = cluster.onChange(events::nodesChanged);
+            nodesSubscription = cluster.onChange(events::nodesChanged);
             if (released.get()) {
                 unsubscribe();
             }
         }
 
-        /** Ends the stream from this side. */
+        /** Ends the stream from the server side. */
         void end() {
             release();
             writers.execute(() -> {
                 try {
                     events.emitter().complete();
                 } catch (IllegalStateException e) {
-                    log.debug("The client ended its stream first", e);
+                    log.debug("The client has already closed the event stream", e);
                 }
             });
         }
 
-        /** The stream has ended; the container does the rest. */
+        /** Releases the permit and subscriptions of an ended stream. The servlet container closes the connection. */
         private void release() {
             if (released.compareAndSet(false, true)) {
                 open.remove(this);
-                places.release();
-                // Waits for a callback under way, which the caller may be part of.
+                permits.release();
+                // Unsubscribing waits for a running callback, and the caller may be inside that callback.
                 writers.execute(this::unsubscribe);
             }
         }
 
         private void unsubscribe() {
-            for (Subscription each : Arrays.asList(ofState, ofNodes)) {
+            for (Subscription each : Arrays.asList(stateSubscription, nodesSubscription)) {
                 if (each != null) {
                     each.close();
                 }

@@ -9,15 +9,15 @@ import io.distsync.lock.SyncLocks;
 import java.time.Duration;
 import org.springframework.stereotype.Component;
 
-/** Changes the state that the lock of the demonstration guards, with the token of its present or of an earlier holder. */
+/** Writes the state that the demo lock guards, using the fencing token of the current or an earlier holder. */
 @Component
 final class GuardedUpdater {
 
     private static final Topic<Guarded> TOPIC = Topic.of(Guarded.class);
     private static final String LOCK = LockDemo.LOCK; // also the name of the fence
 
-    /** Longer than the page holds the lock, so that its other button works meanwhile. */
-    private static final Duration PATIENCE = Duration.ofSeconds(12);
+    /** Exceeds the time for which the page holds the lock, so that a write can wait for the release. */
+    private static final Duration MAX_WAIT = Duration.ofSeconds(12);
 
     private final SyncLocks locks;
     private final SyncService sync;
@@ -29,26 +29,26 @@ final class GuardedUpdater {
         this.node = properties.node();
     }
 
-    /** Takes the lock and gives it back: the token is what is left to a holder who was paused for too long. */
-    FencingToken pastToken() {
-        return locks.withLock(LOCK, PATIENCE, LockDemo.OPTIONS, LockGrant::token);
+    /** Acquires and releases the lock, and returns the token. This simulates a holder that paused beyond its lease. */
+    FencingToken acquireAndRelease() {
+        return locks.withLock(LOCK, MAX_WAIT, LockDemo.OPTIONS, LockGrant::token);
     }
 
-    /** Writes as the holder of the lock. */
-    Written write() {
-        return locks.withLock(LOCK, PATIENCE, LockDemo.OPTIONS, grant -> write(grant.token()));
+    /** Acquires the lock and writes with its token. */
+    WriteResult write() {
+        return locks.withLock(LOCK, MAX_WAIT, LockDemo.OPTIONS, grant -> write(grant.token()));
     }
 
     /**
-     * Writes with a token, whoever has the lock by now.
+     * Writes with the given token, without acquiring the lock.
      *
-     * @throws io.distsync.error.StaleTokenException if somebody has written with a newer one
+     * @throws io.distsync.error.StaleTokenException if a newer token has been used for a write
      */
-    Written write(FencingToken token) {
+    WriteResult write(FencingToken token) {
         Versioned<Guarded> written = sync.fencedUpdate(TOPIC, LOCK, token.version(), state -> state.writtenBy(node));
-        return new Written(written.value(), written.version().revision(), token.toString());
+        return new WriteResult(written.value(), written.version().revision(), token.toString());
     }
 
-    /** What was written, as which revision, and with which token. */
-    record Written(Guarded value, long version, String token) {}
+    /** The written value, its revision and the token of the write. */
+    record WriteResult(Guarded value, long version, String token) {}
 }

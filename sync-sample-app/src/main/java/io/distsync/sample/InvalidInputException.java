@@ -3,11 +3,11 @@ package io.distsync.sample;
 import java.util.Collection;
 import java.util.stream.Collectors;
 
-/** A value sent by the client breaks a rule; carries the name of the field for whoever has to mark it. */
+/** Thrown when a client sends an invalid value. It carries the field name, so that the page can mark the field. */
 final class InvalidInputException extends RuntimeException {
 
     private static final long serialVersionUID = 1L;
-    private static final int MAX_SHOWN = 50;
+    private static final int MAX_NAME_LENGTH = 50;
 
     private final String field;
 
@@ -20,16 +20,19 @@ final class InvalidInputException extends RuntimeException {
         return field;
     }
 
-    /** A name that is none of the known ones. It is refused because the value of a misspelt name would be ignored. */
+    /**
+     * Creates the exception for an unknown field or parameter. Accepting a misspelt name would silently discard its
+     * value.
+     */
     static InvalidInputException unknown(String name, Collection<String> known) {
-        String shown = name.length() > MAX_SHOWN ? name.substring(0, MAX_SHOWN) + "…" : name;
+        String truncated = name.length() > MAX_NAME_LENGTH ? name.substring(0, MAX_NAME_LENGTH) + "…" : name;
         return new InvalidInputException(
-                shown,
-                "'" + shown + "' is unknown. Allowed: "
+                truncated,
+                "'" + truncated + "' is unknown. Allowed: "
                         + known.stream().sorted().collect(Collectors.joining("', '", "'", "'")) + ".");
     }
 
-    /** The value, if it lies in the range. */
+    /** Returns the value, or throws if it is outside the inclusive range. */
     static long inRange(String field, long value, long min, long max) {
         if (value < min || value > max) {
             throw new InvalidInputException(

@@ -13,7 +13,10 @@ import org.springframework.web.servlet.HandlerInterceptor;
 import org.springframework.web.servlet.config.annotation.InterceptorRegistry;
 import org.springframework.web.servlet.config.annotation.WebMvcConfigurer;
 
-/** Refuses query parameters that a method with parameters does not have. Its default would replace a misspelt one. */
+/**
+ * Rejects unknown query parameters for handlers that declare parameters. Otherwise, a misspelt parameter would silently
+ * take its default value.
+ */
 @Component
 final class KnownParameters implements WebMvcConfigurer, HandlerInterceptor {
 

@@ -4,7 +4,7 @@ import io.distsync.lease.Release;
 import io.distsync.lock.LockGrant;
 import io.distsync.lock.LockOptions;
 import io.distsync.lock.SyncLocks;
-import io.distsync.sample.ClusterView.LockPart;
+import io.distsync.sample.ClusterView.LockActivity;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
@@ -17,17 +17,20 @@ import org.slf4j.LoggerFactory;
 import org.springframework.http.HttpStatus;
 import org.springframework.stereotype.Component;
 
-/** Takes a lock, holds it for a while and gives it back; all nodes can see how that goes. No thread waits meanwhile. */
+/**
+ * Acquires a lock, holds it for a given time and releases it, without blocking a thread. Each step is published to all
+ * nodes.
+ */
 @Component
 final class LockDemo {
 
     static final String LOCK = "demo";
 
-    /** With a short lease, so that the lock of a node that was killed is soon free. */
+    /** Uses a short lease, so that the lock of a killed node expires soon. */
     static final LockOptions OPTIONS = LockOptions.defaults().withLease(Duration.ofSeconds(10));
 
     private static final Logger log = LoggerFactory.getLogger(LockDemo.class);
-    private static final Duration PATIENCE = Duration.ofMinutes(2);
+    private static final Duration MAX_WAIT = Duration.ofMinutes(2);
 
     private final SyncLocks locks;
     private final Cluster cluster;
@@ -39,18 +42,18 @@ final class LockDemo {
     }
 
     /**
-     * Asks for the lock and returns at once.
+     * Requests the lock and returns immediately.
      *
-     * @throws BusyException if this node waits for it, or holds it already
+     * @throws BusyException if this node already holds the lock or is waiting for it
      */
     void hold(Duration time) {
         if (!busy.compareAndSet(false, true)) {
-            throw new BusyException(HttpStatus.CONFLICT, "This node holds the lock already, or waits for it.");
+            throw new BusyException(HttpStatus.CONFLICT, "This node already holds the lock or is waiting for it.");
         }
-        say("WAITING", "", Instant.now());
-        var unused = locks.tryLockAsync(LOCK, PATIENCE, OPTIONS)
+        publish("WAITING", "", Instant.now());
+        var unused = locks.tryLockAsync(LOCK, MAX_WAIT, OPTIONS)
                 .thenCompose(grant -> hold(grant, time))
-                .whenComplete(this::over);
+                .whenComplete(this::onFinished);
     }
 
     private CompletableFuture<String> hold(Optional<LockGrant> granted, Duration time) {
@@ -58,23 +61,24 @@ final class LockDemo {
             return CompletableFuture.completedFuture("NOT_GRANTED");
         }
         LockGrant grant = granted.get();
-        say("HELD", grant.token().toString(), Instant.now().plus(time));
-        CompletableFuture<Void> enough =
+        publish("HELD", grant.token().toString(), Instant.now().plus(time));
+        CompletableFuture<Void> holdEnded =
                 new CompletableFuture<Void>().completeOnTimeout(null, time.toMillis(), TimeUnit.MILLISECONDS);
-        grant.onLost(reason -> enough.complete(null));
-        return enough.thenCompose(nothing -> grant.releaseAsync())
+        grant.onLost(reason -> holdEnded.complete(null));
+        return holdEnded
+                .thenCompose(ignored -> grant.releaseAsync())
                 .thenApply(release -> release == Release.RELEASED ? "RELEASED" : "LOST");
     }
 
-    private void over(@Nullable String state, @Nullable Throwable failure) {
+    private void onFinished(@Nullable String state, @Nullable Throwable failure) {
         if (failure != null) {
-            log.warn("lock '{}' was not granted", LOCK, failure);
+            log.warn("Failed to acquire lock '{}'", LOCK, failure);
         }
-        say(state == null ? "NOT_GRANTED" : state, "", Instant.now());
+        publish(state == null ? "NOT_GRANTED" : state, "", Instant.now());
         busy.set(false);
     }
 
-    private void say(String state, String token, Instant at) {
-        cluster.say(new LockPart(state, token, at.toString()));
+    private void publish(String state, String token, Instant at) {
+        cluster.publish(new LockActivity(state, token, at.toString()));
     }
 }

@@ -7,7 +7,7 @@ import io.distsync.Versioned;
 import io.distsync.backend.Subscription;
 import org.springframework.stereotype.Component;
 
-/** What this node knows of the shared state: local reads, no I/O. */
+/** This node's view of the shared state. Reads are local and perform no I/O. */
 @Component
 final class NodeView {
 
@@ -42,7 +42,7 @@ final class NodeView {
         return state.status().state().name();
     }
 
-    Subscription follow(SyncListenerCallbacks<AppState> listener) {
+    Subscription subscribe(SyncListenerCallbacks<AppState> listener) {
         return state.onChange(Delivery.EVERY, listener);
     }
 }

@@ -9,7 +9,7 @@ import org.springframework.web.bind.annotation.RequestMapping;
 import org.springframework.web.bind.annotation.RestController;
 import org.springframework.web.util.UriComponentsBuilder;
 
-/** Answers what failed before it reached a controller, in the same form as everything else. */
+/** Returns problem details for requests that fail before they reach a controller. */
 @RestController
 final class ProblemErrorController implements ErrorController {
 

@@ -27,8 +27,8 @@ import tools.jackson.databind.DatabindException;
 import tools.jackson.databind.exc.UnrecognizedPropertyException;
 
 /**
- * Turns whatever goes wrong into problem details (RFC 9457). What the caller of a change has to know above all is
- * whether it took effect: the property {@code outcome} says {@code not-applied} or {@code unknown}.
+ * Translates exceptions to problem details (RFC 9457). For a failed change, the {@code outcome} property is {@code
+ * not-applied} or {@code unknown}, so the client knows whether a retry is safe.
  */
 @RestControllerAdvice
 final class ProblemHandler extends ResponseEntityExceptionHandler {
@@ -43,16 +43,16 @@ final class ProblemHandler extends ResponseEntityExceptionHandler {
         SyncException.class
     })
     @Nullable
-    ResponseEntity<Object> expected(RuntimeException e, WebRequest request) {
-        return answer(e, problemOf(e), request);
+    ResponseEntity<Object> handleExpected(RuntimeException e, WebRequest request) {
+        return respond(e, problemOf(e), request);
     }
 
-    /** Of the server: bytes that are no text, or too many of them. */
+    /** Handles parameters that the server rejects as malformed or too large. */
     @ExceptionHandler
     @Nullable
-    ResponseEntity<Object> unreadable(InvalidParameterException e, WebRequest request) {
+    ResponseEntity<Object> handleUnreadableParameters(InvalidParameterException e, WebRequest request) {
         HttpStatus status = HttpStatus.resolve(e.getErrorCode());
-        return answer(
+        return respond(
                 e,
                 problem(
                         status == null ? HttpStatus.BAD_REQUEST : status,
@@ -60,23 +60,23 @@ final class ProblemHandler extends ResponseEntityExceptionHandler {
                 request);
     }
 
-    /** The rest says nothing of the inside to the client, and everything to the log. */
+    /** Logs any other exception and returns a response that reveals no internal details. */
     @ExceptionHandler
     @Nullable
-    ResponseEntity<Object> unexpected(Exception e, WebRequest request) {
+    ResponseEntity<Object> handleUnexpected(Exception e, WebRequest request) {
         if (DisconnectedClientHelper.isClientDisconnectedException(e)) {
             return null;
         }
         logger.error("Request failed: " + request.getDescription(false), e);
-        return answer(e, problem(HttpStatus.INTERNAL_SERVER_ERROR, "The request failed on this node."), request);
+        return respond(e, problem(HttpStatus.INTERNAL_SERVER_ERROR, "The request failed on this node."), request);
     }
 
-    /** Names the field where the reader of the body could not go on. */
+    /** Reports the field at which parsing of the body failed. */
     @Override
     protected @Nullable ResponseEntity<Object> handleHttpMessageNotReadable(
             HttpMessageNotReadableException e, HttpHeaders headers, HttpStatusCode status, WebRequest request) {
         if (e.getCause() instanceof UnrecognizedPropertyException unknown) {
-            return answer(
+            return respond(
                     e,
                     problemOf(InvalidInputException.unknown(
                             unknown.getPropertyName(),
@@ -89,9 +89,9 @@ final class ProblemHandler extends ResponseEntityExceptionHandler {
                 && (cause instanceof DatabindException || cause instanceof InputCoercionException)
                 && !cause.getPath().isEmpty()) {
             String field = cause.getPath().get(0).getPropertyName();
-            return answer(e, invalid(field, "'" + field + "' is of the wrong type or out of range."), request);
+            return respond(e, invalid(field, "'" + field + "' is of the wrong type or out of range."), request);
         }
-        return answer(
+        return respond(
                 e,
                 problem(
                         HttpStatus.BAD_REQUEST,
@@ -99,7 +99,7 @@ final class ProblemHandler extends ResponseEntityExceptionHandler {
                 request);
     }
 
-    private @Nullable ResponseEntity<Object> answer(Exception e, ProblemDetail problem, WebRequest request) {
+    private @Nullable ResponseEntity<Object> respond(Exception e, ProblemDetail problem, WebRequest request) {
         HttpStatusCode status = HttpStatusCode.valueOf(problem.getStatus());
         HttpHeaders headers = new HttpHeaders();
         if (status.equals(HttpStatus.SERVICE_UNAVAILABLE) || status.equals(HttpStatus.TOO_MANY_REQUESTS)) {
@@ -110,10 +110,10 @@ final class ProblemHandler extends ResponseEntityExceptionHandler {
 
     private static ProblemDetail problemOf(RuntimeException e) {
         if (e instanceof InvalidInputException invalid) {
-            return invalid(invalid.field(), text(e));
+            return invalid(invalid.field(), messageOf(e));
         }
         if (e instanceof BusyException busy) {
-            return problem(busy.status(), text(e));
+            return problem(busy.status(), messageOf(e));
         }
         if (e instanceof BurstFailedException failed && e.getCause() instanceof RuntimeException cause) {
             return with(with(problemOf(cause), "applied", failed.applied()), "requested", failed.requested());
@@ -123,18 +123,18 @@ final class ProblemHandler extends ResponseEntityExceptionHandler {
                     problem(
                             HttpStatus.GATEWAY_TIMEOUT,
                             "The change may or may not have been applied; read the state before you try again. "
-                                    + text(e)),
+                                    + messageOf(e)),
                     "outcome",
                     "unknown");
         }
-        return with(problem(statusOf(e), text(e)), "outcome", "not-applied");
+        return with(problem(statusOf(e), messageOf(e)), "outcome", "not-applied");
     }
 
     private static HttpStatus statusOf(RuntimeException notApplied) {
         if (notApplied instanceof CounterOverflowException
                 || notApplied instanceof UndecodableStateException
                 || notApplied instanceof StaleTokenException) {
-            return HttpStatus.CONFLICT; // the state as it is stands in the way
+            return HttpStatus.CONFLICT; // the request conflicts with the current state
         }
         if (notApplied instanceof RejectedException) {
             return HttpStatus.UNPROCESSABLE_CONTENT;
@@ -160,7 +160,7 @@ final class ProblemHandler extends ResponseEntityExceptionHandler {
         return problem;
     }
 
-    private static String text(RuntimeException e) {
+    private static String messageOf(RuntimeException e) {
         String message = e.getMessage();
         return message == null ? e.getClass().getSimpleName() : message;
     }

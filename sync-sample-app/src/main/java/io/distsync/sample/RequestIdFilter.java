@@ -18,8 +18,9 @@ import org.springframework.web.filter.OncePerRequestFilter;
 import org.springframework.web.filter.ServerHttpObservationFilter;
 
 /**
- * Gives each request an id, the client's own if it is a good one. The id is in the answer, in every line of the log that the
- * request leads to, on the nodes that are told of its change too, and on its spans. Comes after the filter that begins the trace.
+ * Assigns an id to each request, using the client's id if it is valid. The id appears in the response, on the spans and
+ * in all resulting log lines, including those of listeners on other nodes. This filter runs after the filter that
+ * starts the trace.
  */
 @Component
 @Order(Ordered.HIGHEST_PRECEDENCE + 2)
@@ -28,7 +29,7 @@ final class RequestIdFilter extends OncePerRequestFilter {
     static final String HEADER = "X-Request-Id";
 
     private static final String FIELD = "request-id";
-    private static final Pattern GOOD = Pattern.compile("[A-Za-z0-9._-]{1,64}");
+    private static final Pattern VALID_ID = Pattern.compile("[A-Za-z0-9._-]{1,64}");
 
     private final Tracer tracer;
 
@@ -51,9 +52,9 @@ final class RequestIdFilter extends OncePerRequestFilter {
         }
     }
 
-    private static String idOf(@Nullable String asked) {
-        return asked != null && GOOD.matcher(asked).matches()
-                ? asked
+    private static String idOf(@Nullable String clientId) {
+        return clientId != null && VALID_ID.matcher(clientId).matches()
+                ? clientId
                 : UUID.randomUUID().toString();
     }
 }

@@ -20,7 +20,7 @@ public class SampleApplication {
         SpringApplication.run(SampleApplication.class, args);
     }
 
-    /** Logs what to do next, because the command that runs the sample does not return. */
+    /** Logs the URL to open, because the command that runs the sample does not return. */
     @EventListener
     void ready(ApplicationReadyEvent event) {
         ApplicationContext context = event.getApplicationContext();

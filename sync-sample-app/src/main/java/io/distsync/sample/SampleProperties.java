@@ -7,12 +7,12 @@ import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.context.properties.bind.DefaultValue;
 
 /**
- * Settings of the sample.
+ * Configuration properties of the sample.
  *
- * @param node name of this node on the page and in the answers; made up at random if empty; each node needs its own
- * @param host where browsers reach this node; localhost if empty
- * @param maxStreams event streams served at once; one more is refused
- * @param heartbeat longest silence on an event stream before a comment is sent
+ * @param node the unique name of this node on the page and in responses; random if empty
+ * @param host the host name under which browsers reach this node; localhost if empty
+ * @param maxStreams the maximum number of concurrent event streams; further requests are rejected
+ * @param heartbeat the idle time after which an event stream sends a keep-alive comment
  */
 @ConfigurationProperties("sample")
 record SampleProperties(

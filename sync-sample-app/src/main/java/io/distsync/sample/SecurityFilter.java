@@ -12,8 +12,8 @@ import org.springframework.stereotype.Component;
 import org.springframework.web.filter.OncePerRequestFilter;
 
 /**
- * Tells browsers to load and run nothing but this application's own files, and refuses changes that another site makes
- * through its visitors' browsers.
+ * Sets headers that restrict browsers to this application's own resources, and rejects cross-site requests that change
+ * state.
  */
 @Component
 @Order(Ordered.HIGHEST_PRECEDENCE)
@@ -30,7 +30,7 @@ final class SecurityFilter extends OncePerRequestFilter {
             "form-action 'none'",
             "frame-ancestors 'none'");
 
-    private static final Set<String> READING = Set.of("GET", "HEAD", "OPTIONS");
+    private static final Set<String> SAFE_METHODS = Set.of("GET", "HEAD", "OPTIONS");
 
     @Override
     protected void doFilterInternal(HttpServletRequest request, HttpServletResponse response, FilterChain chain)
@@ -43,14 +43,14 @@ final class SecurityFilter extends OncePerRequestFilter {
         response.setHeader("Cross-Origin-Resource-Policy", "same-origin");
         response.setHeader("Permissions-Policy", "camera=(), geolocation=(), microphone=()");
         response.setHeader("Cache-Control", "no-store");
-        if (isForeign(request) && !READING.contains(request.getMethod())) {
+        if (isCrossOrigin(request) && !SAFE_METHODS.contains(request.getMethod())) {
             response.sendError(HttpServletResponse.SC_FORBIDDEN, "Changes are not accepted from other sites.");
             return;
         }
         chain.doFilter(request, response);
     }
 
-    private static boolean isForeign(HttpServletRequest request) {
+    private static boolean isCrossOrigin(HttpServletRequest request) {
         String site = request.getHeader("Sec-Fetch-Site");
         return "cross-site".equals(site) || "same-site".equals(site);
     }

@@ -15,8 +15,8 @@ import org.springframework.web.bind.annotation.RequestParam;
 import org.springframework.web.bind.annotation.RestController;
 
 /**
- * The shared state over HTTP. Answers to changes carry a {@code Server-Timing} header: how long the change itself took
- * on this node, so that a client can tell it from the time on the wire.
+ * The HTTP API for the shared state. The response to a change has a {@code Server-Timing} header with the time spent on
+ * this node, so that a client can separate it from the network time.
  */
 @RestController
 @RequestMapping("/api")
@@ -72,42 +72,44 @@ final class StateController {
         });
     }
 
-    private static <R> ResponseEntity<R> timed(String what, Supplier<R> change) {
+    private static <R> ResponseEntity<R> timed(String operation, Supplier<R> change) {
         long begin = System.nanoTime();
         R result = change.get();
         double millis = (System.nanoTime() - begin) / 1e6;
         return ResponseEntity.ok()
-                .header("Server-Timing", String.format(Locale.ROOT, "%s;dur=%.3f", what, millis))
+                .header("Server-Timing", String.format(Locale.ROOT, "%s;dur=%.3f", operation, millis))
                 .body(result);
     }
 
     /**
-     * Answer to a delete.
+     * The response to a delete request.
      *
-     * @param deleted whether there was something
-     * @param state what this node knows afterwards
+     * @param deleted whether a state existed
+     * @param state this node's view after the delete
      */
     record Deleted(boolean deleted, StateView state) {}
 
-    /** A state as clients send it. */
+    /** The request body that replaces the state. */
     record StateRequest(@Nullable Long counter, @Nullable String note) {
 
-        private static final int MAX_NOTE = 1_000;
+        private static final int MAX_NOTE_LENGTH = 1_000;
 
         AppState toState() {
             if (counter == null) {
                 throw new InvalidInputException("counter", "'counter' is missing.");
             }
-            return new AppState(counter, note == null ? "" : checked(note));
+            return new AppState(counter, note == null ? "" : validate(note));
         }
 
-        private static String checked(String note) {
-            if (note.length() > MAX_NOTE) {
+        private static String validate(String note) {
+            if (note.length() > MAX_NOTE_LENGTH) {
                 throw new InvalidInputException(
-                        "note", "'note' must have at most " + MAX_NOTE + " characters, but has " + note.length() + ".");
+                        "note",
+                        "'note' must have at most " + MAX_NOTE_LENGTH + " characters, but has " + note.length() + ".");
             }
             if (note.codePoints().anyMatch(c -> c >= Character.MIN_SURROGATE && c <= Character.MAX_SURROGATE)) {
-                throw new InvalidInputException("note", "'note' has half a surrogate pair, which is no character.");
+                throw new InvalidInputException(
+                        "note", "'note' contains an unpaired surrogate, which is not valid Unicode.");
             }
             return note;
         }

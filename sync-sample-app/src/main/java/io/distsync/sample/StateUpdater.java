@@ -6,7 +6,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.stereotype.Component;
 
-/** Everything that changes the shared state. */
+/** Performs all writes to the shared state. */
 @Component
 final class StateUpdater {
 
@@ -18,18 +18,18 @@ final class StateUpdater {
         this.sync = sync;
     }
 
-    /** Adds to the counter; no concurrent increment is lost, on whatever node it happens. */
+    /** Adds to the counter atomically across all nodes. */
     Versioned<AppState> increment(long by) {
-        log.debug("adding {} to the counter", by);
+        log.debug("Adding {} to the counter", by);
         return sync.optimisticUpdate(AppState.class, state -> state.plus(by));
     }
 
-    /** Replaces the state, whatever it was. */
+    /** Replaces the state unconditionally. */
     Versioned<AppState> send(AppState state) {
         return sync.send(AppState.class, state);
     }
 
-    /** Deletes the state; true if there was one. */
+    /** Deletes the state and returns whether it existed. */
     boolean delete() {
         return sync.delete(AppState.class);
     }

@@ -1,13 +1,13 @@
 package io.distsync.sample;
 
 /**
- * The state as the HTTP API shows it.
+ * The shared state in an HTTP response.
  *
- * @param value the state; the initial one while nothing is stored
- * @param present whether anything is stored
- * @param version revision of the change that wrote (or deleted) it
- * @param epoch the history that revision belongs to
- * @param status {@code CURRENT}, {@code STALE} or {@code RESYNCING}: how far this node's view can be trusted
- * @param node the node that answers
+ * @param value the stored state, or the initial value if no state is stored
+ * @param present whether a state is stored
+ * @param version the revision of the change that wrote or deleted the state
+ * @param epoch the epoch of that revision
+ * @param status the feed status of this node's view: {@code CURRENT}, {@code STALE} or {@code RESYNCING}
+ * @param node the name of the responding node
  */
 record StateView(String topic, AppState value, boolean present, long version, long epoch, String status, String node) {}

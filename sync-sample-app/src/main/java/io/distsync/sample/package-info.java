@@ -1,4 +1,4 @@
-/** An application that shows the synchronisation service at work. */
+/** A sample application that demonstrates shared state, the registry, elections and locks. */
 @NullMarked
 package io.distsync.sample;
 

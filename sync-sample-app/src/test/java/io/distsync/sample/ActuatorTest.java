@@ -2,7 +2,7 @@ package io.distsync.sample;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.distsync.sample.Api.Answer;
+import io.distsync.sample.Api.Response;
 import io.distsync.testsupport.tier.ServerTest;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -27,8 +27,8 @@ class ActuatorTest {
     }
 
     @Test
-    void healthIsUpAndTellsTheMode() {
-        Answer health = api.get("/actuator/health");
+    void healthIsUpAndReportsTheMode() {
+        Response health = api.get("/actuator/health");
 
         assertThat(health.status()).isEqualTo(200);
         assertThat(health.json().at("/status").asString()).isEqualTo("UP");
@@ -39,14 +39,14 @@ class ActuatorTest {
     @ParameterizedTest
     @ValueSource(strings = {"liveness", "readiness"})
     void probesAreUp(String group) {
-        Answer health = api.get("/actuator/health/" + group);
+        Response health = api.get("/actuator/health/" + group);
 
         assertThat(health.status()).isEqualTo(200);
         assertThat(health.json().at("/status").asString()).isEqualTo("UP");
     }
 
     @Test
-    void readinessWatchesTheStore() {
+    void readinessIncludesTheStore() {
         assertThat(api.get("/actuator/health/readiness")
                         .json()
                         .at("/components")
@@ -55,10 +55,10 @@ class ActuatorTest {
     }
 
     @Test
-    void prometheusHasTheMetersOfTheLibraryAndOfTheSample() {
+    void prometheusExposesLibraryAndSampleMeters() {
         api.post("/api/state/increment");
 
-        Answer prometheus = api.get("/actuator/prometheus");
+        Response prometheus = api.get("/actuator/prometheus");
 
         assertThat(prometheus.status()).isEqualTo(200);
         assertThat(prometheus.text())
@@ -82,19 +82,19 @@ class ActuatorTest {
     }
 
     @Test
-    void syncShowsTopicsAndKeepsTheirValues() {
-        api.put(1, "nobody else's business");
+    void syncEndpointListsTopicsWithoutValues() {
+        api.put(1, "confidential note");
 
-        Answer sync = api.get("/actuator/sync");
+        Response sync = api.get("/actuator/sync");
 
         assertThat(sync.status()).isEqualTo(200);
         assertThat(sync.json().at("/topics/0/name").asString()).isEqualTo("app_state");
-        assertThat(sync.text()).doesNotContain("nobody else's business");
+        assertThat(sync.text()).doesNotContain("confidential note");
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"env", "beans", "configprops", "heapdump", "shutdown", "loggers"})
-    void nothingElseIsExposed(String endpoint) {
+    void otherEndpointsAreNotExposed(String endpoint) {
         assertThat(api.get("/actuator/" + endpoint).status()).isEqualTo(404);
     }
 

@@ -15,7 +15,7 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.MissingNode;
 
-/** The HTTP API as a client from outside sees it. */
+/** An HTTP client for the sample's API. */
 final class Api {
 
     static final JsonMapper JSON = JsonMapper.shared();
@@ -27,27 +27,27 @@ final class Api {
         this.base = "http://localhost:" + port;
     }
 
-    Answer get(String path) {
+    Response get(String path) {
         return call("GET", path, null, "Accept", "*/*");
     }
 
-    Answer post(String path) {
+    Response post(String path) {
         return call("POST", path, null, "Accept", "*/*");
     }
 
-    Answer delete(String path) {
+    Response delete(String path) {
         return call("DELETE", path, null, "Accept", "*/*");
     }
 
-    Answer put(String json) {
+    Response put(String json) {
         return call("PUT", "/api/state", json, "Content-Type", "application/json");
     }
 
-    Answer put(long counter, String note) {
+    Response put(long counter, String note) {
         return put("{\"counter\":%d,\"note\":%s}".formatted(counter, JSON.writeValueAsString(note)));
     }
 
-    Answer call(String method, String path, @Nullable String body, String... headers) {
+    Response call(String method, String path, @Nullable String body, String... headers) {
         HttpRequest request = HttpRequest.newBuilder(URI.create(base + path))
                 .method(method, body == null ? BodyPublishers.noBody() : BodyPublishers.ofString(body))
                 .headers(headers)
@@ -55,7 +55,7 @@ final class Api {
                 .build();
         try {
             HttpResponse<String> response = HTTP.send(request, BodyHandlers.ofString());
-            return new Answer(response.statusCode(), response.headers(), response.body());
+            return new Response(response.statusCode(), response.headers(), response.body());
         } catch (IOException e) {
             throw new IllegalStateException(method + " " + path + " failed", e);
         } catch (InterruptedException e) {
@@ -68,7 +68,7 @@ final class Api {
         return EventClient.connect(HTTP, URI.create(base + "/api/events"));
     }
 
-    record Answer(int status, HttpHeaders headers, String text) {
+    record Response(int status, HttpHeaders headers, String text) {
 
         String header(String name) {
             return headers.firstValue(name).orElse("");

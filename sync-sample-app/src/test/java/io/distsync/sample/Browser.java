@@ -31,11 +31,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.util.FileSystemUtils;
 
-/** The browser of this machine, without a window and with a profile of its own. Downloads nothing. */
+/**
+ * Drives the locally installed browser in headless mode with a temporary profile. It downloads no browser or driver.
+ */
 final class Browser implements AutoCloseable {
 
     private static final Logger log = LoggerFactory.getLogger(Browser.class);
-    private static final Duration PATIENCE = Duration.ofSeconds(30);
+    private static final Duration TIMEOUT = Duration.ofSeconds(30);
     private static final List<String> BROWSERS = List.of("chromium", "chromium-browser", "google-chrome");
     private static final List<String> DRIVERS = List.of("chromedriver");
 
@@ -47,7 +49,7 @@ final class Browser implements AutoCloseable {
         this.driver = driver;
     }
 
-    /** Starts the browser; where there is none, the test is skipped and says so. */
+    /** Starts the browser. If none is installed, logs a warning and skips the test. */
     static Browser open() throws IOException {
         File browser = find(BROWSERS);
         File driver = find(DRIVERS);
@@ -76,7 +78,7 @@ final class Browser implements AutoCloseable {
         return new Browser(profile, new ChromeDriver(service, options));
     }
 
-    /** Opens the page in a tab of its own and waits until it is connected; the tab's name is for {@link #show}. */
+    /** Opens the page in a new tab, waits until it is connected, and returns the handle for {@link #show}. */
     String openTab(String url) {
         driver.switchTo().newWindow(WindowType.TAB);
         driver.get(url);
@@ -114,7 +116,7 @@ final class Browser implements AutoCloseable {
     }
 
     <T> T await(ExpectedCondition<T> condition) {
-        return new WebDriverWait(driver, PATIENCE, Duration.ofMillis(50)).until(condition);
+        return new WebDriverWait(driver, TIMEOUT, Duration.ofMillis(50)).until(condition);
     }
 
     List<WebElement> all(String selector) {
@@ -126,14 +128,14 @@ final class Browser implements AutoCloseable {
         return result == null ? "" : result;
     }
 
-    /** Text of a column in the newest row of the list of changes. */
+    /** Returns the text of a column in the newest row of the change list. */
     String newest(String column) {
         return String.valueOf(
                 script("return document.querySelector('#rows tr:first-child ." + column + "')?.textContent ?? ''"));
     }
 
-    /** The texts of the selected elements that do not fit into them. */
-    List<?> cutOff(String selector) {
+    /** Returns the texts that overflow the selected elements. */
+    List<?> clippedTexts(String selector) {
         return texts("""
             return [...document.querySelectorAll(arguments[0])]
               .filter(element => element.scrollWidth > element.clientWidth && getComputedStyle(element).display !== 'inline')
@@ -141,8 +143,8 @@ final class Browser implements AutoCloseable {
             """, selector);
     }
 
-    /** The pieces of text in the selected elements that continue on another line. */
-    List<?> brokenTexts(String selector) {
+    /** Returns the text nodes of the selected elements that wrap onto another line. */
+    List<?> wrappedTexts(String selector) {
         return texts("""
             return [...document.querySelectorAll(arguments[0])].flatMap(element => [...element.childNodes])
               .filter(text => {
@@ -158,7 +160,7 @@ final class Browser implements AutoCloseable {
         return (List<?>) Objects.requireNonNull(driver.executeScript(script, selector));
     }
 
-    /** Makes the tab look like a phone of that size. */
+    /** Emulates a phone with the given screen size. */
     void emulatePhone(int width, int height) {
         driver.executeCdpCommand(
                 "Emulation.setDeviceMetricsOverride",
@@ -170,8 +172,8 @@ final class Browser implements AutoCloseable {
                 "Emulation.setEmulatedMedia", Map.of("features", List.of(Map.of("name", feature, "value", value))));
     }
 
-    /** What the page wrote to the console since the last call, warnings and worse. */
-    List<String> complaints() {
+    /** Returns the console warnings and errors since the last call. */
+    List<String> consoleWarnings() {
         return driver.manage().logs().get(LogType.BROWSER).getAll().stream()
                 .filter(entry -> entry.getLevel().intValue() >= Level.WARNING.intValue())
                 .map(LogEntry::getMessage)
@@ -206,7 +208,7 @@ final class Browser implements AutoCloseable {
         }
         String reason = "The live page was NOT tested: no " + String.join(", ", names)
                 + " is installed (Debian: apt-get install chromium chromium-driver).";
-        log.warn(reason); // the build prints only that something was skipped
+        log.warn(reason); // the build does not print why a test was skipped
         return abort(reason);
     }
 }

@@ -3,7 +3,7 @@ package io.distsync.sample;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.distsync.sample.Api.Answer;
+import io.distsync.sample.Api.Response;
 import io.distsync.testsupport.tier.ServerTest;
 import java.time.Duration;
 import java.time.Instant;
@@ -16,12 +16,12 @@ import org.springframework.boot.test.context.SpringBootTest.WebEnvironment;
 import org.springframework.boot.test.web.server.LocalServerPort;
 import tools.jackson.databind.JsonNode;
 
-/** One node with a store of its own; for two on one store see {@link RedisModeTest}. */
+/** Tests a single node in local mode. {@link RedisModeTest} covers two nodes on one store. */
 @SpringBootTest(webEnvironment = WebEnvironment.RANDOM_PORT, properties = "sample.node=tester")
 @ServerTest
 class ClusterApiTest {
 
-    private static final Duration PATIENCE = Duration.ofSeconds(30);
+    private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
     @LocalServerPort
     private int port;
@@ -31,11 +31,11 @@ class ClusterApiTest {
     @BeforeEach
     void awaitLeader() {
         api = new Api(port);
-        await().atMost(PATIENCE).until(() -> !leaderSince().isEmpty());
+        await().atMost(TIMEOUT).until(() -> !leaderSince().isEmpty());
     }
 
     @Test
-    void nodesTellWhatTheyAreAndWhoLeads() {
+    void nodeListReportsAddressStatusAndLeader() {
         JsonNode nodes = api.get("/api/nodes").json();
 
         assertThat(nodes.at("/node").asString()).isEqualTo("tester");
@@ -51,56 +51,56 @@ class ClusterApiTest {
     }
 
     @Test
-    void leaderThatResignsAndIsAloneLeadsAgainInAnotherTerm() {
+    void onlyCandidateIsReelectedAfterResigning() {
         String before = leaderSince();
 
         assertThat(api.post("/api/nodes/resign").status()).isEqualTo(202);
 
-        await().atMost(PATIENCE)
+        await().atMost(TIMEOUT)
                 .until(() -> !leaderSince().isEmpty() && !leaderSince().equals(before));
     }
 
     @Test
-    void lockIsHeldForTheTimeAskedForAndGivenBack() {
+    void lockIsReleasedAfterTheRequestedTime() {
         assertThat(api.post("/api/lock/hold?seconds=1").status()).isEqualTo(202);
         assertProblem(api.post("/api/lock/hold?seconds=1"), 409);
 
-        await().atMost(PATIENCE).until(() -> lock("state").equals("RELEASED"));
+        await().atMost(TIMEOUT).until(() -> lock("state").equals("RELEASED"));
         assertThat(lock("token")).isEmpty();
     }
 
     @Test
-    void guardedStateIsWrittenUnderTheLockThatIsShown() {
+    void guardedWriteWaitsForTheDemoLock() {
         api.post("/api/lock/hold?seconds=2");
-        await().atMost(PATIENCE).until(() -> lock("state").equals("HELD"));
+        await().atMost(TIMEOUT).until(() -> lock("state").equals("HELD"));
         Instant heldUntil = Instant.parse(lock("at"));
 
         assertThat(write("").status()).isEqualTo(200);
 
         assertThat(Instant.now()).isAfterOrEqualTo(heldUntil);
-        await().atMost(PATIENCE).until(() -> lock("state").equals("RELEASED"));
+        await().atMost(TIMEOUT).until(() -> lock("state").equals("RELEASED"));
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"0", "61", "-1", "soon", "99999999999999999999"})
-    void timesOutOfRangeAreRefused(String seconds) {
+    void invalidHoldTimeIsRejected(String seconds) {
         assertProblem(api.post("/api/lock/hold?seconds=" + seconds), 400);
     }
 
     @Test
-    void oldTokenIsGoodUntilSomebodyHasWrittenWithANewerOne() {
+    void oldTokenIsAcceptedUntilANewerTokenWrites() {
         String old = token();
         long writes = write("?token=" + old).json().at("/value/writes").asLong();
 
-        Answer newer = write("");
-        Answer refused = write("?token=" + old);
+        Response newer = write("");
+        Response rejected = write("?token=" + old);
 
         assertThat(newer.status()).isEqualTo(200);
         assertThat(newer.json().at("/value/lastBy").asString()).isEqualTo("tester");
         assertThat(newer.json().at("/token").asString()).isGreaterThan(old);
-        assertProblem(refused, 409);
-        assertThat(refused.json().at("/outcome").asString()).isEqualTo("not-applied");
-        assertThat(refused.json().at("/detail").asString())
+        assertProblem(rejected, 409);
+        assertThat(rejected.json().at("/outcome").asString()).isEqualTo("not-applied");
+        assertThat(rejected.json().at("/detail").asString())
                 .startsWith("topic 'guarded' was not written: fence 'demo' has seen a newer token than (");
         assertThat(write("").json().at("/value/writes").asLong()).isEqualTo(writes + 2);
     }
@@ -114,17 +114,17 @@ class ClusterApiTest {
                 "ffffffffffffffff-0000000000000001",
                 "7fffffffffffffff-7fffffffffffffff"
             })
-    void whatIsNoTokenOfAnyGrantIsRefused(String token) {
-        Answer refused = write("?token=" + token);
+    void malformedOrUngrantedTokenIsRejected(String token) {
+        Response rejected = write("?token=" + token);
 
-        assertProblem(refused, 400);
-        assertThat(refused.json().at("/errors/0/field").asString()).isEqualTo("token");
+        assertProblem(rejected, 400);
+        assertThat(rejected.json().at("/errors/0/field").asString()).isEqualTo("token");
         assertThat(write("").status()).isEqualTo(200);
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"/api/nodes/resign", "/api/lock/hold", "/api/guarded/token", "/api/guarded/write"})
-    void onlyThePageItselfMayAskForAnything(String path) {
+    void actionsRequireASameOriginPost(String path) {
         assertProblem(api.call("POST", path, null, "Sec-Fetch-Site", "cross-site"), 403);
         assertProblem(api.get(path), 405);
     }
@@ -141,12 +141,12 @@ class ClusterApiTest {
         return api.post("/api/guarded/token").json().at("/token").asString();
     }
 
-    private Answer write(String query) {
+    private Response write(String query) {
         return api.post("/api/guarded/write" + query);
     }
 
-    private static void assertProblem(Answer answer, int status) {
-        assertThat(answer.status()).as(answer.text()).isEqualTo(status);
-        assertThat(answer.header("Content-Type")).isEqualTo("application/problem+json");
+    private static void assertProblem(Response response, int status) {
+        assertThat(response.status()).as(response.text()).isEqualTo(status);
+        assertThat(response.header("Content-Type")).isEqualTo("application/problem+json");
     }
 }

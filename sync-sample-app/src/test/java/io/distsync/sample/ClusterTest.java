@@ -26,7 +26,7 @@ import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.mock.env.MockEnvironment;
 
-/** A node whose registration the test answers. */
+/** Tests {@link Cluster} with a registration that the test completes. */
 @ExtendWith(OutputCaptureExtension.class)
 class ClusterTest {
 
@@ -35,7 +35,7 @@ class ClusterTest {
     private final SyncElections candidates = SyncElections.using(service);
     private final SyncElections elections = mock(SyncElections.class, delegatesTo(candidates));
     private final SyncRegistry registry = mock(SyncRegistry.class, delegatesTo(store));
-    private final CompletableFuture<Registration> answer = new CompletableFuture<>();
+    private final CompletableFuture<Registration> pendingRegistration = new CompletableFuture<>();
 
     @AfterEach
     void close() {
@@ -44,8 +44,8 @@ class ClusterTest {
         service.close();
     }
 
-    private Cluster started() {
-        doReturn(answer).when(registry).registerAsync(any(), any());
+    private Cluster startCluster() {
+        doReturn(pendingRegistration).when(registry).registerAsync(any(), any());
         Cluster cluster = new Cluster(
                 registry,
                 elections,
@@ -56,13 +56,13 @@ class ClusterTest {
     }
 
     @Test
-    void nodeThatHasStoppedDoesNotStandForElectionWhenItsRegistrationIsAnsweredAtLast() {
-        Cluster cluster = started();
+    void stoppedNodeDoesNotJoinElectionAfterLateRegistration() {
+        Cluster cluster = startCluster();
         cluster.stop();
 
         Registration late = store.register(
                 ServiceInstance.of("sample", "localhost", 8080).withId("tester"), RegistrationOptions.defaults());
-        answer.complete(late);
+        pendingRegistration.complete(late);
 
         await().atMost(Duration.ofSeconds(20))
                 .untilAsserted(() -> assertThat(late.instance().status()).isEqualTo(InstanceStatus.DRAINING));
@@ -70,11 +70,11 @@ class ClusterTest {
     }
 
     @Test
-    void registrationThatIsRefusedIsLogged(CapturedOutput output) {
-        Cluster cluster = started();
-        answer.completeExceptionally(new RejectedException("no right"));
+    void rejectedRegistrationIsLogged(CapturedOutput output) {
+        Cluster cluster = startCluster();
+        pendingRegistration.completeExceptionally(new RejectedException("permission denied"));
 
-        assertThat(output).contains("Node 'tester' is not registered").contains("no right");
+        assertThat(output).contains("Node 'tester' is not registered").contains("permission denied");
         cluster.stop();
     }
 }

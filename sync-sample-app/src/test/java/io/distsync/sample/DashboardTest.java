@@ -31,59 +31,54 @@ import org.springframework.context.ConfigurableApplicationContext;
 import org.yaml.snakeyaml.Yaml;
 import tools.jackson.databind.JsonNode;
 
-/** The dashboard and the alerts ask for what an application in Kafka mode, which has every meter, shows to Prometheus. */
+/** Checks the Grafana dashboard and the alerts against the runbook and the exposed metrics. */
 class DashboardTest {
 
-    /** They tell once more what the meters tell, and are there with a tracer only. */
-    private static final Pattern TIMER_OF_AN_OBSERVATION =
+    /** Observation timers need no panel: they duplicate other meters and exist only with a tracer. */
+    private static final Pattern OBSERVATION_TIMER =
             Pattern.compile("sync_(update|commit|listener)(_active)?_seconds(_max)?");
 
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
-    /** What Prometheus adds to everything it scrapes. */
-    private static final Set<String> ADDED = Set.of("instance");
+    /** The labels that Prometheus adds to every scraped sample. */
+    private static final Set<String> TARGET_LABELS = Set.of("instance");
 
     private static final Pattern SAMPLE = Pattern.compile("^([a-zA-Z_]\\w*)(?:\\{(.*)})? \\S+$", Pattern.MULTILINE);
     private static final Pattern LABEL = Pattern.compile("(\\w+)=\"((?:[^\"\\\\]|\\\\.)*)\"");
     private static final Pattern FAMILY = Pattern.compile("^# TYPE (sync_\\w+) ", Pattern.MULTILINE);
-    private static final Pattern IN_TEXT = Pattern.compile("\\{\\{\\s*(?:\\$labels\\.)?(\\w+)\\s*}}");
-    private static final Pattern IN_RUNBOOK =
+    private static final Pattern LABEL_PLACEHOLDER = Pattern.compile("\\{\\{\\s*(?:\\$labels\\.)?(\\w+)\\s*}}");
+    private static final Pattern RUNBOOK_ROW =
             Pattern.compile("^\\|.*\\| (.*`Sync.*) \\| \\[[^\\]]*]\\((#[^)]*)\\) \\|$", Pattern.MULTILINE);
     private static final Pattern HEADING = Pattern.compile("^## (.*)$", Pattern.MULTILINE);
 
-    private static Set<String> families;
-
-    /** The values of each label of each metric. */
-    private static Map<String, Map<String, Set<String>>> shown;
-
     @Test
-    void panelsLieBesideEachOther() {
+    void panelsDoNotOverlap() {
         boolean[][] taken = new boolean[500][24];
         for (JsonNode panel : dashboard().at("/panels").values()) {
-            JsonNode place = panel.at("/gridPos");
-            for (int y = 0; y < place.at("/h").asInt(); y++) {
-                for (int x = 0; x < place.at("/w").asInt(); x++) {
-                    boolean[] line = taken[place.at("/y").asInt() + y];
-                    assertThat(line[place.at("/x").asInt() + x])
+            JsonNode position = panel.at("/gridPos");
+            for (int y = 0; y < position.at("/h").asInt(); y++) {
+                for (int x = 0; x < position.at("/w").asInt(); x++) {
+                    boolean[] line = taken[position.at("/y").asInt() + y];
+                    assertThat(line[position.at("/x").asInt() + x])
                             .as(panel.at("/title").asString())
                             .isFalse();
-                    line[place.at("/x").asInt() + x] = true;
+                    line[position.at("/x").asInt() + x] = true;
                 }
             }
         }
     }
 
     @Test
-    void everyAlertLeadsToTheSectionThatTheRunbookSays() {
+    void everyAlertLinksToItsRunbookSection() {
         String runbook = Repository.read("docs/runbook.md");
-        Map<String, String> told = new HashMap<>();
-        IN_RUNBOOK.matcher(runbook).results().forEach(row -> {
+        Map<String, String> documented = new HashMap<>();
+        RUNBOOK_ROW.matcher(runbook).results().forEach(row -> {
             for (String alert : row.group(1).split(", ", -1)) {
-                told.put(alert.replace("`", ""), "docs/runbook.md" + row.group(2));
+                documented.put(alert.replace("`", ""), "docs/runbook.md" + row.group(2));
             }
         });
-        Map<String, String> led = new HashMap<>();
-        rules().forEach(rule -> led.put(
+        Map<String, String> linked = new HashMap<>();
+        rules().forEach(rule -> linked.put(
                 rule.at("/alert").asString(), rule.at("/annotations/runbook").asString()));
         Set<String> anchors = HEADING.matcher(runbook)
                 .results()
@@ -93,8 +88,8 @@ class DashboardTest {
                                 .replaceAll("[^a-z0-9 -]", "")
                                 .replace(' ', '-'))
                 .collect(Collectors.toSet());
-        assertThat(led).isEqualTo(told).isNotEmpty();
-        assertThat(anchors).containsAll(led.values());
+        assertThat(linked).isEqualTo(documented).isNotEmpty();
+        assertThat(anchors).containsAll(linked.values());
     }
 
     /** Compares the queries with the metrics of a node in Kafka mode, which exposes every meter. */
@@ -102,6 +97,11 @@ class DashboardTest {
     @ServerTest
     @FullBuildTest
     class Queries {
+
+        private static Set<String> families;
+
+        /** The values of each label of each metric. */
+        private static Map<String, Map<String, Set<String>>> exposed;
 
         @BeforeAll
         static void scrape() {
@@ -113,19 +113,19 @@ class DashboardTest {
                 api.post("/api/guarded/write");
                 context.getBean(SyncSemaphores.class)
                         .semaphore("exports", 2)
-                        .tryAcquire(PATIENCE)
+                        .tryAcquire(TIMEOUT)
                         .orElseThrow()
                         .close();
-                await().atMost(PATIENCE)
+                await().atMost(TIMEOUT)
                         .until(() -> api.get("/actuator/prometheus").text().contains("\nsync_leader{"));
                 String text = api.get("/actuator/prometheus").text();
                 families = FAMILY.matcher(text)
                         .results()
                         .map(found -> found.group(1))
                         .collect(Collectors.toCollection(TreeSet::new));
-                shown = new HashMap<>();
+                exposed = new HashMap<>();
                 SAMPLE.matcher(text).results().forEach(sample -> {
-                    Map<String, Set<String>> labels = shown.computeIfAbsent(sample.group(1), name -> new HashMap<>());
+                    Map<String, Set<String>> labels = exposed.computeIfAbsent(sample.group(1), name -> new HashMap<>());
                     if (sample.group(2) != null) {
                         LABEL.matcher(sample.group(2))
                                 .results()
@@ -137,88 +137,91 @@ class DashboardTest {
         }
 
         @Test
-        void everyQueryOfTheDashboardNamesWhatIsShown() {
+        void dashboardUsesOnlyExposedMetrics() {
             JsonNode dashboard = dashboard();
-            List<String> wrong = new ArrayList<>();
+            List<String> unknown = new ArrayList<>();
             dashboard.at("/templating/list").values().stream()
                     .filter(variable -> variable.at("/type").asString().equals("query"))
-                    .forEach(variable -> check(variable.at("/definition").asString(), wrong));
+                    .forEach(variable -> check(variable.at("/definition").asString(), unknown));
             for (JsonNode target : targets(dashboard)) {
-                Promql query = check(target.at("/expr").asString(), wrong);
+                Promql query = check(target.at("/expr").asString(), unknown);
                 assertThat(query.selectors())
                         .as("variables of the dashboard in " + target)
                         .allSatisfy(it -> assertThat(it.values()).containsKeys("application", "instance"));
-                checkText(target.at("/legendFormat").asString(), query, wrong);
+                checkText(target.at("/legendFormat").asString(), query, unknown);
             }
-            assertThat(wrong).isEmpty();
+            assertThat(unknown).isEmpty();
             assertThat(targets(dashboard)).hasSizeGreaterThan(40);
         }
 
         @Test
         void everyFamilyHasAPanel() {
-            Set<String> asked = targets(dashboard()).stream()
+            Set<String> queried = targets(dashboard()).stream()
                     .flatMap(target -> Promql.of(target.at("/expr").asString()).selectors().stream())
                     .map(Promql.Selector::metric)
                     .collect(Collectors.toSet());
             assertThat(families.stream()
-                            .filter(family ->
-                                    !TIMER_OF_AN_OBSERVATION.matcher(family).matches()))
+                            .filter(family -> !OBSERVATION_TIMER.matcher(family).matches()))
                     .hasSizeGreaterThan(28)
-                    .allMatch(family -> asked.contains(family) || asked.contains(family + "_count"));
+                    .allMatch(family -> queried.contains(family) || queried.contains(family + "_count"));
         }
 
         @Test
-        void everyAlertNamesWhatIsShown() {
-            List<String> wrong = new ArrayList<>();
+        void alertsUseOnlyExposedMetrics() {
+            List<String> unknown = new ArrayList<>();
             for (JsonNode rule : rules()) {
-                Promql query = check(rule.at("/expr").asString(), wrong);
-                checkText(rule.at("/annotations/summary").asString(), query, wrong);
+                Promql query = check(rule.at("/expr").asString(), unknown);
+                checkText(rule.at("/annotations/summary").asString(), query, unknown);
             }
-            assertThat(wrong).isEmpty();
+            assertThat(unknown).isEmpty();
         }
 
         @Test
-        void namesThatAreNotShownAreFound() {
-            List<String> wrong = new ArrayList<>();
-            check("sum by (region) (rate(sync_updates_total{outcome=\"lost\", kind=\"a\"}[5m])) / sync_nothing", wrong);
-            assertThat(wrong)
+        void unknownMetricsAndLabelsAreDetected() {
+            List<String> unknown = new ArrayList<>();
+            check(
+                    "sum by (region) (rate(sync_updates_total{outcome=\"lost\", kind=\"a\"}[5m])) / sync_nothing",
+                    unknown);
+            assertThat(unknown)
                     .containsExactlyInAnyOrder(
                             "sync_updates_total{kind}", "sync_updates_total{outcome=lost}", "sync_nothing", "{region}");
         }
-    }
 
-    private static Promql check(String expression, List<String> wrong) {
-        Promql query = Promql.of(expression);
-        assertThat(query.selectors()).as(expression).isNotEmpty();
-        Set<String> labels = new HashSet<>(ADDED);
-        for (Promql.Selector selector : query.selectors()) {
-            Map<String, Set<String>> known = shown.get(selector.metric());
-            if (known == null) {
-                wrong.add(selector.metric());
-                continue;
-            }
-            labels.addAll(known.keySet());
-            selector.values().forEach((label, value) -> {
-                if (!ADDED.contains(label) && !known.containsKey(label)) {
-                    wrong.add(selector.metric() + "{" + label + "}");
-                } else if (value != null && !known.getOrDefault(label, Set.of()).contains(value)) {
-                    wrong.add(selector.metric() + "{" + label + "=" + value + "}");
+        private static Promql check(String expression, List<String> unknown) {
+            Promql query = Promql.of(expression);
+            assertThat(query.selectors()).as(expression).isNotEmpty();
+            Set<String> labels = new HashSet<>(TARGET_LABELS);
+            for (Promql.Selector selector : query.selectors()) {
+                Map<String, Set<String>> known = exposed.get(selector.metric());
+                if (known == null) {
+                    unknown.add(selector.metric());
+                    continue;
                 }
-            });
+                labels.addAll(known.keySet());
+                selector.values().forEach((label, value) -> {
+                    if (!TARGET_LABELS.contains(label) && !known.containsKey(label)) {
+                        unknown.add(selector.metric() + "{" + label + "}");
+                    } else if (value != null
+                            && !known.getOrDefault(label, Set.of()).contains(value)) {
+                        unknown.add(selector.metric() + "{" + label + "=" + value + "}");
+                    }
+                });
+            }
+            query.grouping().stream()
+                    .filter(label -> !labels.contains(label))
+                    .forEach(label -> unknown.add("{" + label + "}"));
+            return query;
         }
-        query.grouping().stream()
-                .filter(label -> !labels.contains(label))
-                .forEach(label -> wrong.add("{" + label + "}"));
-        return query;
     }
 
-    /** A text may only name labels that the result has. */
-    private static void checkText(String text, Promql query, List<String> wrong) {
-        IN_TEXT.matcher(text)
+    /** Reports a text that refers to a label which the query result lacks. */
+    private static void checkText(String text, Promql query, List<String> unknown) {
+        LABEL_PLACEHOLDER
+                .matcher(text)
                 .results()
                 .map(found -> found.group(1))
                 .filter(label -> !query.grouping().contains(label))
-                .forEach(label -> wrong.add(text));
+                .forEach(label -> unknown.add(text));
     }
 
     private static JsonNode dashboard() {
@@ -239,7 +242,7 @@ class DashboardTest {
     }
 
     private static ConfigurableApplicationContext start(RedisServer redis, KafkaBroker kafka) {
-        SpringApplication application = new SpringApplication(SampleApplication.class, Leading.class);
+        SpringApplication application = new SpringApplication(SampleApplication.class, LeaderJob.class);
         return application.run(
                 "--server.port=0",
                 "--spring.main.banner-mode=off",
@@ -249,8 +252,8 @@ class DashboardTest {
                 "--spring.kafka.bootstrap-servers=" + kafka.bootstrapServers());
     }
 
-    /** The sample joins its election in code; these are the meters of those who do it by annotation. */
-    static class Leading {
+    /** Registers the meters of {@link LeaderOnly}, which the sample itself does not use. */
+    static class LeaderJob {
 
         @LeaderOnly("importer")
         public void run() {}

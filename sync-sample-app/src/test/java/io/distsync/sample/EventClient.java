@@ -21,7 +21,7 @@ import tools.jackson.databind.JsonNode;
 /** Reads an event stream in the background, as a browser would. */
 final class EventClient implements AutoCloseable {
 
-    private static final long PATIENCE_SECONDS = 30;
+    private static final long TIMEOUT_SECONDS = 30;
 
     private final HttpResponse<InputStream> response;
     private final BlockingQueue<Event> events = new LinkedBlockingQueue<>();
@@ -58,20 +58,20 @@ final class EventClient implements AutoCloseable {
         return response.headers().firstValue(name).orElse("");
     }
 
-    /** The next event that is of the state; waits for it. */
+    /** Waits for the next state or status event. */
     Event next() throws InterruptedException {
         return next(events);
     }
 
-    /** The next event that tells the nodes; waits for it. */
+    /** Waits for the next {@code nodes} event. */
     Event nextNodes() throws InterruptedException {
         return next(nodes);
     }
 
     private static Event next(BlockingQueue<Event> queue) throws InterruptedException {
-        Event event = queue.poll(PATIENCE_SECONDS, TimeUnit.SECONDS);
+        Event event = queue.poll(TIMEOUT_SECONDS, TimeUnit.SECONDS);
         if (event == null) {
-            throw new AssertionError("no event within " + PATIENCE_SECONDS + " s");
+            throw new AssertionError("no event within " + TIMEOUT_SECONDS + " s");
         }
         return event;
     }
@@ -80,9 +80,9 @@ final class EventClient implements AutoCloseable {
         return comments.get();
     }
 
-    /** Waits for the server to end the stream; false if it does not. */
+    /** Waits for the server to end the stream. Returns {@code false} on timeout. */
     boolean awaitEnd() throws InterruptedException {
-        return ended.await(PATIENCE_SECONDS, TimeUnit.SECONDS);
+        return ended.await(TIMEOUT_SECONDS, TimeUnit.SECONDS);
     }
 
     void disconnect() throws IOException {
@@ -109,7 +109,7 @@ final class EventClient implements AutoCloseable {
                 }
             }
         } catch (IOException e) {
-            // closed by either side
+            // The client or the server closed the stream.
         } finally {
             ended.countDown();
         }
@@ -119,7 +119,7 @@ final class EventClient implements AutoCloseable {
 
         static final Event NONE = new Event("", "", "");
 
-        /** This event with one more line of the stream. */
+        /** Returns a copy of this event that includes the given line of the stream. */
         Event with(String line) {
             if (line.startsWith("id:")) {
                 return new Event(line.substring(3), name, data);

@@ -35,7 +35,7 @@ import org.springframework.boot.test.web.server.LocalServerPort;
 @ServerTest
 class EventStreamTest {
 
-    private static final Duration PATIENCE = Duration.ofSeconds(30);
+    private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
     @LocalServerPort
     private int port;
@@ -48,15 +48,15 @@ class EventStreamTest {
         api.put(0, "");
     }
 
-    /** Which also shows that no test leaves a place taken: a stream whose client is gone was cleaned up. */
+    /** Verifies after every test that the node releases the streams of disconnected clients. */
     @AfterEach
-    void everyStreamIsGivenBackInSilence(CapturedOutput output) {
+    void assertStreamsAreReleasedWithoutErrors(CapturedOutput output) {
         awaitOpenStreams(0);
         assertThat(output).doesNotContain("Exception");
     }
 
     @Test
-    void firstEventIsThePresentState() throws Exception {
+    void firstEventIsTheCurrentState() throws Exception {
         long version = api.put(5, "five").version();
         try (EventClient client = api.events()) {
             assertThat(client.status()).isEqualTo(200);
@@ -72,7 +72,7 @@ class EventStreamTest {
     }
 
     @Test
-    void firstEventTellsOfAnAbsentStateToo() throws Exception {
+    void firstEventReportsAnAbsentState() throws Exception {
         api.delete("/api/state");
         try (EventClient client = api.events()) {
             Event first = client.next();
@@ -108,10 +108,10 @@ class EventStreamTest {
     }
 
     @Test
-    void clientsThatJoinWhileChangesGoOnMissNothingAfterTheirSnapshot() throws Exception {
-        AtomicBoolean enough = new AtomicBoolean();
+    void clientThatJoinsDuringWritesMissesNoChange() throws Exception {
+        AtomicBoolean stopped = new AtomicBoolean();
         Thread writer = new Thread(() -> {
-            while (!enough.get()) {
+            while (!stopped.get()) {
                 api.post("/api/state/increment");
             }
         });
@@ -128,13 +128,13 @@ class EventStreamTest {
                 awaitOpenStreams(0);
             }
         } finally {
-            enough.set(true);
+            stopped.set(true);
             writer.join();
         }
     }
 
     @Test
-    void nodesAreToldAfterTheStateAndOnlyIfTheyAreOthers() throws Exception {
+    void nodeListIsSentOnlyWhenItChanges() throws Exception {
         try (EventClient client = api.events()) {
             Event first = client.nextNodes();
             assertThat(first.id()).isEmpty();
@@ -150,25 +150,25 @@ class EventStreamTest {
     }
 
     @Test
-    void silentStreamsCarryHeartbeats() throws Exception {
+    void idleStreamsCarryHeartbeats() throws Exception {
         try (EventClient client = api.events()) {
-            await().atMost(PATIENCE).until(() -> client.comments() >= 3);
+            await().atMost(TIMEOUT).until(() -> client.comments() >= 3);
         }
     }
 
     @Test
-    void streamsAreBoundedAndTheNextOneIsToldToComeLater() throws Exception {
+    void streamAboveTheLimitIsRejectedWithRetryAfter() throws Exception {
         try (EventClient a = api.events();
                 EventClient b = api.events();
                 EventClient c = api.events()) {
             assertThat(List.of(a.status(), b.status(), c.status())).containsOnly(200);
             a.next();
 
-            Api.Answer refused = api.call("GET", "/api/events", null, "Accept", "text/event-stream");
+            Api.Response rejected = api.call("GET", "/api/events", null, "Accept", "text/event-stream");
 
-            assertThat(refused.status()).isEqualTo(503);
-            assertThat(refused.header("Content-Type")).isEqualTo("application/problem+json");
-            assertThat(refused.header("Retry-After")).isEqualTo("1");
+            assertThat(rejected.status()).isEqualTo(503);
+            assertThat(rejected.header("Content-Type")).isEqualTo("application/problem+json");
+            assertThat(rejected.header("Retry-After")).isEqualTo("1");
 
             a.disconnect();
             awaitOpenStreams(2);
@@ -179,17 +179,17 @@ class EventStreamTest {
     }
 
     @Test
-    void clientsThatVanishInTheMiddleAreCleanedUp() throws Exception {
+    void abortedConnectionsAreCleanedUp() throws Exception {
         for (int round = 0; round < 5; round++) {
-            try (Socket gone = openWithoutReading();
+            try (Socket disconnecting = openWithoutReading();
                     EventClient quick = api.events()) {
                 awaitOpenStreams(2);
                 quick.next();
-                gone.setSoLinger(true, 0); // a reset instead of an orderly end
+                disconnecting.setSoLinger(true, 0); // close with a TCP reset
                 Thread burst = new Thread(() -> api.post("/api/state/burst?n=500"));
                 burst.start();
                 quick.next();
-                reset(gone);
+                reset(disconnecting);
                 burst.join();
                 take(quick, 499);
             }
@@ -198,13 +198,13 @@ class EventStreamTest {
     }
 
     @Test
-    void clientThatDoesNotReadDelaysNobody() throws Exception {
+    void slowClientDoesNotDelayOtherClients() throws Exception {
         api.put(0, "€".repeat(1_000));
         try (Socket slow = openWithoutReading();
                 EventClient quick = api.events()) {
             awaitOpenStreams(2);
             long version = quick.next().version();
-            // 6,000 events of 3 kB: far more than fits between the node and a client that does not read.
+            // 6,000 events of 3 kB far exceed the buffers between the node and a client that does not read.
             for (int round = 0; round < 12; round++) {
                 api.post("/api/state/burst?n=500");
                 List<Event> events = take(quick, 500);
@@ -219,9 +219,9 @@ class EventStreamTest {
         }
     }
 
-    /** Once it reads, the slow client finds every hole announced by a reset, up to the last version or the end. */
+    /** Reads up to the last version or the end of the stream, and asserts that a reset announces every gap. */
     private static void assertGapsAreAnnounced(Socket slow, long last) throws IOException {
-        slow.setSoTimeout((int) PATIENCE.toMillis());
+        slow.setSoTimeout((int) TIMEOUT.toMillis());
         BufferedReader lines = new BufferedReader(new InputStreamReader(slow.getInputStream(), StandardCharsets.UTF_8));
         Event event = Event.NONE;
         long version = -1;
@@ -241,7 +241,7 @@ class EventStreamTest {
             }
         }
         assertThat(reset || version < last)
-                .as("the slow client really was slow: told of a reset, or cut off")
+                .as("the slow client received a reset or was disconnected")
                 .isTrue();
     }
 
@@ -249,7 +249,7 @@ class EventStreamTest {
         try {
             return lines.readLine();
         } catch (IOException e) {
-            return null; // cut off
+            return null; // the server closed the connection
         }
     }
 
@@ -267,7 +267,7 @@ class EventStreamTest {
     }
 
     private void awaitOpenStreams(int count) {
-        await().atMost(PATIENCE).until(() -> openStreams() == count);
+        await().atMost(TIMEOUT).until(() -> openStreams() == count);
     }
 
     private double openStreams() {

@@ -20,7 +20,7 @@ import org.springframework.boot.test.web.server.LocalServerPort;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Primary;
 
-/** What clients see of a view that is not current, which a local store never brings about by itself. */
+/** Tests how clients see a stale view. The test sets the status, because a view is always current in local mode. */
 @SpringBootTest(webEnvironment = WebEnvironment.RANDOM_PORT)
 @ServerTest
 class FeedStatusTest {
@@ -32,7 +32,7 @@ class FeedStatusTest {
     private AtomicReference<FeedStatus> status;
 
     @Test
-    void statusIsToldAndItsChangesArePushed() throws Exception {
+    void statusChangesArePushed() throws Exception {
         Api api = new Api(port);
         try (EventClient client = api.events()) {
             assertThat(client.next().json().at("/status").asString()).isEqualTo("CURRENT");
@@ -54,7 +54,7 @@ class FeedStatusTest {
     }
 
     @TestConfiguration(proxyBeanMethods = false)
-    static class SteeredStatus {
+    static class StatusOverride {
 
         @Bean
         AtomicReference<FeedStatus> status() {
@@ -63,8 +63,8 @@ class FeedStatusTest {
 
         @Bean
         @Primary
-        @SuppressWarnings("unchecked") // the proxy answers as the handle does
-        DistributedSync<AppState> steered(SyncService sync, AtomicReference<FeedStatus> status) {
+        @SuppressWarnings("unchecked") // the proxy delegates to a handle of this type
+        DistributedSync<AppState> handleWithStatus(SyncService sync, AtomicReference<FeedStatus> status) {
             DistributedSync<AppState> handle = sync.sync(AppState.class);
             return (DistributedSync<AppState>) Proxy.newProxyInstance(
                     getClass().getClassLoader(), new Class<?>[] {DistributedSync.class}, (proxy, method, arguments) -> {

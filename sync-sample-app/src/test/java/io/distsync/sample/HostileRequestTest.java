@@ -26,8 +26,7 @@ import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.boot.test.web.server.LocalServerPort;
 
 /**
- * Requests no browser sends, byte by byte: each is answered or refused, none is an error of the node, and none writes lines of its own
- * into the log or into an answer.
+ * Sends malformed requests to the node. No request may cause a server error or inject lines into the log or a response.
  */
 @SpringBootTest(webEnvironment = WebEnvironment.RANDOM_PORT)
 @ExtendWith(OutputCaptureExtension.class)
@@ -41,7 +40,7 @@ class HostileRequestTest {
     private int port;
 
     @AfterEach
-    void nodeIsWellAndItsLogIsItsOwn(CapturedOutput output) throws IOException {
+    void assertNodeIsHealthyAndLogIsClean(CapturedOutput output) throws IOException {
         assertThat(send("GET /api/state HTTP/1.1", "").status()).isEqualTo(200);
         assertThat(output.getAll().lines()).noneMatch(line -> line.startsWith(FORGED));
         assertThat(output.getAll()).doesNotContain("Request failed");
@@ -100,16 +99,16 @@ class HostileRequestTest {
 
     @ParameterizedTest
     @MethodSource("targets")
-    void strangeTargetIsAnsweredOrRefused(String target) throws IOException {
+    void malformedTargetIsHandledSafely(String target) throws IOException {
         assertHarmless(send("GET " + target + " HTTP/1.1", ""));
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"prefix=", "limit=", "by="})
-    void queryOfAMegabyteIsRefused(String name) throws IOException {
-        Answer answer = send("GET /actuator/sync?" + name + "x".repeat(MEGABYTE) + " HTTP/1.1", "");
+    void oversizedQueryIsRejected(String name) throws IOException {
+        Response response = send("GET /actuator/sync?" + name + "x".repeat(MEGABYTE) + " HTTP/1.1", "");
 
-        assertThat(answer.status()).isBetween(400, 499);
+        assertThat(response.status()).isBetween(400, 499);
     }
 
     @ParameterizedTest
@@ -125,7 +124,7 @@ class HostileRequestTest {
                 "by=9223372036854775807",
                 "by=%3Cscript%3E"
             })
-    void strangeNumberIsAnsweredOrRefused(String query) throws IOException {
+    void malformedNumberIsHandledSafely(String query) throws IOException {
         assertHarmless(send("POST /api/state/increment?" + query + " HTTP/1.1", ""));
         assertHarmless(send("POST /api/state/burst?n" + query.substring(2) + " HTTP/1.1", ""));
         assertHarmless(send("POST /api/lock/hold?seconds" + query.substring(2) + " HTTP/1.1", ""));
@@ -152,14 +151,14 @@ class HostileRequestTest {
 
     @ParameterizedTest
     @MethodSource("bodies")
-    void strangeBodyIsAnsweredOrRefused(String body) throws IOException {
+    void malformedBodyIsHandledSafely(String body) throws IOException {
         assertHarmless(send("PUT /api/state HTTP/1.1", body, "Content-Type: application/json"));
     }
 
     @ParameterizedTest
     @ValueSource(
             strings = {
-                "Content-Type: application/json;charset=nonsense",
+                "Content-Type: application/json;charset=invalid",
                 "Content-Type: application/json;charset=utf-7",
                 "Content-Type: ///",
                 "Content-Type: <script>",
@@ -167,19 +166,19 @@ class HostileRequestTest {
                 "Content-Type: application/x-www-form-urlencoded",
                 "Content-Type:",
                 "Accept: ///",
-                "Accept: text/html;q=nonsense",
+                "Accept: text/html;q=invalid",
                 "Accept: application/xml",
                 "Accept-Language: <script>",
-                "Sec-Fetch-Site: nonsense",
+                "Sec-Fetch-Site: invalid",
                 "Origin: http://elsewhere.example",
                 "X-Forwarded-For: FORGED",
                 "X-HTTP-Method-Override: DELETE",
                 "Range: bytes=0-99999999999999999999",
-                "If-Modified-Since: nonsense",
+                "If-Modified-Since: invalid",
                 "Cookie: a=\"b",
-                "Expect: nonsense"
+                "Expect: invalid"
             })
-    void strangeHeaderIsAnsweredOrRefused(String header) throws IOException {
+    void malformedHeaderIsHandledSafely(String header) throws IOException {
         assertHarmless(send("PUT /api/state HTTP/1.1", "{\"counter\":1}", header));
         assertHarmless(send("GET /actuator/sync HTTP/1.1", "", header));
         assertHarmless(send("GET /app.js HTTP/1.1", "", header));
@@ -188,7 +187,7 @@ class HostileRequestTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"TRACE", "PATCH", "PROPFIND", "FORGED", "get", "DELETE", "PUT"})
-    void strangeMethodIsAnsweredOrRefused(String method) throws IOException {
+    void unsupportedMethodIsHandledSafely(String method) throws IOException {
         assertHarmless(send(method + " /actuator/sync HTTP/1.1", ""));
         assertHarmless(send(method + " /app.js HTTP/1.1", ""));
         assertHarmless(send(method + " /api/events HTTP/1.1", ""));
@@ -197,16 +196,16 @@ class HostileRequestTest {
     @Test
     void invalidRequestIdIsReplaced() {
         for (String id : List.of("with blank", "semi;colon", "<script>", "%0d%0aX-Injected: 1", "x".repeat(65))) {
-            Api.Answer answer =
+            Api.Response response =
                     new Api(port).call("GET", "/api/state", null, RequestIdFilter.HEADER, id, "Accept", "*/*");
 
-            assertThat(answer.status()).as(id).isEqualTo(200);
-            assertThat(answer.header(RequestIdFilter.HEADER)).as(id).matches("[0-9a-f-]{36}");
+            assertThat(response.status()).as(id).isEqualTo(200);
+            assertThat(response.header(RequestIdFilter.HEADER)).as(id).matches("[0-9a-f-]{36}");
         }
     }
 
     @Test
-    void randomTargetsAreAnsweredOrRefused() throws IOException {
+    void randomTargetsCauseNoServerError() throws IOException {
         long seed = System.nanoTime();
         Random random = new Random(seed);
         String[] roots = {"/actuator/sync/", "/actuator/sync?prefix=", "/actuator/sync?limit=", "/api/", "/"};
@@ -219,28 +218,31 @@ class HostileRequestTest {
                                 ? "%%%02x".formatted(random.nextInt(256))
                                 : String.valueOf((char) (33 + random.nextInt(223))));
             }
-            Answer answer = send("GET " + target + " HTTP/1.1", "");
-            assertThat(answer.status()).as("seed %d: %s", seed, target).isBetween(200, 499);
+            Response response = send("GET " + target + " HTTP/1.1", "");
+            assertThat(response.status()).as("seed %d: %s", seed, target).isBetween(200, 499);
         }
     }
 
-    /** What got as far as the application is refused as a problem; what did not is refused by the server, without a word of it. */
-    private static void assertHarmless(Answer answer) {
-        assertThat(answer.status()).as(answer.text()).isBetween(200, 499);
-        assertThat(answer.head().toLowerCase(Locale.ROOT)).doesNotContain("set-cookie");
-        assertThat(answer.head()).doesNotContain(FORGED);
-        assertThat(answer.text())
+    /**
+     * Asserts that the response is not a server error and leaks no details. A rejection by the application, unlike a
+     * rejection by the servlet container, must use problem details.
+     */
+    private static void assertHarmless(Response response) {
+        assertThat(response.status()).as(response.text()).isBetween(200, 499);
+        assertThat(response.head().toLowerCase(Locale.ROOT)).doesNotContain("set-cookie");
+        assertThat(response.head()).doesNotContain(FORGED);
+        assertThat(response.text())
                 .doesNotContain("<script>alert")
                 .doesNotContain("Exception")
                 .doesNotContain("\tat ");
-        if (answer.status() >= 400
-                && answer.head().contains("Content-Security-Policy")
-                && !answer.text().isEmpty()) {
-            assertThat(answer.head()).contains("application/problem+json");
+        if (response.status() >= 400
+                && response.head().contains("Content-Security-Policy")
+                && !response.text().isEmpty()) {
+            assertThat(response.head()).contains("application/problem+json");
         }
     }
 
-    private Answer send(String line, String body, String... headers) throws IOException {
+    private Response send(String line, String body, String... headers) throws IOException {
         StringBuilder request = new StringBuilder(line).append("\r\nHost: localhost\r\nConnection: close\r\n");
         for (String header : headers) {
             request.append(header).append("\r\n");
@@ -253,29 +255,29 @@ class HostileRequestTest {
                 socket.getOutputStream().write(request.toString().getBytes(StandardCharsets.ISO_8859_1));
                 socket.getOutputStream().write(bytes);
             } catch (IOException e) {
-                // refused before all of it was read; the answer says so
+                // The server rejected the request before reading all of it. The response is still readable.
             }
-            return Answer.of(read(socket.getInputStream()));
+            return Response.of(read(socket.getInputStream()));
         }
     }
 
-    /** What came until the end, or until the connection was reset. */
+    /** Reads until the stream ends or the connection is reset. */
     private static String read(InputStream in) {
-        ByteArrayOutputStream answer = new ByteArrayOutputStream();
+        ByteArrayOutputStream response = new ByteArrayOutputStream();
         try {
-            in.transferTo(answer);
+            in.transferTo(response);
         } catch (IOException e) {
-            // the server does not read the rest of what it refuses
+            // The server resets the connection if a rejected request has unread bytes.
         }
-        return answer.toString(StandardCharsets.ISO_8859_1);
+        return response.toString(StandardCharsets.ISO_8859_1);
     }
 
-    private record Answer(int status, String head, String text) {
+    private record Response(int status, String head, String text) {
 
-        static Answer of(String all) {
+        static Response of(String all) {
             int end = all.indexOf("\r\n\r\n");
-            assertThat(end).as("an answer: %s", all).isPositive();
-            return new Answer(Integer.parseInt(all.substring(9, 12)), all.substring(0, end), all.substring(end + 4));
+            assertThat(end).as("end of the headers in: %s", all).isPositive();
+            return new Response(Integer.parseInt(all.substring(9, 12)), all.substring(0, end), all.substring(end + 4));
         }
     }
 }

@@ -20,15 +20,15 @@ import org.springframework.boot.SpringApplication;
 import org.springframework.context.ConfigurableApplicationContext;
 import tools.jackson.databind.JsonNode;
 
-/** Two nodes on one Redis and one Kafka, as browsers and load balancers see them. */
+/** Tests nodes that share a Redis server and a Kafka broker through their HTTP APIs. */
 @ServerTest
 @FullBuildTest
 class KafkaModeTest {
 
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
     @Test
-    void changeOnOneNodeArrivesAtTheStreamsOfTheOtherWithAndWithoutKafka() throws Exception {
+    void changesReachTheOtherNodeDuringAKafkaOutage() throws Exception {
         try (RedisServer redis = RedisServer.start(Durability.NONE);
                 KafkaBroker kafka = EmbeddedKafka.launch();
                 ConfigurableApplicationContext one = start(redis, kafka, "one");
@@ -40,7 +40,7 @@ class KafkaModeTest {
             assertThat(awaitCounter(stream, 1)).isEqualTo(before);
             try (Admin admin = Admin.create(Map.of("bootstrap.servers", kafka.bootstrapServers()))) {
                 assertThat(admin.listTopics().names().get())
-                        .as("the topic of the state is declared by its type")
+                        .as("Kafka topics, including the topic declared by the state type")
                         .contains("distsync-sample_x3A_stream_app_state", "distsync-sample_x3A_stream_shared");
             }
 
@@ -50,7 +50,7 @@ class KafkaModeTest {
             assertThat(sync(one).at("/details/broadcast/unreachableSince").isMissingNode())
                     .isFalse();
             assertThat(sync(one).at("/details/unreachableSince").isMissingNode())
-                    .as("Redis answers")
+                    .as("Redis is reachable")
                     .isTrue();
             assertThat(apiOf(one).post("/api/state/increment?by=10").counter()).isEqualTo(11);
             assertThat(awaitCounter(stream, 11)).isEqualTo(11);
@@ -58,10 +58,10 @@ class KafkaModeTest {
             kafka.start();
             awaitHealth(one, "UP");
             awaitHealth(other, "UP");
-            await().atMost(PATIENCE)
+            await().atMost(TIMEOUT)
                     .until(() -> sync(one).at("/details/broadcast/pending").asLong() == 0);
             assertThat(apiOf(other).post("/api/state/increment").counter()).isEqualTo(12);
-            await().atMost(PATIENCE).until(() -> apiOf(one).get("/api/state").counter() == 12);
+            await().atMost(TIMEOUT).until(() -> apiOf(one).get("/api/state").counter() == 12);
             assertThat(apiOf(one).get("/actuator/prometheus").text())
                     .contains("\nsync_broadcast_pending_commits{")
                     .contains("\nsync_broadcast_unreachable_seconds{");
@@ -69,12 +69,12 @@ class KafkaModeTest {
     }
 
     @Test
-    void nodesAreListedOneLeadsAndAnOldTokenIsRefused() {
+    void registryElectionAndFencingWorkAcrossNodes() {
         try (RedisServer redis = RedisServer.start(Durability.NONE);
                 KafkaBroker kafka = EmbeddedKafka.launch();
                 ConfigurableApplicationContext one = start(redis, kafka, "one");
                 ConfigurableApplicationContext other = start(redis, kafka, "other")) {
-            await().atMost(PATIENCE)
+            await().atMost(TIMEOUT)
                     .untilAsserted(() -> assertThat(
                                     apiOf(other).get("/api/nodes").json().at("/nodes"))
                             .hasSize(2)
@@ -89,7 +89,7 @@ class KafkaModeTest {
     }
 
     @Test
-    void nodeStartsWithoutKafkaAndSaysSo() {
+    void nodeStartsDegradedWithoutKafka() {
         try (RedisServer redis = RedisServer.start(Durability.NONE);
                 KafkaBroker kafka = EmbeddedKafka.launch()) {
             kafka.stop();
@@ -104,7 +104,7 @@ class KafkaModeTest {
         }
     }
 
-    /** The counter of the first event that has at least this one. */
+    /** Waits for the first event whose counter reaches the given value, and returns that counter. */
     private static long awaitCounter(EventClient stream, long counter) throws InterruptedException {
         Event event = stream.next();
         while (event.counter() < counter) {
@@ -114,7 +114,7 @@ class KafkaModeTest {
     }
 
     private static void awaitHealth(ConfigurableApplicationContext context, String status) {
-        await().atMost(PATIENCE)
+        await().atMost(TIMEOUT)
                 .until(() -> sync(context).at("/status").asString().equals(status));
     }
 

@@ -17,7 +17,7 @@ import org.springframework.boot.test.context.SpringBootTest;
 import org.springframework.boot.test.context.SpringBootTest.WebEnvironment;
 import org.springframework.boot.test.web.server.LocalServerPort;
 
-/** Drives the page as people use it, in the browser that is installed on this machine. */
+/** Tests the page in the locally installed browser. */
 @SpringBootTest(webEnvironment = WebEnvironment.RANDOM_PORT, properties = "sample.node=tester")
 @ServerTest
 class LivePageTest {
@@ -51,19 +51,19 @@ class LivePageTest {
         api.put(10, "");
         tab = openTab();
         browser.awaitText("counter", "10");
-        browser.complaints();
+        browser.consoleWarnings();
     }
 
     @AfterEach
     void closePage() {
-        List<String> complaints = browser.complaints();
+        List<String> consoleWarnings = browser.consoleWarnings();
         browser.closeTab(tab);
-        assertThat(complaints).isEmpty();
+        assertThat(consoleWarnings).isEmpty();
     }
 
     @Test
     void pageShowsTheStateItsVersionTheNodeAndTheFeed() {
-        Api.Answer state = api.put(1_234, "hello");
+        Api.Response state = api.put(1_234, "hello");
 
         browser.awaitText("counter", "1,234");
         browser.awaitText("revision", "%,d".formatted(state.version()));
@@ -114,7 +114,7 @@ class LivePageTest {
     }
 
     @Test
-    void noteIsShownAsTextWhateverItContains() {
+    void markupInANoteIsShownAsText() {
         String note = "<script>document.title='taken'</script><img src=x onerror=\"document.title='taken'\">";
         browser.type("send-counter", "7");
         browser.type("send-note", note);
@@ -145,7 +145,7 @@ class LivePageTest {
     }
 
     @Test
-    void numbersBeyondThePrecisionOfTheBrowserAreShownExactly() {
+    void numbersBeyondDoublePrecisionAreShownExactly() {
         browser.type("send-counter", "9223372036854775806");
         browser.click("send");
         browser.awaitText("counter", "9,223,372,036,854,775,806");
@@ -156,11 +156,11 @@ class LivePageTest {
         browser.click("increment");
         browser.await(driver -> browser.text("message").contains("cannot grow by 1"));
         assertThat(browser.text("counter")).isEqualTo("9,223,372,036,854,775,807");
-        assertThat(browser.complaints()).singleElement().asString().contains("status of 409");
+        assertThat(browser.consoleWarnings()).singleElement().asString().contains("status of 409");
     }
 
     @Test
-    void badInputIsMarkedWhereItWasTyped() {
+    void invalidFieldIsMarked() {
         browser.type("send-counter", "a lot");
         browser.click("send");
         browser.awaitText("send-counter-error", "Please enter a whole number, such as 1,000.");
@@ -178,7 +178,7 @@ class LivePageTest {
     }
 
     @Test
-    void numbersAreAcceptedAsPeopleWriteThem() {
+    void commonNumberFormatsAreAccepted() {
         Map<String, String> shown = new LinkedHashMap<>();
         shown.put("1,000", "1,000");
         shown.put("12 345 678", "12,345,678");
@@ -197,7 +197,7 @@ class LivePageTest {
     }
 
     @Test
-    void numbersThatCouldMeanSomethingElseAreNotSent() {
+    void ambiguousNumbersAreNotSent() {
         for (String typed : List.of("1,5", "1.000", "1,0000", "1,000 000", "1e3", "-", "1,", "")) {
             browser.type("send-counter", typed);
             browser.click("send");
@@ -207,7 +207,7 @@ class LivePageTest {
     }
 
     @Test
-    void lostConnectionIsShownAndMended() {
+    void pageReportsALostConnectionAndReconnects() {
         streams.stop();
         browser.await(driver -> !browser.text("stream").equals("live"));
         browser.awaitText("feed", "unknown");
@@ -219,14 +219,14 @@ class LivePageTest {
         browser.awaitText("feed", "current");
         browser.awaitText("counter", "20");
         browser.await(driver -> newest("text").equals("while away"));
-        assertThat(browser.complaints())
-                .allSatisfy(complaint -> assertThat(complaint)
+        assertThat(browser.consoleWarnings())
+                .allSatisfy(warning -> assertThat(warning)
                         .containsAnyOf(
                                 "api/events - Failed to load resource: the server responded with a status of 503"));
     }
 
     @Test
-    void pageOpenedLaterShowsWhatHappenedBefore() {
+    void newPageListsEarlierChanges() {
         api.put(30, "before");
         String later = openTab();
 
@@ -239,7 +239,7 @@ class LivePageTest {
 
     @Test
     void nodesAndTheirLeaderAreListed() {
-        browser.awaitText("leader", "tester leads.");
+        browser.awaitText("leader", "tester is the leader.");
         browser.awaitText("nodes-status", "current");
         assertThat(browser.all("#nodes tr")).hasSize(1);
         assertThat(browser.text("nodes")).startsWith("tester (this page)").contains(" up ");
@@ -247,31 +247,31 @@ class LivePageTest {
         browser.click("resign");
 
         browser.await(driver -> browser.text("message").startsWith("Resigned: "));
-        browser.awaitText("leader", "tester leads.");
+        browser.awaitText("leader", "tester is the leader.");
     }
 
     @Test
-    void lockIsHeldAndNotTwiceByOneNode() {
+    void nodeCannotHoldTheLockTwice() {
         browser.click("hold");
-        browser.await(driver -> browser.text("lock-holder").startsWith("tester holds it, with token "));
+        browser.await(driver -> browser.text("lock-holder").startsWith("tester holds the lock with token "));
         browser.await(driver -> browser.text("lock-remaining").matches("for \\d+ s more"));
 
         browser.click("hold");
-        browser.awaitText("message", "This node holds the lock already, or waits for it.");
-        assertThat(browser.complaints()).singleElement().asString().contains("status of 409");
+        browser.awaitText("message", "This node already holds the lock or is waiting for it.");
+        assertThat(browser.consoleWarnings()).singleElement().asString().contains("status of 409");
 
-        browser.awaitText("lock-holder", "It is free.");
-        browser.awaitText("message", "This node has given the lock back.");
+        browser.awaitText("lock-holder", "The lock is free.");
+        browser.awaitText("message", "This node has released the lock.");
     }
 
     @Test
-    void writeWithAnOldTokenIsRefused() {
+    void writeWithAnOldTokenIsRejected() {
         browser.click("fence");
 
         browser.await(driver -> browser.text("fence-result").contains("accepted as revision"));
         assertThat(browser.text("fence-result"))
-                .contains("with the old token: refused (409). topic 'guarded' was not written: fence 'demo' has seen");
-        assertThat(browser.complaints()).singleElement().asString().contains("status of 409");
+                .contains("with the old token: rejected (409). topic 'guarded' was not written: fence 'demo' has seen");
+        assertThat(browser.consoleWarnings()).singleElement().asString().contains("status of 409");
     }
 
     @Test
@@ -288,7 +288,7 @@ class LivePageTest {
     }
 
     @Test
-    void numbersAreShownInFullAndBrokenOnlyBetweenGroups() {
+    void numbersWrapOnlyBetweenDigitGroups() {
         for (int width : new int[] {320, 390, 768, 1400}) {
             browser.emulatePhone(width, 844);
             api.put(Long.MIN_VALUE, "");
@@ -296,15 +296,15 @@ class LivePageTest {
             browser.awaitText("counter", "9,223,372,036,854,775,807");
             browser.await(driver -> newest("value").equals("9,223,372,036,854,775,807"));
 
-            assertThat(browser.brokenTexts("#counter, #rows .value, #rows .kind"))
+            assertThat(browser.wrappedTexts("#counter, #rows .value, #rows .kind"))
                     .isEmpty();
-            assertThat(browser.cutOff("#counter, #rows .revision, #rows .what, #rows .value"))
+            assertThat(browser.clippedTexts("#counter, #rows .revision, #rows .what, #rows .value"))
                     .isEmpty();
         }
     }
 
     @Test
-    void increaseBeyondThePrecisionOfTheBrowserIsListedAsOne() {
+    void incrementBeyondDoublePrecisionIsListedAsPlusOne() {
         api.put(9_007_199_254_740_991L, "");
         api.post("/api/state/increment");
 
@@ -313,7 +313,7 @@ class LivePageTest {
     }
 
     @Test
-    void everyControlHasANameAndTheKeyboardReachesIt() {
+    void controlsHaveAccessibleNamesAndKeyboardSupport() {
         assertThat(browser.all("button, input, textarea, a, [tabindex]"))
                 .isNotEmpty()
                 .allSatisfy(control -> {

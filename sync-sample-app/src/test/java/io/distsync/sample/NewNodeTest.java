@@ -16,7 +16,7 @@ import org.springframework.boot.test.context.SpringBootTest;
 import org.springframework.boot.test.context.SpringBootTest.WebEnvironment;
 import org.springframework.boot.test.web.server.LocalServerPort;
 
-/** The page of a node that has just started, with a name as platforms make them. */
+/** Tests the page of a newly started node with a long, platform-generated name. */
 @SpringBootTest(webEnvironment = WebEnvironment.RANDOM_PORT, properties = "sample.node=" + NewNodeTest.NAME)
 @ServerTest
 class NewNodeTest {
@@ -44,7 +44,7 @@ class NewNodeTest {
     }
 
     @Test
-    void firstIncrementIsListedAsOneAlsoOnPagesOpenedLater() {
+    void firstIncrementIsListedAsPlusOneOnEveryPage() {
         openTab();
         browser.awaitText("presence", "absent");
         browser.click("increment");
@@ -63,14 +63,14 @@ class NewNodeTest {
         try (Registration registration = registry.register(other, RegistrationOptions.defaults())) {
             new Api(port).post("/api/lock/hold?seconds=1");
             openTab();
-            browser.awaitText("leader", NAME + " leads.");
+            browser.awaitText("leader", NAME + " is the leader.");
             browser.await(driver ->
                     browser.text("nodes").contains(registration.instance().id()));
             browser.await(driver -> browser.text("nodes").contains("released"));
 
             for (int width : new int[] {320, 390, 768, 1400}) {
                 browser.emulatePhone(width, 900);
-                assertThat(browser.cutOff("#nodes td, .nodes th, #node, #leader"))
+                assertThat(browser.clippedTexts("#nodes td, .nodes th, #node, #leader"))
                         .as("cut off at %d pixels", width)
                         .isEmpty();
                 assertThat(browser.script("return document.documentElement.scrollWidth - window.innerWidth"))

@@ -24,8 +24,8 @@ import tools.jackson.databind.JsonNode;
 class ProblemHandlerTest {
 
     @Test
-    void unavailableStoreIsWorthALaterTry() throws Exception {
-        MockHttpServletResponse response = answerTo(new BackendUnavailableException("no connection"));
+    void unavailableStoreIsRetryable() throws Exception {
+        MockHttpServletResponse response = responseTo(new BackendUnavailableException("no connection"));
 
         assertThat(response.getStatus()).isEqualTo(503);
         assertThat(response.getHeader("Retry-After")).isEqualTo("1");
@@ -34,16 +34,17 @@ class ProblemHandlerTest {
     }
 
     @Test
-    void lostRaceIsWorthALaterTry() throws Exception {
-        MockHttpServletResponse response = answerTo(new ConflictException("others won", new Version(1, 2, 3)));
+    void conflictIsRetryable() throws Exception {
+        MockHttpServletResponse response =
+                responseTo(new ConflictException("too many conflicts", new Version(1, 2, 3)));
 
         assertThat(response.getStatus()).isEqualTo(503);
         assertThat(response.getHeader("Retry-After")).isEqualTo("1");
     }
 
     @Test
-    void unknownOutcomeIsNeitherFailedNorToBeRetriedBlindly() throws Exception {
-        MockHttpServletResponse response = answerTo(new OutcomeUnknownException("the reply was lost"));
+    void unknownOutcomeAdvisesReadingBeforeARetry() throws Exception {
+        MockHttpServletResponse response = responseTo(new OutcomeUnknownException("the reply was lost"));
 
         assertThat(response.getStatus()).isEqualTo(504);
         assertThat(response.getHeader("Retry-After")).isNull();
@@ -55,23 +56,24 @@ class ProblemHandlerTest {
     }
 
     @Test
-    void rejectedRequestIsNotWorthRepeating() throws Exception {
-        MockHttpServletResponse response = answerTo(new RejectedException("over the limit"));
+    void rejectedRequestIsNotRetryable() throws Exception {
+        MockHttpServletResponse response = responseTo(new RejectedException("over the limit"));
 
         assertThat(response.getStatus()).isEqualTo(422);
         assertThat(response.getHeader("Retry-After")).isNull();
     }
 
     @Test
-    void undecodableStateStandsInTheWay() throws Exception {
-        assertThat(answerTo(new UndecodableStateException("what is this?")).getStatus())
+    void undecodableStateIsAConflict() throws Exception {
+        assertThat(responseTo(new UndecodableStateException("malformed payload"))
+                        .getStatus())
                 .isEqualTo(409);
     }
 
     @Test
-    void failedBurstAnswersLikeItsCause() throws Exception {
+    void failedBurstHasTheStatusOfItsCause() throws Exception {
         MockHttpServletResponse response =
-                answerTo(new BurstFailedException(3, 10, new NotAppliedException("withdrawn")));
+                responseTo(new BurstFailedException(3, 10, new NotAppliedException("withdrawn")));
 
         assertThat(response.getStatus()).isEqualTo(503);
         assertThat(json(response).at("/applied").asInt()).isEqualTo(3);
@@ -79,8 +81,8 @@ class ProblemHandlerTest {
     }
 
     @Test
-    void unexpectedFailureTellsTheLogAndNotTheClient(CapturedOutput output) throws Exception {
-        MockHttpServletResponse response = answerTo(new IllegalStateException("secret"));
+    void unexpectedFailureIsLoggedButNotExposed(CapturedOutput output) throws Exception {
+        MockHttpServletResponse response = responseTo(new IllegalStateException("secret"));
 
         assertThat(response.getStatus()).isEqualTo(500);
         assertThat(response.getContentAsString()).doesNotContain("secret");
@@ -92,7 +94,7 @@ class ProblemHandlerTest {
         return Api.JSON.readTree(response.getContentAsString());
     }
 
-    private static MockHttpServletResponse answerTo(RuntimeException failure) throws Exception {
+    private static MockHttpServletResponse responseTo(RuntimeException failure) throws Exception {
         return MockMvcBuilders.standaloneSetup(new Failing(failure))
                 .setControllerAdvice(new ProblemHandler())
                 .build()

@@ -10,10 +10,10 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * What a query of Prometheus names. It is no parser: it finds the names in queries of the form that our dashboard has.
+ * The metric and label names in a PromQL query. Only the query forms of the dashboard and the alerts are supported.
  *
- * @param selectors the metrics, with the conditions on their labels
- * @param grouping labels that the result has, or that something is matched by
+ * @param selectors the metrics and their label matchers
+ * @param grouping the labels used for grouping or vector matching
  */
 record Promql(List<Selector> selectors, Set<String> grouping) {
 
@@ -26,9 +26,9 @@ record Promql(List<Selector> selectors, Set<String> grouping) {
     private static final Set<String> OPERATORS = Set.of("and", "or", "unless", "bool");
 
     /**
-     * A metric.
+     * A metric with its label matchers.
      *
-     * @param values by label, {@code null} where any may match, or it is a variable
+     * @param values the value of each label, or {@code null} for a regular expression or variable
      */
     record Selector(String metric, Map<String, String> values) {}
 

@@ -26,17 +26,17 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The jars of the library as modules. Where a build ends before they are made, it is skipped. */
+/** Tests the library's jars as Java modules. The tests are skipped if the build has not packaged the jars. */
 class PublishedModulesTest {
 
     private static final String CORE = "io.distsync";
     private static final String STARTER = "io.distsync.boot";
 
-    private final Path core = home(SyncService.class);
-    private final Path starter = home(SyncListener.class);
+    private final Path core = locationOf(SyncService.class);
+    private final Path starter = locationOf(SyncListener.class);
 
     @BeforeEach
-    void thereAreJars() {
+    void assumeJarsExist() {
         assumeThat(List.of(core, starter)).as("jars").allMatch(Files::isRegularFile);
     }
 
@@ -50,16 +50,16 @@ class PublishedModulesTest {
         assertThat(descriptor(starter).packages()).contains(STARTER).allMatch(name -> isWithin(name, STARTER));
     }
 
-    /** Resolution refuses a package that two modules have. */
+    /** Module resolution fails if two modules contain the same package. */
     @Test
-    void moduleOfAnApplicationRequiresBoth(@TempDir Path made) throws Exception {
+    void applicationModuleCanRequireBothModules(@TempDir Path directory) throws Exception {
         Path module = Files.writeString(
-                made.resolve("module-info.java"),
+                directory.resolve("module-info.java"),
                 "module application { requires " + CORE + "; requires " + STARTER + "; }");
         Path type = Files.writeString(
-                made.resolve("Uses.java"),
+                directory.resolve("Uses.java"),
                 "package application; record Uses(io.distsync.SyncService service, io.distsync.boot.SyncListenerRegistry listeners) {}");
-        Path classes = Files.createDirectories(made.resolve("classes"));
+        Path classes = Files.createDirectories(directory.resolve("classes"));
 
         assertThat(compile(classes, module, type)).isEmpty();
         Configuration resolved = ModuleLayer.boot()
@@ -70,17 +70,18 @@ class PublishedModulesTest {
                 .containsExactlyInAnyOrder("application", CORE, STARTER);
     }
 
-    /** What the compiler has to say. */
+    /** Compiles the sources and returns the diagnostics, or an empty string on success. */
     private String compile(Path classes, Path... sources) throws Exception {
         JavaCompiler compiler = ToolProvider.getSystemJavaCompiler();
-        StringWriter said = new StringWriter();
+        StringWriter diagnostics = new StringWriter();
         try (StandardJavaFileManager files =
                 compiler.getStandardFileManager(null, Locale.ROOT, StandardCharsets.UTF_8)) {
             List<String> options = List.of(
                     "-proc:none", "-nowarn", "-p", core + File.pathSeparator + starter, "-d", classes.toString());
-            boolean compiled = compiler.getTask(said, files, null, options, null, files.getJavaFileObjects(sources))
+            boolean compiled = compiler.getTask(
+                            diagnostics, files, null, options, null, files.getJavaFileObjects(sources))
                     .call();
-            return compiled ? "" : said.toString();
+            return compiled ? "" : diagnostics.toString();
         }
     }
 
@@ -95,7 +96,7 @@ class PublishedModulesTest {
         return name.equals(root) || name.startsWith(root + ".");
     }
 
-    private static Path home(Class<?> type) {
+    private static Path locationOf(Class<?> type) {
         return Path.of(URI.create(
                 type.getProtectionDomain().getCodeSource().getLocation().toString()));
     }

@@ -3,7 +3,7 @@ package io.distsync.sample;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.distsync.sample.Api.Answer;
+import io.distsync.sample.Api.Response;
 import io.distsync.sample.EventClient.Event;
 import io.distsync.testsupport.redis.RedisServer;
 import io.distsync.testsupport.redis.RedisServer.Durability;
@@ -17,14 +17,14 @@ import org.springframework.boot.SpringApplication;
 import org.springframework.context.ConfigurableApplicationContext;
 import tools.jackson.databind.JsonNode;
 
-/** Two nodes on one Redis, as browsers and load balancers see them. */
+/** Tests nodes that share a Redis server through their HTTP APIs. */
 @ServerTest
 class RedisModeTest {
 
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
     @Test
-    void changeOnOneNodeArrivesAtTheStreamsOfTheOtherAlsoAfterRedisWasKilled() throws Exception {
+    void changesReachTheOtherNodeAfterARedisRestart() throws Exception {
         try (RedisServer redis = RedisServer.start(Durability.ALWAYS);
                 ConfigurableApplicationContext one = start(redis, "one");
                 ConfigurableApplicationContext other = start(redis, "other");
@@ -37,7 +37,7 @@ class RedisModeTest {
             awaitHealth(one, "DEGRADED");
             awaitHealth(other, "DEGRADED");
             assertThat(apiOf(other).get("/api/state").counter())
-                    .as("what the other node still knows")
+                    .as("the counter in the other node's stale view")
                     .isEqualTo(1);
 
             redis.start();
@@ -46,17 +46,17 @@ class RedisModeTest {
             assertThat(awaitCounter(stream, 11)).isEqualTo(11);
             awaitHealth(other, "UP");
             assertThat(apiOf(other).post("/api/state/increment").counter()).isEqualTo(12);
-            await().atMost(PATIENCE).until(() -> apiOf(one).get("/api/state").counter() == 12);
+            await().atMost(TIMEOUT).until(() -> apiOf(one).get("/api/state").counter() == 12);
         }
     }
 
     @Test
-    void nodeStartsWithoutRedisAndSaysSo() {
+    void nodeStartsDegradedWithoutRedis() {
         try (RedisServer redis = RedisServer.start(Durability.NONE)) {
             redis.kill();
             try (ConfigurableApplicationContext context = start(redis, "alone")) {
                 awaitHealth(context, "DEGRADED");
-                Answer state = apiOf(context).get("/api/state");
+                Response state = apiOf(context).get("/api/state");
                 assertThat(state.status()).isEqualTo(200);
                 assertThat(state.json().at("/status").asString()).isEqualTo("RESYNCING");
                 redis.start();
@@ -69,7 +69,7 @@ class RedisModeTest {
 
     @Test
     @FullBuildTest
-    void nodesAreListedAndAnotherLeadsWhenTheLeaderStops() throws Exception {
+    void leadershipMovesWhenTheLeaderResignsOrStops() throws Exception {
         try (RedisServer redis = RedisServer.start(Durability.NONE);
                 ConfigurableApplicationContext other = start(redis, "other");
                 EventClient stream = apiOf(other).events()) {
@@ -85,26 +85,26 @@ class RedisModeTest {
 
                 one.getBean(Cluster.class).stop();
                 awaitLeader(other, "other");
-                await().atMost(PATIENCE)
+                await().atMost(TIMEOUT)
                         .until(() -> node(other, "one")
                                 .map(node -> node.at("/status").asString())
                                 .equals(Optional.of("DRAINING")));
             }
             awaitNodes(other, "other");
             awaitLeader(other, "other");
-            JsonNode told = stream.nextNodes().json();
-            while (told.at("/nodes").size() != 2) {
-                told = stream.nextNodes().json();
+            JsonNode event = stream.nextNodes().json();
+            while (event.at("/nodes").size() != 2) {
+                event = stream.nextNodes().json();
             }
-            while (told.at("/nodes").size() != 1 || !leads(told.at("/nodes/0"))) {
-                told = stream.nextNodes().json();
+            while (event.at("/nodes").size() != 1 || !leads(event.at("/nodes/0"))) {
+                event = stream.nextNodes().json();
             }
         }
     }
 
     @Test
     @FullBuildTest
-    void leaderThatIsClosedIsFollowedAndItsLockHandedOver() {
+    void closingANodeHandsOffLeadershipAndLock() {
         try (RedisServer redis = RedisServer.start(Durability.NONE);
                 ConfigurableApplicationContext other = start(redis, "other")) {
             String first;
@@ -128,7 +128,7 @@ class RedisModeTest {
 
     @Test
     @FullBuildTest
-    void tokenOfOneNodeIsRefusedOnceTheOtherHasWrittenWithANewerOne() {
+    void staleTokenIsRejectedOnEveryNode() {
         try (RedisServer redis = RedisServer.start(Durability.NONE);
                 ConfigurableApplicationContext one = start(redis, "one");
                 ConfigurableApplicationContext other = start(redis, "other")) {
@@ -137,23 +137,23 @@ class RedisModeTest {
             assertThat(apiOf(other).post("/api/guarded/write").status()).isEqualTo(200);
 
             for (ConfigurableApplicationContext node : List.of(one, other)) {
-                Answer refused = apiOf(node).post("/api/guarded/write?token=" + old);
-                assertThat(refused.status()).isEqualTo(409);
-                assertThat(refused.json().at("/detail").asString())
+                Response rejected = apiOf(node).post("/api/guarded/write?token=" + old);
+                assertThat(rejected.status()).isEqualTo(409);
+                assertThat(rejected.json().at("/detail").asString())
                         .contains("fence 'demo' has seen a newer token than (");
             }
         }
     }
 
     private static void awaitNodes(ConfigurableApplicationContext context, String... names) {
-        await().atMost(PATIENCE)
+        await().atMost(TIMEOUT)
                 .untilAsserted(() -> assertThat(nodes(context))
                         .extracting(node -> node.at("/name").asString())
                         .containsExactly(names));
     }
 
     private static void awaitLeader(ConfigurableApplicationContext context, String name) {
-        await().atMost(PATIENCE)
+        await().atMost(TIMEOUT)
                 .untilAsserted(() -> assertThat(nodes(context))
                         .filteredOn(RedisModeTest::leads)
                         .extracting(node -> node.at("/name").asString())
@@ -161,7 +161,7 @@ class RedisModeTest {
     }
 
     private static void awaitLock(ConfigurableApplicationContext context, String name, String state) {
-        await().atMost(PATIENCE).until(() -> lock(context, name, "state").equals(state));
+        await().atMost(TIMEOUT).until(() -> lock(context, name, "state").equals(state));
     }
 
     private static String lock(ConfigurableApplicationContext context, String name, String field) {
@@ -184,7 +184,7 @@ class RedisModeTest {
         return List.copyOf(apiOf(context).get("/api/nodes").json().at("/nodes").values());
     }
 
-    /** The counter of the first event that has at least this one. */
+    /** Waits for the first event whose counter reaches the given value, and returns that counter. */
     private static long awaitCounter(EventClient stream, long counter) throws InterruptedException {
         Event event = stream.next();
         while (event.counter() < counter) {
@@ -194,7 +194,7 @@ class RedisModeTest {
     }
 
     private static void awaitHealth(ConfigurableApplicationContext context, String status) {
-        await().atMost(PATIENCE)
+        await().atMost(TIMEOUT)
                 .until(() -> apiOf(context)
                         .get("/actuator/health")
                         .json()

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import io.distsync.sample.Api.Answer;
+import io.distsync.sample.Api.Response;
 import io.distsync.testsupport.tier.FullBuildTest;
 import io.distsync.testsupport.tier.ServerTest;
 import java.time.Duration;
@@ -24,7 +24,7 @@ import org.springframework.mock.env.MockEnvironment;
 class SampleApplicationTest {
 
     @Test
-    void nodesHaveNamesOfTheirOwn() {
+    void blankNodeNameIsGenerated() {
         SampleProperties one = properties("", 10, Duration.ofSeconds(1));
         SampleProperties other = properties(" ", 10, Duration.ofSeconds(1));
 
@@ -34,12 +34,12 @@ class SampleApplicationTest {
     }
 
     @Test
-    void emptyHostIsTheDefault() {
+    void emptyHostDefaultsToLocalhost() {
         assertThat(bind("sample.host", "").host()).isEqualTo("localhost");
     }
 
     @Test
-    void longestNameWorksAndALongerOneIsRefusedByName(CapturedOutput output) {
+    void nodeNameIsLimitedTo1024Characters(CapturedOutput output) {
         try (ConfigurableApplicationContext context = start("--sample.node=" + "n".repeat(1_024))) {
             await().atMost(Duration.ofSeconds(20))
                     .until(() ->
@@ -54,7 +54,7 @@ class SampleApplicationTest {
     }
 
     @Test
-    void lastLineOfTheStartSaysWhatToOpen(CapturedOutput output) {
+    void lastStartupLogLineShowsTheUrl(CapturedOutput output) {
         try (ConfigurableApplicationContext context = start("--sample.host=")) {
             assertThat(output.getOut().lines().reduce("", (before, line) -> line))
                     .contains("Open http://localhost:"
@@ -63,7 +63,7 @@ class SampleApplicationTest {
     }
 
     @Test
-    void settingsOutOfRangeAreRefused() {
+    void settingsOutOfRangeAreRejected() {
         assertThatThrownBy(() -> properties("", 0, Duration.ofSeconds(1))).hasMessageContaining("sample.max-streams");
         assertThatThrownBy(() -> properties("", 1, Duration.ZERO)).hasMessageContaining("sample.heartbeat");
         assertThatThrownBy(() -> bind("sample.heartbeat", "1d"))
@@ -91,7 +91,7 @@ class SampleApplicationTest {
                 ConfigurableApplicationContext other = start("--sample.node=other")) {
             apiOf(one).post("/api/state/increment");
 
-            Answer state = apiOf(other).get("/api/state");
+            Response state = apiOf(other).get("/api/state");
 
             assertThat(state.json().at("/node").asString()).isEqualTo("other");
             assertThat(state.counter()).isZero();

@@ -2,7 +2,7 @@ package io.distsync.sample;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.distsync.sample.Api.Answer;
+import io.distsync.sample.Api.Response;
 import io.distsync.testsupport.tier.ServerTest;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -19,22 +19,22 @@ class SecurityFilterTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"/", "/app.js", "/app.css", "/favicon.svg", "/api/state", "/nothing", "/actuator/health"})
-    void everyAnswerCarriesTheHeaders(String path) {
-        Answer answer = new Api(port).get(path);
+    void everyResponseHasSecurityHeaders(String path) {
+        Response response = new Api(port).get(path);
 
-        assertThat(answer.header("Content-Security-Policy"))
+        assertThat(response.header("Content-Security-Policy"))
                 .startsWith("default-src 'none'; ")
                 .contains("frame-ancestors 'none'")
                 .doesNotContain("unsafe");
-        assertThat(answer.header("X-Content-Type-Options")).isEqualTo("nosniff");
-        assertThat(answer.header("X-Frame-Options")).isEqualTo("DENY");
-        assertThat(answer.header("Referrer-Policy")).isEqualTo("no-referrer");
-        assertThat(answer.header("Cross-Origin-Opener-Policy")).isEqualTo("same-origin");
+        assertThat(response.header("X-Content-Type-Options")).isEqualTo("nosniff");
+        assertThat(response.header("X-Frame-Options")).isEqualTo("DENY");
+        assertThat(response.header("Referrer-Policy")).isEqualTo("no-referrer");
+        assertThat(response.header("Cross-Origin-Opener-Policy")).isEqualTo("same-origin");
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"/", "/app.js", "/app.css", "/favicon.svg"})
-    void thePageLoadsNothingFromElsewhere(String path) {
+    void pageLoadsNoExternalResources(String path) {
         assertThat(new Api(port).get(path).text().replace("http://www.w3.org/2000/svg", ""))
                 .doesNotContain("//cdn")
                 .doesNotContain("http://")
@@ -44,15 +44,15 @@ class SecurityFilterTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"same-origin", "none"})
-    void changesFromThePageItselfAreAccepted(String site) {
-        Answer answer = new Api(port).call("POST", "/api/state/increment", null, "Sec-Fetch-Site", site);
+    void sameOriginChangesAreAccepted(String site) {
+        Response response = new Api(port).call("POST", "/api/state/increment", null, "Sec-Fetch-Site", site);
 
-        assertThat(answer.status()).isEqualTo(200);
+        assertThat(response.status()).isEqualTo(200);
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"cross-site", "same-site"})
-    void otherSitesMayLinkHereAndChangeNothing(String site) {
+    void otherSitesCanLinkButNotWrite(String site) {
         Api api = new Api(port);
 
         assertThat(api.call("GET", "/", null, "Sec-Fetch-Site", site).status()).isEqualTo(200);

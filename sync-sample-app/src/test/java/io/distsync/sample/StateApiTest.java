@@ -3,7 +3,7 @@ package io.distsync.sample;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.distsync.sample.Api.Answer;
+import io.distsync.sample.Api.Response;
 import io.distsync.testsupport.tier.ServerTest;
 import java.util.ArrayList;
 import java.util.List;
@@ -40,10 +40,10 @@ class StateApiTest {
     }
 
     @Test
-    void stateTellsValueVersionStatusAndNode() {
-        Answer sent = api.put(7, "seven");
+    void stateReportsValueVersionStatusAndNode() {
+        Response sent = api.put(7, "seven");
 
-        Answer state = api.get("/api/state");
+        Response state = api.get("/api/state");
 
         assertThat(state.status()).isEqualTo(200);
         assertThat(state.header("Content-Type")).isEqualTo("application/json");
@@ -59,9 +59,9 @@ class StateApiTest {
     }
 
     @Test
-    void incrementAddsOneUnlessToldOtherwise() {
-        Answer one = api.post("/api/state/increment");
-        Answer five = api.post("/api/state/increment?by=5");
+    void incrementDefaultsToOne() {
+        Response one = api.post("/api/state/increment");
+        Response five = api.post("/api/state/increment?by=5");
 
         assertThat(one.status()).isEqualTo(200);
         assertThat(one.counter()).isEqualTo(1);
@@ -80,7 +80,7 @@ class StateApiTest {
 
     @Test
     void sendReplacesTheState() {
-        Answer sent = api.put(-42, "ünïcode 🚀 \u2028 </script>");
+        Response sent = api.put(-42, "ünïcode 🚀 \u2028 </script>");
 
         assertThat(sent.status()).isEqualTo(200);
         assertThat(sent.counter()).isEqualTo(-42);
@@ -88,22 +88,22 @@ class StateApiTest {
     }
 
     @Test
-    void noteMayBeLeftOut() {
+    void noteIsOptional() {
         assertThat(api.put("{\"counter\":3}").json().at("/value/note").asString())
                 .isEmpty();
     }
 
     @Test
-    void deleteSaysWhetherThereWasSomething() {
+    void deleteReportsWhetherAStateExisted() {
         long before = api.get("/api/state").version();
 
-        Answer first = api.delete("/api/state");
-        Answer second = api.delete("/api/state");
+        Response first = api.delete("/api/state");
+        Response second = api.delete("/api/state");
 
         assertThat(first.status()).isEqualTo(200);
         assertThat(first.json().at("/deleted").asBoolean()).isTrue();
         assertThat(second.json().at("/deleted").asBoolean()).isFalse();
-        Answer state = api.get("/api/state");
+        Response state = api.get("/api/state");
         assertThat(state.json().at("/present").asBoolean()).isFalse();
         assertThat(state.counter()).isZero();
         assertThat(state.version()).isEqualTo(before + 1);
@@ -114,7 +114,7 @@ class StateApiTest {
         api.put(99, "gone soon");
         long deleted = api.delete("/api/state").json().at("/state/version").asLong();
 
-        Answer state = api.post("/api/state/increment");
+        Response state = api.post("/api/state/increment");
 
         assertThat(state.counter()).isEqualTo(1);
         assertThat(state.json().at("/value/note").asString()).isEmpty();
@@ -153,7 +153,7 @@ class StateApiTest {
     void burstIsExactAndEachIncrementHasItsRevision() {
         long before = api.get("/api/state").version();
 
-        Answer burst = api.post("/api/state/burst");
+        Response burst = api.post("/api/state/burst");
 
         assertThat(burst.status()).isEqualTo(200);
         assertThat(burst.json().at("/increments").asInt()).isEqualTo(500);
@@ -167,7 +167,7 @@ class StateApiTest {
     }
 
     @Test
-    void changesListWhatTheListenerHeardNewestFirst() {
+    void changesAreListedNewestFirst() {
         long first = api.post("/api/state/increment").version();
         long second = api.delete("/api/state").json().at("/state/version").asLong();
 
@@ -181,27 +181,27 @@ class StateApiTest {
     }
 
     @Test
-    void answersToChangesTellTheTimeOnTheNode() {
+    void writeResponsesHaveServerTiming() {
         assertThat(api.post("/api/state/increment").header("Server-Timing")).matches("increment;dur=\\d+\\.\\d{3}");
         assertThat(api.put(1, "").header("Server-Timing")).matches("send;dur=\\d+\\.\\d{3}");
     }
 
     @Nested
-    class WhatIsRefused {
+    class RejectedRequests {
 
         @ParameterizedTest
         @ValueSource(strings = {"-1", "0", "1000001", "-9223372036854775808"})
         void incrementOutOfRange(String by) {
-            Answer answer = api.post("/api/state/increment?by=" + by);
+            Response response = api.post("/api/state/increment?by=" + by);
 
-            assertProblem(answer, 400);
-            assertThat(fieldsOf(answer)).containsExactly("by");
+            assertProblem(response, 400);
+            assertThat(fieldsOf(response)).containsExactly("by");
             assertUnchanged();
         }
 
         @ParameterizedTest
         @ValueSource(strings = {"9223372036854775808", "1.5", "abc", "1e3", "%20", "null"})
-        void incrementThatIsNoLong(String by) {
+        void malformedIncrement(String by) {
             assertProblem(api.post("/api/state/increment?by=" + by), 400);
             assertUnchanged();
         }
@@ -218,33 +218,33 @@ class StateApiTest {
             api.put(Long.MAX_VALUE - 1, "brim");
 
             assertThat(api.post("/api/state/increment").counter()).isEqualTo(Long.MAX_VALUE);
-            Answer answer = api.post("/api/state/increment");
+            Response response = api.post("/api/state/increment");
 
-            assertProblem(answer, 409);
-            assertThat(answer.json().at("/outcome").asString()).isEqualTo("not-applied");
-            assertThat(answer.json().at("/detail").asString()).contains(Long.toString(Long.MAX_VALUE));
+            assertProblem(response, 409);
+            assertThat(response.json().at("/outcome").asString()).isEqualTo("not-applied");
+            assertThat(response.json().at("/detail").asString()).contains(Long.toString(Long.MAX_VALUE));
             assertThat(api.get("/api/state").counter()).isEqualTo(Long.MAX_VALUE);
         }
 
         @Test
-        void burstThatOverflowsSaysHowManyWereApplied() {
+        void overflowingBurstReportsAppliedIncrements() {
             api.put(Long.MAX_VALUE - 10, "brim");
 
-            Answer answer = api.post("/api/state/burst?n=100");
+            Response response = api.post("/api/state/burst?n=100");
 
-            assertProblem(answer, 409);
-            assertThat(answer.json().at("/applied").asInt()).isEqualTo(10);
-            assertThat(answer.json().at("/requested").asInt()).isEqualTo(100);
+            assertProblem(response, 409);
+            assertThat(response.json().at("/applied").asInt()).isEqualTo(10);
+            assertThat(response.json().at("/requested").asInt()).isEqualTo(100);
             assertThat(api.get("/api/state").counter()).isEqualTo(Long.MAX_VALUE);
         }
 
         @ParameterizedTest
         @ValueSource(strings = {"", "null", "{bad", "[]", "5", "\"text\"", "{\"counter\":1} trailing"})
-        void bodyThatIsNoState(String body) {
-            Answer answer = api.put(body);
+        void malformedBody(String body) {
+            Response response = api.put(body);
 
-            assertProblem(answer, 400);
-            assertThat(answer.json().at("/detail").asString()).contains("{\"counter\": 1, \"note\": \"text\"}");
+            assertProblem(response, 400);
+            assertThat(response.json().at("/detail").asString()).contains("{\"counter\": 1, \"note\": \"text\"}");
             assertUnchanged();
         }
 
@@ -260,24 +260,24 @@ class StateApiTest {
                     "{\"counter\":9223372036854775808}",
                     "{\"counter\":{}}"
                 })
-        void counterThatIsNoLong(String body) {
-            Answer answer = api.put(body);
+        void missingOrMalformedCounter(String body) {
+            Response response = api.put(body);
 
-            assertProblem(answer, 400);
-            assertThat(fieldsOf(answer)).containsExactly("counter");
+            assertProblem(response, 400);
+            assertThat(fieldsOf(response)).containsExactly("counter");
             assertUnchanged();
         }
 
         @ParameterizedTest
         @ValueSource(strings = {"not", "Note", "note ", "value"})
-        void misspeltFieldInsteadOfAnEmptyNote(String name) {
+        void misspeltField(String name) {
             api.put(5, "keep me");
 
-            Answer answer = api.put("{\"counter\":6,\"" + name + "\":\"lost\"}");
+            Response response = api.put("{\"counter\":6,\"" + name + "\":\"lost\"}");
 
-            assertProblem(answer, 400);
-            assertThat(fieldsOf(answer)).containsExactly(name);
-            assertThat(answer.json().at("/detail").asString())
+            assertProblem(response, 400);
+            assertThat(fieldsOf(response)).containsExactly(name);
+            assertThat(response.json().at("/detail").asString())
                     .isEqualTo("'" + name + "' is unknown. Allowed: 'counter', 'note'.");
             assertThat(api.get("/api/state").json().at("/value/note").asString())
                     .isEqualTo("keep me");
@@ -291,11 +291,11 @@ class StateApiTest {
                     "/api/lock/hold?second=5",
                     "/api/guarded/write?tokn=5"
                 })
-        void misspeltParameterInsteadOfItsDefault(String path) {
-            Answer answer = api.post(path);
+        void misspeltParameter(String path) {
+            Response response = api.post(path);
 
-            assertProblem(answer, 400);
-            assertThat(answer.json().at("/detail").asString()).contains("' is unknown. Allowed: '");
+            assertProblem(response, 400);
+            assertThat(response.json().at("/detail").asString()).contains("' is unknown. Allowed: '");
             assertUnchanged();
         }
 
@@ -303,20 +303,20 @@ class StateApiTest {
         void noteThatIsTooLong() {
             assertThat(api.put(1, "x".repeat(1_000)).status()).isEqualTo(200);
 
-            Answer answer = api.put(2, "x".repeat(1_001));
+            Response response = api.put(2, "x".repeat(1_001));
 
-            assertProblem(answer, 400);
-            assertThat(fieldsOf(answer)).containsExactly("note");
+            assertProblem(response, 400);
+            assertThat(fieldsOf(response)).containsExactly("note");
             assertThat(api.get("/api/state").counter()).isEqualTo(1);
         }
 
         @ParameterizedTest
         @ValueSource(strings = {"\\ud800", "a\\udc00b", "\\udc00\\ud800"})
-        void noteThatNoClientCouldBeSent(String escaped) {
-            Answer answer = api.put("{\"counter\":1,\"note\":\"" + escaped + "\"}");
+        void noteWithUnpairedSurrogate(String escaped) {
+            Response response = api.put("{\"counter\":1,\"note\":\"" + escaped + "\"}");
 
-            assertProblem(answer, 400);
-            assertThat(fieldsOf(answer)).containsExactly("note");
+            assertProblem(response, 400);
+            assertThat(fieldsOf(response)).containsExactly("note");
             assertUnchanged();
         }
 
@@ -327,7 +327,7 @@ class StateApiTest {
         }
 
         @Test
-        void bodyOfAnotherType() {
+        void unsupportedContentType() {
             assertProblem(api.call("PUT", "/api/state", "{\"counter\":1}", "Content-Type", "text/plain"), 415);
             assertUnchanged();
         }
@@ -340,14 +340,14 @@ class StateApiTest {
 
         @Test
         void unknownMethod() {
-            Answer answer = api.call("PATCH", "/api/state", "{}", "Content-Type", "application/json");
+            Response response = api.call("PATCH", "/api/state", "{}", "Content-Type", "application/json");
 
-            assertProblem(answer, 405);
-            assertThat(answer.header("Allow")).contains("GET", "PUT", "DELETE");
+            assertProblem(response, 405);
+            assertThat(response.header("Allow")).contains("GET", "PUT", "DELETE");
         }
 
         @Test
-        void changeThatAnotherSiteMakes() {
+        void crossSiteChange() {
             assertProblem(api.call("POST", "/api/state/increment", null, "Sec-Fetch-Site", "cross-site"), 403);
             assertUnchanged();
         }
@@ -357,19 +357,19 @@ class StateApiTest {
                     .isEqualTo(Api.JSON.readTree("{\"counter\":0,\"note\":\"\"}"));
         }
 
-        private static List<String> fieldsOf(Answer answer) {
-            return StreamSupport.stream(answer.json().at("/errors").spliterator(), false)
+        private static List<String> fieldsOf(Response response) {
+            return StreamSupport.stream(response.json().at("/errors").spliterator(), false)
                     .map(error -> error.at("/field").asString())
                     .toList();
         }
     }
 
-    private static void assertProblem(Answer answer, int status) {
-        assertThat(answer.status()).as(answer.text()).isEqualTo(status);
-        assertThat(answer.header("Content-Type")).isEqualTo("application/problem+json");
-        assertThat(answer.json().at("/status").asInt()).isEqualTo(status);
-        assertThat(answer.json().at("/title").asString()).isNotEmpty();
-        assertThat(answer.json().at("/detail").asString()).isNotEmpty();
-        assertThat(answer.json().at("/instance").asString()).startsWith("/");
+    private static void assertProblem(Response response, int status) {
+        assertThat(response.status()).as(response.text()).isEqualTo(status);
+        assertThat(response.header("Content-Type")).isEqualTo("application/problem+json");
+        assertThat(response.json().at("/status").asInt()).isEqualTo(status);
+        assertThat(response.json().at("/title").asString()).isNotEmpty();
+        assertThat(response.json().at("/detail").asString()).isNotEmpty();
+        assertThat(response.json().at("/instance").asString()).startsWith("/");
     }
 }

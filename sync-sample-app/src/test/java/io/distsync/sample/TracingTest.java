@@ -3,7 +3,7 @@ package io.distsync.sample;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.distsync.sample.Api.Answer;
+import io.distsync.sample.Api.Response;
 import io.distsync.testsupport.redis.RedisServer;
 import io.distsync.testsupport.redis.RedisServer.Durability;
 import io.distsync.testsupport.tier.FullBuildTest;
@@ -21,22 +21,22 @@ import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.ConfigurableApplicationContext;
 
-/** A request, its trace and its id on the way to another node. */
+/** Tests that the trace and the id of a request propagate to another node. */
 @ExtendWith(OutputCaptureExtension.class)
 @ServerTest
 @FullBuildTest
 class TracingTest {
 
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
     @Test
-    void idAndTraceOfARequestAreInTheLogOfEveryNodeThatIsToldOfItsChange(CapturedOutput output) {
+    void everyNodeLogsTheRequestIdAndTraceId(CapturedOutput output) {
         try (RedisServer redis = RedisServer.start(Durability.NONE);
                 ConfigurableApplicationContext one =
                         start("--sync.mode=redis", "--spring.data.redis.port=" + redis.port());
                 ConfigurableApplicationContext other =
                         start("--sync.mode=redis", "--spring.data.redis.port=" + redis.port())) {
-            await().atMost(PATIENCE)
+            await().atMost(TIMEOUT)
                     .until(() -> apiOf(other).get("/actuator/health").status() == 200
                             && apiOf(other)
                                     .get("/api/state")
@@ -44,18 +44,19 @@ class TracingTest {
                                     .at("/status")
                                     .asString()
                                     .equals("CURRENT"));
-            Answer answer = apiOf(one)
+            Response response = apiOf(one)
                     .call("POST", "/api/state/increment", null, RequestIdFilter.HEADER, "order-4711", "Accept", "*/*");
 
-            assertThat(answer.header(RequestIdFilter.HEADER)).isEqualTo("order-4711");
-            await().atMost(PATIENCE)
-                    .untilAsserted(() -> assertThat(lines(output, " is now ")).hasSize(2));
-            String updater = lines(output, "adding 1 to the counter").get(0);
+            assertThat(response.header(RequestIdFilter.HEADER)).isEqualTo("order-4711");
+            await().atMost(TIMEOUT)
+                    .untilAsserted(() ->
+                            assertThat(lines(output, "Counter at version ")).hasSize(2));
+            String updater = lines(output, "Adding 1 to the counter").get(0);
             assertThat(updater).contains("[order-4711]");
-            assertThat(lines(output, " is now "))
+            assertThat(lines(output, "Counter at version "))
                     .allSatisfy(line -> assertThat(line).contains("[order-4711]"))
                     .allSatisfy(line -> assertThat(traceOf(line)).isEqualTo(traceOf(updater)))
-                    .as("each listener has a span of its own")
+                    .as("each listener has its own span")
                     .doesNotHaveDuplicates();
         }
     }
