@@ -252,7 +252,7 @@ class RedisClusterTest {
                 .pollDelay(Duration.ZERO)
                 .pollInterval(Duration.ofMillis(20))
                 .ignoreExceptions()
-                .until(() -> backend.commit(commit).toCompletableFuture().get(), answer -> true);
+                .until(() -> backend.commit(commit).toCompletableFuture().get(), reply -> true);
         assertThat(result).isInstanceOf(Committed.class);
         return (Committed) result;
     }

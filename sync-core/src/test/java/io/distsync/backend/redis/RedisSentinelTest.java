@@ -88,7 +88,7 @@ class RedisSentinelTest {
         CommitResult result = await().atMost(BOUND)
                 .pollInterval(Duration.ofMillis(20))
                 .ignoreExceptions()
-                .until(() -> backend.commit(commit).toCompletableFuture().get(), answer -> true);
+                .until(() -> backend.commit(commit).toCompletableFuture().get(), reply -> true);
         assertThat(result).isInstanceOf(Committed.class);
         return (Committed) result;
     }

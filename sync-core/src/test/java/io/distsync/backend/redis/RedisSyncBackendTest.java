@@ -154,8 +154,8 @@ class RedisSyncBackendTest extends DurableRedisTestCase {
     }
 
     private static String folder() {
-        List<?> answer = (List<?>) Objects.requireNonNull(server.call("CONFIG", "GET", "dir"));
-        return String.valueOf(answer.get(1));
+        List<?> reply = (List<?>) Objects.requireNonNull(server.call("CONFIG", "GET", "dir"));
+        return String.valueOf(reply.get(1));
     }
 
     private static String info(String section) {
