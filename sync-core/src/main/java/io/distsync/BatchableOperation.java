@@ -62,7 +62,7 @@ abstract non-sealed class BatchableOperation<T, R> extends WriteOperation<T, R> 
     /** Pairs the value with the version that the entry had directly after this operation. */
     final Versioned<T> versioned(T value, Committed committed) {
         if (mutationIndex == DraftEntry.NOT_WRITTEN) {
-            Known assumed = Objects.requireNonNullElse(Objects.requireNonNull(entry).assumed, Known.ABSENT);
+            CachedEntry assumed = Objects.requireNonNullElse(Objects.requireNonNull(entry).assumed, CachedEntry.ABSENT);
             return new Versioned<>(value, assumed.version(), assumed.payload() != null);
         }
         Change change = change(committed);

@@ -21,7 +21,7 @@ final class DefaultDistributedSync<T> implements DistributedSync<T>, ListenerHol
     private final ServiceContext context;
     private final Consumer<AutoCloseable> onClose;
     private final AtomicReference<Version> reported;
-    private final Members<SerialTask> tasks = new Members<>();
+    private final LazySet<SerialTask> tasks = new LazySet<>();
     private volatile @Nullable Instant closedAt;
 
     DefaultDistributedSync(

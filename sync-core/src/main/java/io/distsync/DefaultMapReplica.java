@@ -17,7 +17,7 @@ final class DefaultMapReplica<V> implements MapReplica<V>, ListenerHolder {
     private final Replica<V> replica;
     private final ServiceContext context;
     private final Consumer<AutoCloseable> onClose;
-    private final Members<MapListenerTask<V>> tasks = new Members<>();
+    private final LazySet<MapListenerTask<V>> tasks = new LazySet<>();
     private volatile @Nullable Instant closedAt;
 
     DefaultMapReplica(Replica<V> replica, ServiceContext context, Consumer<AutoCloseable> onClose) {

@@ -88,7 +88,8 @@ final class Draft<T> {
         if (entry.isWritten()) {
             Change change = committed.outcome(entry.mutationIndex);
             Payload payload = entry.payload();
-            Known stored = change == null || payload == null ? Known.ABSENT : new Known(change.version(), payload);
+            CachedEntry stored =
+                    change == null || payload == null ? CachedEntry.ABSENT : new CachedEntry(change.version(), payload);
             planner.cache().put(entry.key, stored);
         }
     }
@@ -124,16 +125,16 @@ final class Draft<T> {
             // A write in this draft has no version yet, so only a delete can match.
             return entry.payload() == null && version.isAbsent();
         }
-        Known assumed = entry.assumed;
+        CachedEntry assumed = entry.assumed;
         if (assumed == null) {
-            Known cached = planner.cache().get(entry.key);
-            assumed = cached == null ? new Known(version, null) : cached;
+            CachedEntry cached = planner.cache().get(entry.key);
+            assumed = cached == null ? new CachedEntry(version, null) : cached;
             assume(entry, assumed);
         }
         return assumed.version().equals(version);
     }
 
-    private void assume(DraftEntry entry, Known stored) {
+    private void assume(DraftEntry entry, CachedEntry stored) {
         entry.assumed = stored;
         checks = append(checks, Check.versionIs(entry.key, stored.version()));
     }

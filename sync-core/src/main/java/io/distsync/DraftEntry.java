@@ -12,7 +12,7 @@ final class DraftEntry {
 
     /** The stored state that the commit checks, or {@code null} if no operation depends on the stored state. */
     @Nullable
-    Known assumed;
+    CachedEntry assumed;
 
     /** The index of the draft's latest mutation of this entry. */
     int mutationIndex = NOT_WRITTEN;

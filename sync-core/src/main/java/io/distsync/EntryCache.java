@@ -25,8 +25,8 @@ final class EntryCache {
 
     private static final int MAX_KEYS = 256;
 
-    private @Nullable Known singleState;
-    private @Nullable Map<String, Known> keyedEntries;
+    private @Nullable CachedEntry singleState;
+    private @Nullable Map<String, CachedEntry> keyedEntries;
     private Version head = Version.ABSENT;
 
     /** A version of the single state that the store has deleted or lost. A replica that still has it only appears newer. */
@@ -34,7 +34,7 @@ final class EntryCache {
 
     /** Returns the entry, or {@code null} if it is not cached. */
     @Nullable
-    Known get(String key) {
+    CachedEntry get(String key) {
         if (key.isEmpty()) {
             return singleState;
         }
@@ -42,16 +42,16 @@ final class EntryCache {
     }
 
     @Nullable
-    Known singleState() {
+    CachedEntry singleState() {
         return singleState;
     }
 
     Version head() {
-        Known state = singleState;
+        CachedEntry state = singleState;
         return state != null && state.version().isNewerThan(head) ? state.version() : head;
     }
 
-    void put(String key, Known entry) {
+    void put(String key, CachedEntry entry) {
         if (key.isEmpty()) {
             singleState = entry;
             return;
@@ -64,12 +64,12 @@ final class EntryCache {
 
     /** Returns whether the single state is uncached or older than the version. */
     boolean isBehind(Version version) {
-        Known state = singleState;
+        CachedEntry state = singleState;
         return state == null || version.isNewerThan(state.version());
     }
 
     /** Caches a replica's copy of the single state if the copy is newer and has not vanished from the store. */
-    void putIfNewer(@Nullable Known state) {
+    void putIfNewer(@Nullable CachedEntry state) {
         if (state != null && isBehind(state.version()) && !state.version().equals(vanishedVersion)) {
             singleState = state;
         }
@@ -77,7 +77,7 @@ final class EntryCache {
 
     /** Records the head. Skips the write in the common case that the single state has the same version. */
     void recordHead(Version version) {
-        Known state = singleState;
+        CachedEntry state = singleState;
         if (state == null || !state.version().equals(version)) {
             head = version;
         }
@@ -85,8 +85,8 @@ final class EntryCache {
 
     /** Caches the result of reading the keys. Keys that the page lacks are cached as absent. */
     void recordRead(Set<String> keys, Page page) {
-        keys.forEach(key -> put(key, Known.ABSENT));
-        page.entries().forEach(entry -> put(entry.key(), Known.of(entry)));
+        keys.forEach(key -> put(key, CachedEntry.ABSENT));
+        page.entries().forEach(entry -> put(entry.key(), CachedEntry.of(entry)));
         recordHead(page.head());
     }
 
@@ -94,7 +94,7 @@ final class EntryCache {
     void recordConflict(Conflict conflict) {
         for (FailedCheck failed : conflict.failed()) {
             Check.VersionIs check = (Check.VersionIs) failed.check();
-            Known stored = Known.of(failed.entry());
+            CachedEntry stored = CachedEntry.of(failed.entry());
             if (check.key().isEmpty() && check.version().isNewerThan(stored.version())) {
                 vanishedVersion = check.version();
             }

@@ -153,7 +153,7 @@ final class ListenerHub<T> implements ReplicaState.Events<T> {
 
     @Override
     public Throwable onUndecodable(String key, Version version, UndecodableStateException reason) {
-        Throwable error = Undecodable.report(context, format.topic(), key, version, reason);
+        Throwable error = UndecodableValues.report(context, format.topic(), key, version, reason);
         if (key.isEmpty()) {
             lastFailure = error;
             failures++;

@@ -131,7 +131,7 @@ final class MapFollower<V> implements ChangeListener, Subscription, ListenerHold
     }
 
     private Throwable report(String key, Version version, UndecodableStateException reason) {
-        return Undecodable.report(runtime.context(), runtime.topic(), key, version, reason);
+        return UndecodableValues.report(runtime.context(), runtime.topic(), key, version, reason);
     }
 
     @Override

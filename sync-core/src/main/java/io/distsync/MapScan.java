@@ -51,7 +51,7 @@ final class MapScan<V> {
             try {
                 entries.add(new MapEntry<>(lastKey, runtime.format().versioned(entry), entry.leaseId()));
             } catch (UndecodableStateException e) {
-                Undecodable.report(runtime.context(), runtime.topic(), lastKey, entry.version(), e);
+                UndecodableValues.report(runtime.context(), runtime.topic(), lastKey, entry.version(), e);
             }
         }
         return page.more()

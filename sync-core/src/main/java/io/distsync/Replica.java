@@ -64,7 +64,7 @@ final class Replica<T> implements ChangeListener {
     }
 
     /** Shows the single state from the pipeline's cache until the first snapshot arrives. */
-    synchronized void seed(Known cached) {
+    synchronized void seed(CachedEntry cached) {
         Payload payload = cached.payload();
         if (payload != null) {
             state.seed(cached.version(), payload);
@@ -201,9 +201,9 @@ final class Replica<T> implements ChangeListener {
     }
 
     /** Returns the single state as the feed has delivered it, or {@code null} if it is absent. */
-    synchronized @Nullable Known known() {
+    synchronized @Nullable CachedEntry known() {
         Payload payload = state.deliveredPayload();
-        return payload == null ? null : new Known(state.delivered().version(), payload);
+        return payload == null ? null : new CachedEntry(state.delivered().version(), payload);
     }
 
     // Called by the subscription.

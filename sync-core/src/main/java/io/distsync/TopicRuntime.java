@@ -29,7 +29,7 @@ final class TopicRuntime<T> {
     private static final String STATE_KEY = "";
 
     private final UpdatePipeline<T> pipeline;
-    private final Members<AutoCloseable> openHandles = new Members<>();
+    private final LazySet<AutoCloseable> openHandles = new LazySet<>();
     private @Nullable Replica<T> replica;
 
     TopicRuntime(Topic<T> topic, ServiceContext context) {
@@ -165,7 +165,7 @@ final class TopicRuntime<T> {
         synchronized (this) {
             first = replica == null;
             view = first ? new Replica<>(format(), context(), this) : Objects.requireNonNull(replica);
-            Known known = pipeline.cache().singleState();
+            CachedEntry known = pipeline.cache().singleState();
             if (first && known != null) {
                 view.seed(known);
             }

@@ -29,7 +29,7 @@ final class UncontendedUpdate {
     static <T> Versioned<T> run(UpdatePipeline<T> pipeline, String key, UnaryOperator<T> function, LeaseRule lease) {
         CommitPlanner<T> planner = pipeline.planner();
         planner.refreshFromReplica();
-        Known cached = planner.cache().get(key);
+        CachedEntry cached = planner.cache().get(key);
         if (cached == null) {
             return runAsOperation(pipeline, key, function, lease);
         }
@@ -55,7 +55,7 @@ final class UncontendedUpdate {
                 List.of());
         CompletableFuture<CommitResult> reply = pipeline.send(commit);
         if (reply.isDone() && !reply.isCompletedExceptionally() && reply.join() instanceof Committed committed) {
-            Known stored = finish(pipeline, key, cached, payload, committed, failure, startedNanos);
+            CachedEntry stored = finish(pipeline, key, cached, payload, committed, failure, startedNanos);
             return new Versioned<>(after, stored.version(), stored.payload() != null);
         }
 
@@ -64,19 +64,19 @@ final class UncontendedUpdate {
     }
 
     /** Records the commit and releases the lock. Returns the stored entry, or throws the function's failure. */
-    private static Known finish(
+    private static CachedEntry finish(
             UpdatePipeline<?> pipeline,
             String key,
-            Known cached,
+            CachedEntry cached,
             @Nullable Payload written,
             Committed committed,
             @Nullable Throwable failure,
             long startedNanos) {
-        Known stored = cached;
+        CachedEntry stored = cached;
         try {
             Change change = written == null ? null : committed.outcome(0);
             if (change != null) {
-                stored = new Known(change.version(), written);
+                stored = new CachedEntry(change.version(), written);
                 pipeline.cache().put(key, stored);
             }
             pipeline.planner().acknowledge(committed);

@@ -29,7 +29,7 @@ class PipelineStressTest {
         };
         Fault slow = (commit, store) -> {
             maxInFlight.accumulateAndGet(inFlight.incrementAndGet(), Math::max);
-            return Fault.over(wire, arrival).play(commit, store);
+            return Fault.over(wire, arrival).intercept(commit, store);
         };
         try (Nodes nodes = new Nodes(new ScriptedFixture(connection -> connection.always(slow)))) {
             SyncService node = nodes.open();

@@ -89,7 +89,7 @@ class ReplicaTest {
 
     @Test
     void ownWriteStaysVisibleIfItsSuccessorIsUndecodable() {
-        replica.seed(new Known(version(1), counter(1)));
+        replica.seed(new CachedEntry(version(1), counter(1)));
         replica.onSnapshot(page(2, entry("", 2, GARBAGE)));
         replica.onState(FeedState.CURRENT);
         assertThat(replica.current().value()).isEqualTo(Counter.of(1));

@@ -120,7 +120,7 @@ final class ScriptedBackend implements SyncBackend {
     /** Intercepts a commit between the node and the store. */
     interface Fault {
 
-        CompletionStage<CommitResult> play(Commit commit, Function<Commit, CompletionStage<CommitResult>> store);
+        CompletionStage<CommitResult> intercept(Commit commit, Function<Commit, CompletionStage<CommitResult>> store);
 
         /** Forwards the commit unchanged. */
         static Fault pass() {
@@ -147,14 +147,14 @@ final class ScriptedBackend implements SyncBackend {
         static Fault after(Runnable event, Fault then) {
             return (commit, store) -> {
                 event.run();
-                return then.play(commit, store);
+                return then.intercept(commit, store);
             };
         }
 
         /** Runs the event after the given fault, before the node sees the reply. */
         static Fault followedBy(Fault first, Runnable event) {
             return (commit, store) -> {
-                CompletionStage<CommitResult> stage = first.play(commit, store);
+                CompletionStage<CommitResult> stage = first.intercept(commit, store);
                 event.run();
                 return stage;
             };
@@ -180,7 +180,7 @@ final class ScriptedBackend implements SyncBackend {
 
         /** Delivers the commit and its reply on the given executor. */
         static Fault over(Executor wire, Fault then) {
-            return (commit, store) -> CompletableFuture.supplyAsync(() -> then.play(commit, store), wire)
+            return (commit, store) -> CompletableFuture.supplyAsync(() -> then.intercept(commit, store), wire)
                     .thenCompose(Function.identity());
         }
 
@@ -210,9 +210,9 @@ final class ScriptedBackend implements SyncBackend {
         }
 
         @Override
-        public CompletionStage<CommitResult> play(
+        public CompletionStage<CommitResult> intercept(
                 Commit commit, Function<Commit, CompletionStage<CommitResult>> store) {
-            CompletionStage<CommitResult> stage = released.thenCompose(go -> then.play(commit, store));
+            CompletionStage<CommitResult> stage = released.thenCompose(go -> then.intercept(commit, store));
             arrival.open();
             return stage;
         }
@@ -232,7 +232,7 @@ final class ScriptedBackend implements SyncBackend {
         private final CompletableFuture<Supplier<CompletionStage<CommitResult>>> delivery = new CompletableFuture<>();
 
         @Override
-        public CompletionStage<CommitResult> play(
+        public CompletionStage<CommitResult> intercept(
                 Commit commit, Function<Commit, CompletionStage<CommitResult>> store) {
             delivery.complete(() -> store.apply(commit));
             return Fault.unknown();
@@ -257,7 +257,7 @@ final class ScriptedBackend implements SyncBackend {
             Fault scripted = script.poll();
             fault = scripted == null ? defaultFault : scripted;
         }
-        return fault.play(encoded(commit), store::commit);
+        return fault.intercept(encoded(commit), store::commit);
     }
 
     @Override

@@ -311,11 +311,11 @@ class SyncServiceFaultTest extends ScriptedStoreTestBase {
                     dice = random.nextInt(10);
                 }
                 return switch (dice) {
-                    case 0 -> Fault.requestLost().play(commit, store);
-                    case 1 -> Fault.replyLost().play(commit, store);
-                    case 2 -> Fault.unavailable().play(commit, store);
-                    case 3 -> Fault.duplicated().play(commit, store);
-                    default -> Fault.pass().play(commit, store);
+                    case 0 -> Fault.requestLost().intercept(commit, store);
+                    case 1 -> Fault.replyLost().intercept(commit, store);
+                    case 2 -> Fault.unavailable().intercept(commit, store);
+                    case 3 -> Fault.duplicated().intercept(commit, store);
+                    default -> Fault.pass().intercept(commit, store);
                 };
             });
         }

@@ -210,7 +210,7 @@ class SyncServiceHistoryTest {
         }
 
         @Override
-        public CompletionStage<CommitResult> play(
+        public CompletionStage<CommitResult> intercept(
                 Commit commit, Function<Commit, CompletionStage<CommitResult>> store) {
             int choice;
             synchronized (random) {
@@ -221,7 +221,7 @@ class SyncServiceHistoryTest {
                     : choice < 8
                             ? Fault.replyLost()
                             : choice < 10 ? Fault.unavailable() : choice < 12 ? Fault.duplicated() : Fault.pass();
-            return fault.play(commit, store);
+            return fault.intercept(commit, store);
         }
     }
 }

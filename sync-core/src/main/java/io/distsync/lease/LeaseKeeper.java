@@ -255,7 +255,7 @@ public final class LeaseKeeper implements AutoCloseable {
         try {
             lost.notifyLoss();
         } catch (RuntimeException e) {
-            LogEvent.LEASE_LOSS_UNTOLD.on(log).setCause(e).log("The callback for a lost lease failed");
+            LogEvent.LEASE_LOSS_CALLBACK_FAILED.on(log).setCause(e).log("The callback for a lost lease failed");
         }
     }
 

@@ -20,7 +20,7 @@ public enum LogEvent {
             "sync.callback.failed",
             Level.ERROR,
             "an application's callback for a lock, permit or other leased resource threw"),
-    LEASE_LOSS_UNTOLD("sync.lease.loss_untold", Level.ERROR, "a callback for a lost lease threw"),
+    LEASE_LOSS_CALLBACK_FAILED("sync.lease.loss_untold", Level.ERROR, "a callback for a lost lease threw"),
     PIPELINE_FORESIGHT_FAILED(
             "sync.pipeline.foresight_failed", Level.WARN, "a defect of a backend; commits go one by one"),
     PIPELINE_FAILED("sync.pipeline.failed", Level.ERROR, "a bug in the library; the affected calls fail"),
@@ -100,7 +100,7 @@ public enum LogEvent {
     BROADCAST_NOT_CLOSED("sync.broadcast.not_closed", Level.WARN, "a Kafka client failed to close during shutdown"),
     BROADCAST_UNRESOLVED("sync.broadcast.unresolved", Level.WARN, "none of the configured broker names resolves"),
     BROADCAST_CLIENTS_FAILED("sync.broadcast.clients_failed", Level.ERROR, "the Kafka clients reject their settings"),
-    QUEUE_ANSWER_LOST("sync.queue.answer_lost", Level.ERROR, "a bug in the library"),
+    QUEUE_EVENT_FAILED("sync.queue.answer_lost", Level.ERROR, "a bug in the library"),
     REGISTRY_REGISTERED("sync.registry.registered", Level.INFO, "the instance is listed for the first time"),
     REGISTRY_HEALTH_TURNED("sync.registry.health_turned", Level.INFO, "`up` or `down`"),
     REGISTRY_ENTRY_LOST(
@@ -156,7 +156,7 @@ public enum LogEvent {
     }
 
     /** Returns whether the count is a power of two. Callers use this to rate-limit repeated warnings. */
-    public static boolean isMilestone(long count) {
+    public static boolean shouldLogOccurrence(long count) {
         return Long.bitCount(count) == 1;
     }
 

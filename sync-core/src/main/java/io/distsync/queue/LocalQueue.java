@@ -78,7 +78,7 @@ public final class LocalQueue {
     }
 
     void logUnexpected(Throwable failure) {
-        LogEvent.QUEUE_ANSWER_LOST.on(log).setCause(failure).log("Failed to process a queue event of {}", this);
+        LogEvent.QUEUE_EVENT_FAILED.on(log).setCause(failure).log("Failed to process a queue event of {}", this);
     }
 
     @Override

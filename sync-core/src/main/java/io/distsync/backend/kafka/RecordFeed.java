@@ -366,7 +366,7 @@ final class RecordFeed {
     @SuppressWarnings("NonAtomicVolatileUpdate") // Only the polling thread writes.
     private void warn(ConsumerRecord<byte[], byte[]> record, MalformedDataException reason) {
         malformed++;
-        if (LogEvent.isMilestone(malformed)) {
+        if (LogEvent.shouldLogOccurrence(malformed)) {
             LogEvent.BROADCAST_RECORD_FOREIGN
                     .on(log)
                     .log(

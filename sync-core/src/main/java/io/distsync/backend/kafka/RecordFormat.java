@@ -3,9 +3,9 @@ package io.distsync.backend.kafka;
 import io.distsync.backend.Change;
 import io.distsync.backend.Change.Cause;
 import io.distsync.backend.Payload;
-import io.distsync.backend.support.KeyText;
+import io.distsync.backend.support.KeyEncoding;
 import io.distsync.backend.support.MalformedDataException;
-import io.distsync.backend.support.VersionText;
+import io.distsync.backend.support.VersionEncoding;
 import io.distsync.version.Limits;
 import io.distsync.version.Version;
 import java.nio.charset.StandardCharsets;
@@ -63,10 +63,10 @@ final class RecordFormat {
         Header[] headers = new Header[HEADERS + change.headers().size()];
         headers[0] = new RecordHeader(FORMAT, ONE);
         headers[1] = new RecordHeader(TOPIC, topic);
-        headers[2] = new RecordHeader(KEY, KeyText.encode(change.key()));
-        headers[3] = new RecordHeader(VERSION, VersionText.bytes(change.version()));
-        headers[4] = new RecordHeader(PREVIOUS_LINK, ascii(VersionText.link(change.previousLink())));
-        headers[5] = new RecordHeader(PREVIOUS, VersionText.bytes(change.previous()));
+        headers[2] = new RecordHeader(KEY, KeyEncoding.encode(change.key()));
+        headers[3] = new RecordHeader(VERSION, VersionEncoding.bytes(change.version()));
+        headers[4] = new RecordHeader(PREVIOUS_LINK, ascii(VersionEncoding.link(change.previousLink())));
+        headers[5] = new RecordHeader(PREVIOUS, VersionEncoding.bytes(change.previous()));
         headers[6] = new RecordHeader(CAUSE, ascii(change.cause().name()));
         headers[7] = new RecordHeader(REQUEST, ascii(change.request().toString()));
         headers[8] = new RecordHeader(PLACE, ascii(change.index() + "/" + change.count()));
@@ -107,11 +107,11 @@ final class RecordFormat {
             return new Change(
                     version,
                     Long.parseUnsignedLong(text(headers, PREVIOUS_LINK), 16),
-                    Limits.checkKey(KeyText.decode(header(headers, KEY))),
+                    Limits.checkKey(KeyEncoding.decode(header(headers, KEY))),
                     version(headers, PREVIOUS),
                     payload(cause, value),
                     cause,
-                    VersionText.request(text(headers, REQUEST)),
+                    VersionEncoding.request(text(headers, REQUEST)),
                     index,
                     count,
                     others(headers));
@@ -149,7 +149,7 @@ final class RecordFormat {
     }
 
     private static Version version(Headers headers, String name) {
-        return VersionText.parse(text(headers, name));
+        return VersionEncoding.parse(text(headers, name));
     }
 
     private static String text(Headers headers, String name) {

@@ -7,9 +7,9 @@ import io.distsync.backend.LeaseRule;
 import io.distsync.backend.Mutation;
 import io.distsync.backend.Selection;
 import io.distsync.backend.TopicOptions;
-import io.distsync.backend.support.HeaderText;
-import io.distsync.backend.support.KeyText;
-import io.distsync.backend.support.VersionText;
+import io.distsync.backend.support.HeaderEncoding;
+import io.distsync.backend.support.KeyEncoding;
+import io.distsync.backend.support.VersionEncoding;
 import io.distsync.version.Version;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -61,7 +61,7 @@ final class Arguments {
             Mutation.Put put = (Mutation.Put) puts.get(i);
             byte[] payload = put.payload().bytes();
             boolean isLast = Objects.equals(lastPuts.get(put.key()), i);
-            logged.add(KeyText.encode(put.key()));
+            logged.add(KeyEncoding.encode(put.key()));
             if (logsPayloads && isLast) {
                 valuesAt.put(put.key(), logged.addAsPiece(payload));
             } else {
@@ -92,7 +92,7 @@ final class Arguments {
         for (Check check : commit.checks()) {
             Check.VersionIs versionIs = (Check.VersionIs) check;
             arguments.add(versionIs.key());
-            arguments.list.add(VersionText.bytes(versionIs.version()));
+            arguments.list.add(VersionEncoding.bytes(versionIs.version()));
         }
         arguments.list.addAll(values);
         return arguments.toArray();
@@ -116,7 +116,7 @@ final class Arguments {
         arguments.add(deletions);
         for (Check check : commit.checks()) {
             arguments.add(((Check.VersionIs) check).key());
-            arguments.list.add(VersionText.bytes(((Check.VersionIs) check).version()));
+            arguments.list.add(VersionEncoding.bytes(((Check.VersionIs) check).version()));
         }
         for (Mutation mutation : mutations.subList(deletions, mutations.size())) {
             Mutation.PutSequential put = (Mutation.PutSequential) mutation;
@@ -133,7 +133,7 @@ final class Arguments {
     }
 
     private static byte[] headers(Commit commit) {
-        return commit.headers().isEmpty() ? EMPTY : HeaderText.bytes(commit.headers());
+        return commit.headers().isEmpty() ? EMPTY : HeaderEncoding.bytes(commit.headers());
     }
 
     /** Encodes the checks and mutations, which the digest covers. */
@@ -181,7 +181,7 @@ final class Arguments {
         arguments.add(topic);
         arguments.add(after.epoch());
         arguments.add(after.revision());
-        arguments.list.add(VersionText.bytes(after));
+        arguments.list.add(VersionEncoding.bytes(after));
         arguments.add(limit);
         return arguments.toArray();
     }
@@ -211,7 +211,7 @@ final class Arguments {
      * Returns the arguments of {@code sweep.lua}. An idle topic is dropped after the grace time without subscribers.
      */
     static byte[][] sweep(String topic, Duration subscriberGrace) {
-        return new byte[][] {KeyText.encode(topic), ascii(subscriberGrace.toMillis())};
+        return new byte[][] {KeyEncoding.encode(topic), ascii(subscriberGrace.toMillis())};
     }
 
     private void add(TopicOptions options) {
@@ -234,7 +234,7 @@ final class Arguments {
         if (check instanceof Check.VersionIs versionIs) {
             add("v");
             add(versionIs.key());
-            list.add(VersionText.bytes(versionIs.version()));
+            list.add(VersionEncoding.bytes(versionIs.version()));
         } else if (check instanceof Check.Exists exists) {
             add("x");
             add(exists.key());
@@ -243,7 +243,7 @@ final class Arguments {
             Check.Fence fence = (Check.Fence) check;
             add("f");
             add(fence.name());
-            list.add(VersionText.bytes(fence.token()));
+            list.add(VersionEncoding.bytes(fence.token()));
         }
     }
 
@@ -316,8 +316,8 @@ final class Arguments {
         String after = range.after();
         boolean ascending = range.order() == Selection.Order.ASCENDING;
         return ascending && after != null && after.compareTo(prefix) >= 0
-                ? bound('(', KeyText.encode(after))
-                : prefix.isEmpty() ? ascii("-") : bound('[', KeyText.encode(prefix));
+                ? bound('(', KeyEncoding.encode(after))
+                : prefix.isEmpty() ? ascii("-") : bound('[', KeyEncoding.encode(prefix));
     }
 
     /** No encoded key contains 0xFF, so the prefix followed by 0xFF sorts after every key with that prefix. */
@@ -326,9 +326,9 @@ final class Arguments {
         String after = range.after();
         boolean descending = range.order() == Selection.Order.DESCENDING;
         if (descending && after != null && (after.startsWith(prefix) || after.compareTo(prefix) < 0)) {
-            return bound('(', KeyText.encode(after));
+            return bound('(', KeyEncoding.encode(after));
         }
-        return prefix.isEmpty() ? ascii("+") : bound('(', KeyText.encode(prefix), (byte) 0xFF);
+        return prefix.isEmpty() ? ascii("+") : bound('(', KeyEncoding.encode(prefix), (byte) 0xFF);
     }
 
     private static byte[] bound(char kind, byte[] text, byte... more) {
@@ -352,7 +352,7 @@ final class Arguments {
     }
 
     private void add(String text) {
-        list.add(KeyText.encode(text));
+        list.add(KeyEncoding.encode(text));
     }
 
     private void add(long number) {

@@ -3,7 +3,7 @@ package io.distsync.backend.redis;
 import io.distsync.backend.Commit;
 import io.distsync.backend.LeaseRule;
 import io.distsync.backend.Mutation;
-import io.distsync.backend.support.KeyText;
+import io.distsync.backend.support.KeyEncoding;
 import io.distsync.backend.support.MalformedDataException;
 import io.distsync.log.LogEvent;
 import io.lettuce.core.cluster.SlotHash;
@@ -147,7 +147,7 @@ final class DueSlots {
     }
 
     private static int slot(byte[] number) {
-        String text = KeyText.decode(number);
+        String text = KeyEncoding.decode(number);
         if (!text.matches("[0-9]{1,5}") || Integer.parseInt(text) >= SlotHash.SLOT_COUNT) {
             throw new MalformedDataException("invalid slot number: '" + text + "'");
         }

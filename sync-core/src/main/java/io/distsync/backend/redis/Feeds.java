@@ -249,7 +249,7 @@ final class Feeds implements Server.Listener {
             onMessage(feed, Message.parse(content));
         } catch (RuntimeException e) {
             long count = malformed.incrementAndGet();
-            if (LogEvent.isMilestone(count)) {
+            if (LogEvent.shouldLogOccurrence(count)) {
                 LogEvent.FEED_MESSAGE_FOREIGN
                         .on(log)
                         .setCause(e)

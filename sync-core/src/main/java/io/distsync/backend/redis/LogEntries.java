@@ -4,10 +4,10 @@ import io.distsync.backend.Change;
 import io.distsync.backend.Change.Cause;
 import io.distsync.backend.Payload;
 import io.distsync.backend.RequestId;
-import io.distsync.backend.support.HeaderText;
-import io.distsync.backend.support.KeyText;
+import io.distsync.backend.support.HeaderEncoding;
+import io.distsync.backend.support.KeyEncoding;
 import io.distsync.backend.support.MalformedDataException;
-import io.distsync.backend.support.VersionText;
+import io.distsync.backend.support.VersionEncoding;
 import io.distsync.log.LogEvent;
 import io.distsync.version.Version;
 import java.nio.ByteBuffer;
@@ -21,7 +21,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Parses the stream entries of a log. Each commit is one entry, whose id is the {@code epoch-revision} of its last
  * change. The only field, {@code c}, holds the record: a header, a line feed and a MessagePack array. The array has the
- * key and payload of each change, followed by the {@linkplain HeaderText change headers} if there are any. Spaces
+ * key and payload of each change, followed by the {@linkplain HeaderEncoding change headers} if there are any. Spaces
  * separate the parts of the record header:
  *
  * <ol>
@@ -105,7 +105,7 @@ final class LogEntries {
     static List<Change> commit(ByteBuffer record) {
         String[] header = line(record).split(" ", -1);
         try {
-            Version before = VersionText.parse(header[PREVIOUS_HEAD_FIELD]);
+            Version before = VersionEncoding.parse(header[PREVIOUS_HEAD_FIELD]);
             return commit(header, before.epoch() + "-" + (before.revision() + header[0].length()), record);
         } catch (IllegalArgumentException | IndexOutOfBoundsException e) {
             throw new MalformedDataException("malformed channel message");
@@ -125,15 +125,16 @@ final class LogEntries {
             long epoch = Long.parseLong(id, 0, dash, 10);
             long first = Long.parseLong(id, dash + 1, id.length(), 10) - count + 1;
             long hash = Versions.link(header[1], 0);
-            RequestId request = VersionText.request(header[2]);
+            RequestId request = VersionEncoding.request(header[2]);
             int[] next = {FIRST_VERSION_FIELD};
-            Predecessors predecessors = new Predecessors(() -> VersionText.parse(header[next[0]++]));
-            long previousLink = VersionText.parse(header[PREVIOUS_HEAD_FIELD]).link();
+            Predecessors predecessors = new Predecessors(() -> VersionEncoding.parse(header[next[0]++]));
+            long previousLink =
+                    VersionEncoding.parse(header[PREVIOUS_HEAD_FIELD]).link();
             List<Change> changes = new ArrayList<>(count);
             for (int i = 0; i < count; i++) {
                 char operation = operations.charAt(i);
                 Cause cause = cause(operation);
-                String key = KeyText.decode(contents.bytes());
+                String key = KeyEncoding.decode(contents.bytes());
                 byte[] payload = contents.bytes();
                 Version version = new Version(epoch, first + i, Versions.link(hash, i));
                 Version resulting = cause == Cause.WRITE ? version : Version.ABSENT;
@@ -149,7 +150,9 @@ final class LogEntries {
                         count));
                 previousLink = version.link();
             }
-            return elements == 2 * count ? changes : withHeaders(changes, HeaderText.parse(contents.bytes(), count));
+            return elements == 2 * count
+                    ? changes
+                    : withHeaders(changes, HeaderEncoding.parse(contents.bytes(), count));
         } catch (IllegalArgumentException | IndexOutOfBoundsException e) {
             throw new MalformedDataException("log entry " + id + " is malformed");
         }

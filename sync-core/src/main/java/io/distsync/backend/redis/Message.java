@@ -2,7 +2,7 @@ package io.distsync.backend.redis;
 
 import io.distsync.backend.Change;
 import io.distsync.backend.support.MalformedDataException;
-import io.distsync.backend.support.VersionText;
+import io.distsync.backend.support.VersionEncoding;
 import io.distsync.version.Version;
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -20,7 +20,7 @@ record Message(Version head, List<Change> changes) {
         ByteBuffer in = ByteBuffer.wrap(bytes);
         String line = LogEntries.line(in);
         if (!in.hasRemaining()) {
-            return new Message(VersionText.parse(line), List.of());
+            return new Message(VersionEncoding.parse(line), List.of());
         }
         List<Change> changes =
                 line.indexOf(' ') < 0 ? LogEntries.commit(line, in) : LogEntries.commit(ByteBuffer.wrap(bytes));

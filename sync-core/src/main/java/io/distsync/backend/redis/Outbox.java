@@ -120,7 +120,7 @@ public final class Outbox {
     /** The commit was trimmed, or it never existed: a fast script may add an id to the outbox and then fall back. */
     private void logMissingCommit(String topic, String id) {
         long count = missingCommits.incrementAndGet();
-        if (LogEvent.isMilestone(count)) {
+        if (LogEvent.shouldLogOccurrence(count)) {
             LogEvent.OUTBOX_COMMIT_MISSING
                     .on(log)
                     .log(

@@ -16,9 +16,9 @@ import io.distsync.backend.Mutation;
 import io.distsync.backend.Page;
 import io.distsync.backend.Payload;
 import io.distsync.backend.Selection;
-import io.distsync.backend.support.KeyText;
+import io.distsync.backend.support.KeyEncoding;
 import io.distsync.backend.support.MalformedDataException;
-import io.distsync.backend.support.VersionText;
+import io.distsync.backend.support.VersionEncoding;
 import io.distsync.error.RejectedException;
 import io.distsync.version.Version;
 import java.nio.charset.StandardCharsets;
@@ -58,9 +58,9 @@ final class Replies {
             return commit(commit, reply);
         }
         List<byte[]> replaced = new ArrayList<>(commit.mutations().size());
-        commit.checks().forEach(check -> replaced.add(VersionText.bytes(((Check.VersionIs) check).version())));
+        commit.checks().forEach(check -> replaced.add(VersionEncoding.bytes(((Check.VersionIs) check).version())));
         while (replaced.size() < commit.mutations().size()) {
-            replaced.add(VersionText.bytes(Version.ABSENT));
+            replaced.add(VersionEncoding.bytes(Version.ABSENT));
         }
         return committed(
                 commit,
@@ -79,7 +79,7 @@ final class Replies {
             case "X" -> conflict(commit, reply);
             case "O" -> new TooOld(version(reply, 1));
             case "R" ->
-                throw new RejectedException("topic '" + commit.topic() + "': " + KeyText.decode(bytes(reply, 1)));
+                throw new RejectedException("topic '" + commit.topic() + "': " + KeyEncoding.decode(bytes(reply, 1)));
             default -> throw unexpected(kind);
         };
     }
@@ -277,20 +277,20 @@ final class Replies {
     private static Page page(List<?> page) {
         List<Entry> entries = new ArrayList<>(page.size() / 4);
         for (int i = 2; i < page.size(); i += 4) {
-            entries.add(entry(KeyText.decode(bytes(page, i)), page, i + 1));
+            entries.add(entry(KeyEncoding.decode(bytes(page, i)), page, i + 1));
         }
         return new Page(version(page, 0), entries, number(page, 1) == 1);
     }
 
     private static Entry entry(String key, List<?> list, int at) {
-        String lease = KeyText.decode(bytes(list, at + 2));
+        String lease = KeyEncoding.decode(bytes(list, at + 2));
         return new Entry(key, Payload.ofBytes(bytes(list, at + 1)), version(list, at), lease.isEmpty() ? null : lease);
     }
 
     // --- parts ------------------------------------------------------------------------------------------------------
 
     static Version version(List<?> reply, int index) {
-        return VersionText.parse(bytes(reply, index));
+        return VersionEncoding.parse(bytes(reply, index));
     }
 
     static String text(List<?> reply, int index) {

@@ -1,9 +1,9 @@
 package io.distsync.backend.redis;
 
 import io.distsync.backend.redis.Scripts.Kind;
-import io.distsync.backend.support.KeyText;
+import io.distsync.backend.support.KeyEncoding;
 import io.distsync.backend.support.MalformedDataException;
-import io.distsync.backend.support.VersionText;
+import io.distsync.backend.support.VersionEncoding;
 import io.distsync.log.LogEvent;
 import io.distsync.time.Scheduler;
 import io.distsync.version.Limits;
@@ -138,7 +138,7 @@ final class Sweeper {
     private CompletionStage<Void> sweepOrRemove(Server server, int slot, byte[] name) {
         String topic;
         try {
-            topic = Limits.checkTopic(KeyText.decode(name));
+            topic = Limits.checkTopic(KeyEncoding.decode(name));
         } catch (MalformedDataException | IllegalArgumentException e) {
             LogEvent.SWEEP_TOPIC_FOREIGN
                     .on(log)
@@ -189,9 +189,9 @@ final class Sweeper {
      */
     private void onHeadRead(String topic, byte @Nullable [] head) {
         try {
-            feeds.head(topic, head == null ? Version.ABSENT : VersionText.parse(head));
+            feeds.head(topic, head == null ? Version.ABSENT : VersionEncoding.parse(head));
         } catch (MalformedDataException e) {
-            if (LogEvent.isMilestone(malformed.incrementAndGet())) {
+            if (LogEvent.shouldLogOccurrence(malformed.incrementAndGet())) {
                 LogEvent.FEED_HEAD_FOREIGN.on(log).log("Topic '{}' has a malformed head: {}", topic, e.getMessage());
             }
         }

@@ -1,7 +1,7 @@
 package io.distsync.backend.redis;
 
 import io.distsync.backend.RequestId;
-import io.distsync.backend.support.VersionText;
+import io.distsync.backend.support.VersionEncoding;
 import io.distsync.version.Version;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -14,7 +14,7 @@ final class Versions {
     /** Returns the version that a change receives if its commit directly follows the head. */
     static Version predict(Version head, RequestId request, int index) {
         long first = head.revision() + 1;
-        String hashed = VersionText.text(head) + " " + head.epoch() + "-" + first + " " + request;
+        String hashed = VersionEncoding.text(head) + " " + head.epoch() + "-" + first + " " + request;
         long link = ByteBuffer.wrap(Sha1.of(hashed.getBytes(StandardCharsets.US_ASCII)))
                 .getLong();
         return new Version(head.epoch(), first + index, link(link, index));

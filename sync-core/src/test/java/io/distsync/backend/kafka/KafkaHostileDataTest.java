@@ -16,8 +16,8 @@ import io.distsync.backend.Payload;
 import io.distsync.backend.RequestId;
 import io.distsync.backend.Scope;
 import io.distsync.backend.SyncBackend;
+import io.distsync.backend.redis.RecordingSubscription;
 import io.distsync.backend.redis.RedisSyncBackend;
-import io.distsync.backend.redis.Told;
 import io.distsync.testsupport.redis.RedisServer.Durability;
 import io.distsync.testsupport.tier.FullBuildTest;
 import io.distsync.testsupport.tier.ServerTest;
@@ -137,7 +137,7 @@ class KafkaHostileDataTest {
     @Test
     @DisplayName("F26: foreign records do not stop a feed")
     void foreignRecordsDoNotStopAFeed() {
-        List<Told> subscribers = subscribe();
+        List<RecordingSubscription> subscribers = subscribe();
         byte[] randomBytes = new byte[200];
         for (int i = 0; i < 400; i++) {
             random.nextBytes(randomBytes);
@@ -161,7 +161,7 @@ class KafkaHostileDataTest {
     @Test
     @DisplayName("F26: damaged copies of records do not stop a feed and are not delivered")
     void damagedCopiesOfRecordsDoNotStopAFeed() {
-        List<Told> subscribers = subscribe();
+        List<RecordingSubscription> subscribers = subscribe();
         for (int i = 0; i < 600; i++) {
             if (i % 10 == 0) {
                 commit();
@@ -177,7 +177,7 @@ class KafkaHostileDataTest {
     @Test
     @DisplayName("F26: records of a later format do not stop a feed")
     void recordsOfALaterFormatDoNotStopAFeed() {
-        List<Told> subscribers = subscribe();
+        List<RecordingSubscription> subscribers = subscribe();
         for (int i = 0; i < 5; i++) {
             commit(redisOnly);
             ProducerRecord<byte[], byte[]> later = copy(committed.get(committed.size() - 1));
@@ -193,7 +193,7 @@ class KafkaHostileDataTest {
     @Test
     @DisplayName("F26: duplicated and reordered records are delivered once")
     void duplicatedAndReorderedRecordsAreDeliveredOnce() {
-        List<Told> subscribers = subscribe();
+        List<RecordingSubscription> subscribers = subscribe();
         for (int round = 0; round < 20; round++) {
             commit();
             List<Change> again = new ArrayList<>(committed);
@@ -207,7 +207,7 @@ class KafkaHostileDataTest {
     @Test
     @DisplayName("F26: large records, including highly compressed ones, do not stop a feed")
     void largeRecordsDoNotStopAFeed() {
-        List<Told> subscribers = subscribe();
+        List<RecordingSubscription> subscribers = subscribe();
         commit();
         Change ahead = ahead(committed.get(0), 5);
         ProducerRecord<byte[], byte[]> oversizedHeader = copy(ahead);
@@ -232,7 +232,7 @@ class KafkaHostileDataTest {
     @Test
     @DisplayName("F26: a record with a version far in the future does not delay reads from the log")
     void recordWithFutureVersionDelaysNothing() {
-        List<Told> subscribers = subscribe();
+        List<RecordingSubscription> subscribers = subscribe();
         commit();
         send(copy(ahead(committed.get(0), Long.MAX_VALUE / 2)));
         assertFeedStillWorks(subscribers);
@@ -269,18 +269,18 @@ class KafkaHostileDataTest {
     // --- helpers ----------------------------------------------------------------------------------------------------
 
     /** Opens one subscription for each scope, each on a different node. */
-    private List<Told> subscribe() {
-        List<Told> subscribers = List.of(
-                Told.follow(nodes.get(0), topic, Scope.entries()),
-                Told.follow(nodes.get(1), topic, Scope.log()),
-                Told.follow(nodes.get(2), topic, Scope.keys(Set.of("k0", "k1", "k2", "never"))));
+    private List<RecordingSubscription> subscribe() {
+        List<RecordingSubscription> subscribers = List.of(
+                RecordingSubscription.follow(nodes.get(0), topic, Scope.entries()),
+                RecordingSubscription.follow(nodes.get(1), topic, Scope.log()),
+                RecordingSubscription.follow(nodes.get(2), topic, Scope.keys(Set.of("k0", "k1", "k2", "never"))));
         opened.addAll(0, subscribers);
-        await().atMost(TIMEOUT).untilAsserted(() -> assertThat(subscribers).allMatch(Told::isCurrent));
+        await().atMost(TIMEOUT).untilAsserted(() -> assertThat(subscribers).allMatch(RecordingSubscription::isCurrent));
         return subscribers;
     }
 
     /** Asserts that new commits still arrive through Kafka, and that all log lines are short and printable. */
-    private void assertFeedStillWorks(List<Told> subscribers) {
+    private void assertFeedStillWorks(List<RecordingSubscription> subscribers) {
         await().atMost(TIMEOUT).untilAsserted(() -> {
             List<Long> before = nodes.stream().map(KafkaStore::delivered).toList();
             commit();
@@ -295,12 +295,12 @@ class KafkaHostileDataTest {
                         .matches("\\p{Print}*"));
     }
 
-    private void awaitAllDelivered(List<Told> subscribers) {
+    private void awaitAllDelivered(List<RecordingSubscription> subscribers) {
         await().atMost(TIMEOUT).untilAsserted(() -> assertAllDelivered(subscribers));
     }
 
-    private void assertAllDelivered(List<Told> subscribers) {
-        for (Told received : subscribers) {
+    private void assertAllDelivered(List<RecordingSubscription> subscribers) {
+        for (RecordingSubscription received : subscribers) {
             assertThat(received.changes()).isEqualTo(committed);
             assertThat(received.isCurrent()).isTrue();
             assertThat(received.resets()).isZero();

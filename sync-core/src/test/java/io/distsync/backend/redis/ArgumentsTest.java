@@ -12,9 +12,9 @@ import io.distsync.backend.Selection;
 import io.distsync.backend.Selection.Order;
 import io.distsync.backend.Selection.Range;
 import io.distsync.backend.TopicOptions;
-import io.distsync.backend.support.HeaderText;
-import io.distsync.backend.support.KeyText;
-import io.distsync.backend.support.VersionText;
+import io.distsync.backend.support.HeaderEncoding;
+import io.distsync.backend.support.KeyEncoding;
+import io.distsync.backend.support.VersionEncoding;
 import io.distsync.testsupport.random.RandomTrials;
 import io.distsync.testsupport.random.RandomValues;
 import io.distsync.version.Version;
@@ -43,7 +43,7 @@ class ArgumentsTest {
             List<byte[]> arguments = Arrays.asList(Arguments.commit(commit));
 
             assertThat(arguments.get(HEADERS))
-                    .isEqualTo(commit.headers().isEmpty() ? new byte[0] : HeaderText.bytes(commit.headers()));
+                    .isEqualTo(commit.headers().isEmpty() ? new byte[0] : HeaderEncoding.bytes(commit.headers()));
             Reader reader = new Reader(arguments, HEADERS + 1);
             int checked = reader.number();
             assertThat(checked).isEqualTo(checks.size());
@@ -93,7 +93,7 @@ class ArgumentsTest {
             if (key.isEmpty()) {
                 assertThat(text(read[6])).isEqualTo(selected ? "1" : "0");
             } else {
-                byte[] bytes = KeyText.encode(key);
+                byte[] bytes = KeyEncoding.encode(key);
                 assertThat(isAbove(read[2], bytes) && isBelow(read[3], bytes)).isEqualTo(selected);
                 assertThat(isAbove(page[isDescending(range) ? 4 : 3], bytes)
                                 && isBelow(page[isDescending(range) ? 3 : 4], bytes))
@@ -240,7 +240,7 @@ class ArgumentsTest {
         }
 
         private String key() {
-            return KeyText.decode(arguments.get(next++));
+            return KeyEncoding.decode(arguments.get(next++));
         }
 
         Check check() {
@@ -248,8 +248,8 @@ class ArgumentsTest {
             String name = key();
             byte[] version = arguments.get(next++);
             return switch (kind) {
-                case "v" -> Check.versionIs(name, VersionText.parse(version));
-                case "f" -> Check.fence(name, VersionText.parse(version));
+                case "v" -> Check.versionIs(name, VersionEncoding.parse(version));
+                case "f" -> Check.fence(name, VersionEncoding.parse(version));
                 default -> Check.exists(name);
             };
         }

@@ -15,9 +15,9 @@ import io.distsync.backend.Payload;
 import io.distsync.backend.RequestId;
 import io.distsync.backend.Selection;
 import io.distsync.backend.TopicOptions;
-import io.distsync.backend.support.KeyText;
+import io.distsync.backend.support.KeyEncoding;
 import io.distsync.backend.support.MalformedDataException;
-import io.distsync.backend.support.VersionText;
+import io.distsync.backend.support.VersionEncoding;
 import io.distsync.error.RejectedException;
 import io.distsync.testsupport.random.RandomTrials;
 import io.distsync.testsupport.random.RandomValues;
@@ -71,7 +71,8 @@ class MalformedRepliesTest {
             for (int i = 0; i < changes.size(); i++) {
                 Change change = changes.get(i);
                 assertThat(change.key()).isEqualTo(texts.get(i));
-                assertThat(Objects.requireNonNull(change.payload()).bytes()).isEqualTo(KeyText.encode(texts.get(i)));
+                assertThat(Objects.requireNonNull(change.payload()).bytes())
+                        .isEqualTo(KeyEncoding.encode(texts.get(i)));
                 assertThat(change.cause()).isEqualTo(Cause.WRITE);
                 assertThat(change.version().revision()).isEqualTo(12 + i);
                 assertThat(change.index()).isEqualTo(i);
@@ -105,9 +106,9 @@ class MalformedRepliesTest {
             assertParsedOrMalformed(() -> LogEntries.commit("1-5", joined(header(1), bytes)));
             assertParsedOrMalformed(() -> new MessagePack.Reader(ByteBuffer.wrap(bytes)).array());
             assertParsedOrMalformed(() -> new MessagePack.Reader(ByteBuffer.wrap(bytes)).bytes());
-            assertParsedOrMalformed(() -> VersionText.parse(bytes));
-            assertParsedOrMalformed(() -> VersionText.request(new String(bytes, StandardCharsets.ISO_8859_1)));
-            assertParsedOrMalformed(() -> KeyText.decode(bytes));
+            assertParsedOrMalformed(() -> VersionEncoding.parse(bytes));
+            assertParsedOrMalformed(() -> VersionEncoding.request(new String(bytes, StandardCharsets.ISO_8859_1)));
+            assertParsedOrMalformed(() -> KeyEncoding.decode(bytes));
         });
     }
 
@@ -128,7 +129,7 @@ class MalformedRepliesTest {
     void encodedKeysCanBeDecoded() {
         RandomTrials.run(1_000, random -> {
             String text = random.text(255);
-            assertThat(KeyText.decode(KeyText.encode(text))).isEqualTo(text);
+            assertThat(KeyEncoding.decode(KeyEncoding.encode(text))).isEqualTo(text);
         });
     }
 
@@ -211,7 +212,7 @@ class MalformedRepliesTest {
     }
 
     private static byte[] header(int count) {
-        return bytes("W".repeat(count) + " 0123456789abcd 1-2 1700000000001 " + VersionText.text(BEFORE)
+        return bytes("W".repeat(count) + " 0123456789abcd 1-2 1700000000001 " + VersionEncoding.text(BEFORE)
                 + " 0-0-0000000000000000".repeat(count) + "\n");
     }
 
@@ -219,8 +220,8 @@ class MalformedRepliesTest {
     private static byte[] record(List<String> texts) {
         MessagePack.Pieces contents = new MessagePack.Pieces(2 * texts.size());
         for (String text : texts) {
-            contents.add(KeyText.encode(text));
-            contents.addAsPiece(KeyText.encode(text));
+            contents.add(KeyEncoding.encode(text));
+            contents.addAsPiece(KeyEncoding.encode(text));
         }
         return contents.end().stream().reduce(header(texts.size()), MalformedRepliesTest::joined);
     }

@@ -79,7 +79,7 @@ class RedisClusterTest {
     void subscriptionMovesWithItsSlot() {
         String topic = "moves";
         try (SyncBackend backend = open();
-                Told recorder = Told.follow(backend, topic, Scope.entries())) {
+                RecordingSubscription recorder = RecordingSubscription.follow(backend, topic, Scope.entries())) {
             Committed before = add(backend, topic, 1, Version.ABSENT);
             await().atMost(BOUND).until(() -> before.head().equals(recorder.position()));
 
@@ -101,8 +101,8 @@ class RedisClusterTest {
     void subscriptionsResumeAfterAPrimaryRestarts() {
         List<String> topics = IntStream.range(0, 30).mapToObj(i -> "topic-" + i).toList();
         try (SyncBackend backend = open()) {
-            List<Told> all = topics.stream()
-                    .map(topic -> Told.follow(backend, topic, Scope.entries()))
+            List<RecordingSubscription> all = topics.stream()
+                    .map(topic -> RecordingSubscription.follow(backend, topic, Scope.entries()))
                     .toList();
             topics.forEach(topic -> add(backend, topic, 1, Version.ABSENT));
             RedisServer master = cluster.masters().get(1);
@@ -111,11 +111,11 @@ class RedisClusterTest {
 
             for (int i = 0; i < topics.size(); i++) {
                 Version head = add(backend, topics.get(i), 2, Version.ABSENT).head();
-                Told recorder = all.get(i);
+                RecordingSubscription recorder = all.get(i);
                 await().atMost(BOUND).until(() -> head.equals(recorder.position()));
                 assertThat(recorder.resets()).isZero();
             }
-            all.forEach(Told::close);
+            all.forEach(RecordingSubscription::close);
         }
     }
 
@@ -127,12 +127,12 @@ class RedisClusterTest {
     private static void assertLeasesExpire(String prefix) {
         List<String> topics = IntStream.range(0, 30).mapToObj(i -> prefix + i).toList();
         try (SyncBackend other = open()) {
-            List<Told> all = topics.stream()
-                    .map(topic -> Told.follow(other, topic, Scope.log()))
+            List<RecordingSubscription> all = topics.stream()
+                    .map(topic -> RecordingSubscription.follow(other, topic, Scope.log()))
                     .toList();
             leaseIn(topics); // the writing node closes, so the remaining node must sweep
 
-            for (Told recorder : all) {
+            for (RecordingSubscription recorder : all) {
                 await().atMost(BOUND).until(() -> recorder.changes().size() == 2);
                 assertThat(recorder.changes().get(1).cause()).isEqualTo(Change.Cause.EXPIRED);
                 recorder.close();
@@ -166,15 +166,15 @@ class RedisClusterTest {
         try (SyncBackend backend = RedisSyncBackend.builder(driver, seed())
                 .sweep(Duration.ofMillis(200))
                 .build()) {
-            List<Told> followers = topics.stream()
-                    .map(topic -> Told.follow(backend, topic, Scope.log()))
+            List<RecordingSubscription> followers = topics.stream()
+                    .map(topic -> RecordingSubscription.follow(backend, topic, Scope.log()))
                     .toList();
             topics.forEach(topic -> commitWithRetries(backend, leased(topic, Duration.ofSeconds(3))));
 
             await().atMost(Duration.ofSeconds(8))
                     .until(() -> followers.stream()
                             .allMatch(recorder -> recorder.changes().size() == 2));
-            followers.forEach(Told::close);
+            followers.forEach(RecordingSubscription::close);
         } finally {
             master.call("DEL", "slots");
         }
@@ -212,7 +212,7 @@ class RedisClusterTest {
             try (SyncBackend backend = RedisSyncBackend.builder(client, uri)
                             .prefix("shop:")
                             .build();
-                    Told recorder = Told.follow(backend, "allowed", Scope.log())) {
+                    RecordingSubscription recorder = RecordingSubscription.follow(backend, "allowed", Scope.log())) {
                 await().atMost(BOUND).until(recorder::isCurrent);
                 commitWithRetries(backend, leased("allowed", Duration.ofSeconds(1)));
                 await().atMost(BOUND).until(() -> recorder.changes().size() == 2);

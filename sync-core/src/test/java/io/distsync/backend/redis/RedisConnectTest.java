@@ -86,7 +86,7 @@ class RedisConnectTest {
         try (SyncBackend backend = RedisSyncBackend.builder(client, uri)
                         .heartbeat(Duration.ofMillis(300))
                         .build();
-                Told recorder = Told.follow(backend, "connect", Scope.entries())) {
+                RecordingSubscription recorder = RecordingSubscription.follow(backend, "connect", Scope.entries())) {
             await().atMost(BOUND).until(recorder::isCurrent);
             proxy.delay(LONGER);
 

@@ -22,7 +22,7 @@ import io.distsync.backend.Subscription;
 import io.distsync.backend.SyncBackend;
 import io.distsync.backend.TopicOptions;
 import io.distsync.backend.TopicOptions.Retention;
-import io.distsync.backend.support.VersionText;
+import io.distsync.backend.support.VersionEncoding;
 import io.distsync.error.RejectedException;
 import io.distsync.testsupport.redis.RedisServer;
 import io.distsync.testsupport.redis.RedisServer.Durability;
@@ -106,7 +106,7 @@ class RedisHostileDataTest {
     @DisplayName("F26: malformed messages do not stop a feed")
     void malformedMessagesDoNotStopAFeed() {
         put("k", "1");
-        try (Told recorder = subscribe()) {
+        try (RecordingSubscription recorder = subscribe()) {
             for (int i = 0; i < 300; i++) {
                 hostile.sync().publish(bytes("watch:{t}"), garbage(i));
             }
@@ -132,9 +132,9 @@ class RedisHostileDataTest {
     @DisplayName("F26: entries ahead of the head do not stop a feed")
     void entriesAheadOfTheHeadDoNotStopAFeed(String record) {
         Version head = put("k", "1");
-        try (Told recorder = subscribe();
-                Told log = Told.follow(backend, "t", Scope.log());
-                Told keys = Told.follow(backend, "t", Scope.keys(Set.of("k")))) {
+        try (RecordingSubscription recorder = subscribe();
+                RecordingSubscription log = RecordingSubscription.follow(backend, "t", Scope.log());
+                RecordingSubscription keys = RecordingSubscription.follow(backend, "t", Scope.keys(Set.of("k")))) {
             add(head.epoch(), head.revision() + 5, "c", bytes(record));
 
             Version after = put("k", "2");
@@ -142,8 +142,8 @@ class RedisHostileDataTest {
             assertReaches(recorder, after);
             assertReaches(log, after);
             assertReaches(keys, after);
-            try (Told late = subscribe();
-                    Told resumed = new Told()) {
+            try (RecordingSubscription late = subscribe();
+                    RecordingSubscription resumed = new RecordingSubscription()) {
                 assertReaches(late, after);
                 Subscription subscription = backend.follow("t", head, Scope.entries(), resumed);
                 assertReaches(resumed, after);
@@ -160,7 +160,7 @@ class RedisHostileDataTest {
     @DisplayName("F26: entries with an out-of-range epoch do not stop a feed")
     void outOfRangeEpochsDoNotStopAFeed(String epoch) {
         put("k", "1");
-        try (Told recorder = subscribe()) {
+        try (RecordingSubscription recorder = subscribe()) {
             server.call("XADD", "stream:{t}", epoch + "-18446744073709551615", "c", "garbage");
 
             assertReaches(recorder, put("k", "2"));
@@ -188,14 +188,14 @@ class RedisHostileDataTest {
     @DisplayName("F26: oversized entries and entries with unknown fields do not stop a feed")
     void unknownFieldsDoNotStopAFeed() {
         Version head = put("k", "1");
-        try (Told recorder = subscribe()) {
+        try (RecordingSubscription recorder = subscribe()) {
             add(head.epoch(), head.revision() + 5, "other", bytes("x"));
             add(head.epoch(), head.revision() + 6, "c", new byte[2 << 20]);
 
             Version after = put("k", "2");
 
             assertReaches(recorder, after);
-            Told resumed = new Told();
+            RecordingSubscription resumed = new RecordingSubscription();
             Subscription subscription = backend.follow("t", head, Scope.entries(), resumed);
             assertReaches(resumed, after);
             subscription.close();
@@ -208,7 +208,7 @@ class RedisHostileDataTest {
         Version head = put("k", "first");
         server.call("DEL", "stream:{t}");
         add(head.epoch(), head.revision(), "c", bytes("garbage"));
-        try (Told recorder = subscribe()) {
+        try (RecordingSubscription recorder = subscribe()) {
             for (int i = 0; i < 700; i++) {
                 head = put("k", "" + i);
             }
@@ -243,7 +243,7 @@ class RedisHostileDataTest {
         lines.start();
         log.addAppender(lines);
         Version head = put("k", "1");
-        try (Told recorder = subscribe()) {
+        try (RecordingSubscription recorder = subscribe()) {
             server.call("HSET", "kv:{t}", "head", "garbage");
 
             await().atMost(BOUND)
@@ -251,7 +251,7 @@ class RedisHostileDataTest {
                             .isNotEmpty()
                             .allMatch(line -> line.getFormattedMessage().contains("'t'")));
 
-            server.call("HSET", "kv:{t}", "head", VersionText.text(head));
+            server.call("HSET", "kv:{t}", "head", VersionEncoding.text(head));
             assertReaches(recorder, put("k", "2"));
         } finally {
             log.detachAppender(lines);
@@ -283,7 +283,7 @@ class RedisHostileDataTest {
     void mistypedKeyIsRejectedAndAffectsNoOtherTopic(String key) {
         LeaseRule lease = LeaseRule.set("lease", Duration.ofSeconds(30));
         commit("t", TopicOptions.defaults(), Mutation.put("k", text("1"), lease));
-        try (Told recorder = subscribe()) {
+        try (RecordingSubscription recorder = subscribe()) {
             server.call("DEL", key);
             server.call("SET", key, "garbage");
 
@@ -299,13 +299,13 @@ class RedisHostileDataTest {
 
     // ----------------------------------------------------------------------------------------------------------------
 
-    private Told subscribe() {
-        Told recorder = Told.follow(backend, "t", Scope.entries());
+    private RecordingSubscription subscribe() {
+        RecordingSubscription recorder = RecordingSubscription.follow(backend, "t", Scope.entries());
         await().atMost(BOUND).until(recorder::isCurrent);
         return recorder;
     }
 
-    private static void assertReaches(Told recorder, Version version) {
+    private static void assertReaches(RecordingSubscription recorder, Version version) {
         await().atMost(BOUND).untilAsserted(() -> {
             assertThat(recorder.position()).isEqualTo(version);
             assertThat(recorder.isCurrent()).isTrue();
@@ -313,7 +313,7 @@ class RedisHostileDataTest {
     }
 
     private void assertOtherTopicsWork() {
-        try (Told recorder = Told.follow(backend, "other", Scope.entries())) {
+        try (RecordingSubscription recorder = RecordingSubscription.follow(backend, "other", Scope.entries())) {
             assertReaches(
                     recorder,
                     commit("other", TopicOptions.defaults(), Mutation.put("k", text("1")))

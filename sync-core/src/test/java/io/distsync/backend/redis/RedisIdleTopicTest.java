@@ -49,7 +49,7 @@ class RedisIdleTopicTest extends RedisTestCase {
     void topicIsKeptWhileItsSubscribersReconnect() {
         SyncBackend other = fixture.open();
         try (other;
-                Told recorder = Told.follow(other, "t", Scope.log())) {
+                RecordingSubscription recorder = RecordingSubscription.follow(other, "t", Scope.log())) {
             commit(1);
             eventually().until(recorder::isCurrent);
             for (int i = 0; i < 2; i++) {

@@ -125,7 +125,7 @@ class RedisLoadingTest {
     void rejectedCommitMakesSubscriptionsStaleBeforeTheNextHeartbeat() {
         Commit commit = Commit.of("t", new RequestId(1, 1), Version.ABSENT, List.of(), List.of(Mutation.add("n", 1)));
         try (SyncBackend backend = builder().heartbeat(RARE_HEARTBEAT).build();
-                Told recorder = Told.follow(backend, "t", Scope.entries())) {
+                RecordingSubscription recorder = RecordingSubscription.follow(backend, "t", Scope.entries())) {
             await().atMost(BOUND).until(recorder::isCurrent);
             startLoading();
 
@@ -145,7 +145,7 @@ class RedisLoadingTest {
     void backendThatStartsWhileRedisLoadsConnectsAfterwards() {
         startLoading();
         try (SyncBackend backend = builder().build();
-                Told recorder = Told.follow(backend, "t", Scope.entries())) {
+                RecordingSubscription recorder = RecordingSubscription.follow(backend, "t", Scope.entries())) {
             assertReadsFailAtConnect(backend);
             assertThat(recorder.isCurrent()).isFalse();
 

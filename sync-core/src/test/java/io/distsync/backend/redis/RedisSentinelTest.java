@@ -40,7 +40,7 @@ class RedisSentinelTest {
             RedisURI.Builder uri = RedisURI.builder().withSentinelMasterId(RedisSentinels.MASTER);
             sentinels.sentinels().forEach(sentinel -> uri.withSentinel("127.0.0.1", sentinel.port()));
             try (SyncBackend backend = RedisSyncBackend.builder(uri.build()).build();
-                    Told recorder = Told.follow(backend, "t", Scope.entries())) {
+                    RecordingSubscription recorder = RecordingSubscription.follow(backend, "t", Scope.entries())) {
                 Committed before = add(backend, 1, Version.ABSENT);
                 await().atMost(BOUND).until(() -> before.head().equals(recorder.position()));
                 await().atMost(BOUND)

@@ -96,7 +96,7 @@ class RedisServerCheckTest extends RedisTestCase {
             server.call("ACL", "LOG", "RESET");
             grant(rule);
             try (SyncBackend backend = asShop().sweep(Duration.ofMillis(20)).build();
-                    Told recorder = Told.follow(backend, "t", Scope.log())) {
+                    RecordingSubscription recorder = RecordingSubscription.follow(backend, "t", Scope.log())) {
                 assertThat(commit(backend, 1)).isInstanceOf(Committed.class);
                 Committed leased = (Committed) answer(backend.commit(Commit.of(
                         "t",
@@ -133,7 +133,7 @@ class RedisServerCheckTest extends RedisTestCase {
     void rejectedHandshakeIsRetriedWithBackoff() {
         grant(ALL + " -subscribe");
         try (SyncBackend backend = asShop().build();
-                Told recorder = Told.follow(backend, "t", Scope.log())) {
+                RecordingSubscription recorder = RecordingSubscription.follow(backend, "t", Scope.log())) {
             assertBacksOff();
             grant(ALL);
             await().atMost(BOUND).until(recorder::isCurrent);
@@ -144,7 +144,7 @@ class RedisServerCheckTest extends RedisTestCase {
     void rejectedSubscriptionIsRetriedWithBackoff() {
         grant("~shop:* resetchannels &shop:watch:{a} +@all"); // allows only the channel that the check uses
         try (SyncBackend backend = asShop().build();
-                Told recorder = Told.follow(backend, "t", Scope.log())) {
+                RecordingSubscription recorder = RecordingSubscription.follow(backend, "t", Scope.log())) {
             assertBacksOff();
             assertThat(recorder.isCurrent()).isFalse();
         }

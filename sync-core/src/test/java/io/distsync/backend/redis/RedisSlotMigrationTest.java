@@ -166,7 +166,7 @@ class RedisSlotMigrationTest {
     @MethodSource("commits")
     @DisplayName("B8: a commit to a migrating slot is applied once and atomically")
     void commitIsAppliedOnceAndAtomically(Shape shape, boolean trims) {
-        try (Told recorder = Told.follow(backend, topic, Scope.log())) {
+        try (RecordingSubscription recorder = RecordingSubscription.follow(backend, topic, Scope.log())) {
             Change last = fillTopic(trims);
             Version before = known;
             SlotMigration migration = new SlotMigration(cluster, SlotHash.getSlot(topic));

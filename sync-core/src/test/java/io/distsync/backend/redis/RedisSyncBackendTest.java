@@ -130,7 +130,7 @@ class RedisSyncBackendTest extends DurableRedisTestCase {
         Files.deleteIfExists(obstacle.getParent()); // Redis 6.2 leaves this file after a replica has synchronized
         Files.createDirectories(obstacle);
         try (SyncBackend quick = builder().heartbeat(Duration.ofMillis(50)).build();
-                Told recorder = Told.follow(quick, "t", Scope.entries())) {
+                RecordingSubscription recorder = RecordingSubscription.follow(quick, "t", Scope.entries())) {
             await().atMost(BOUND).until(recorder::isCurrent);
             put("key", "1");
             server.call("CONFIG", "SET", "save", "3600 1");
@@ -196,7 +196,7 @@ class RedisSyncBackendTest extends DurableRedisTestCase {
 
     @Test
     void leaseExpiresByTheServersClock() {
-        try (Told recorder = Told.follow(backend, "t", Scope.log())) {
+        try (RecordingSubscription recorder = RecordingSubscription.follow(backend, "t", Scope.log())) {
             commit(Mutation.put("key", text("1"), LeaseRule.set("id", Duration.ofMillis(200))));
 
             await().atMost(BOUND).until(() -> recorder.changes().size() == 2);
@@ -207,7 +207,7 @@ class RedisSyncBackendTest extends DurableRedisTestCase {
 
     @Test
     void largeCommitIsReadFromTheLog() {
-        try (Told recorder = Told.follow(backend, "t", Scope.entries())) {
+        try (RecordingSubscription recorder = RecordingSubscription.follow(backend, "t", Scope.entries())) {
             await().atMost(BOUND).until(recorder::isCurrent);
             Payload large = Payload.ofBytes(new byte[200_000]);
 
@@ -241,7 +241,7 @@ class RedisSyncBackendTest extends DurableRedisTestCase {
 
     @Test
     void malformedChannelMessageIsSkipped() {
-        try (Told recorder = Told.follow(backend, "t", Scope.entries())) {
+        try (RecordingSubscription recorder = RecordingSubscription.follow(backend, "t", Scope.entries())) {
             await().atMost(BOUND).until(recorder::isCurrent);
             server.call("PUBLISH", "watch:{t}", "malformed message");
             server.call("PUBLISH", "watch:{t}", "");
@@ -256,7 +256,7 @@ class RedisSyncBackendTest extends DurableRedisTestCase {
     @Test
     void headCheckDetectsALostMessage() {
         try (SyncBackend quick = builder().heartbeat(Duration.ofMillis(50)).build();
-                Told recorder = Told.follow(quick, "t", Scope.entries())) {
+                RecordingSubscription recorder = RecordingSubscription.follow(quick, "t", Scope.entries())) {
             await().atMost(BOUND).until(recorder::isCurrent);
             Change first = put("key", "1");
             await().atMost(BOUND).until(() -> first.version().equals(recorder.position()));
@@ -295,7 +295,7 @@ class RedisSyncBackendTest extends DurableRedisTestCase {
         RedisURI second = RedisURI.create("127.0.0.1", server.port());
         second.setDatabase(2);
         try (SyncBackend other = RedisSyncBackend.builder(driver, second).build();
-                Told recorder = Told.follow(other, "t", Scope.entries())) {
+                RecordingSubscription recorder = RecordingSubscription.follow(other, "t", Scope.entries())) {
             await().atMost(BOUND).until(recorder::isCurrent);
             put("key", "in the first database");
 
@@ -348,7 +348,7 @@ class RedisSyncBackendTest extends DurableRedisTestCase {
     @Test
     void closingLeavesNoConnection() {
         put("key", "1");
-        Told.follow(backend, "t", Scope.entries()).close();
+        RecordingSubscription.follow(backend, "t", Scope.entries()).close();
 
         backend.close();
 
@@ -362,7 +362,7 @@ class RedisSyncBackendTest extends DurableRedisTestCase {
     void serverMayBeDownAtStartup() {
         server.kill();
         try (SyncBackend early = builder().build();
-                Told recorder = Told.follow(early, "t", Scope.entries())) {
+                RecordingSubscription recorder = RecordingSubscription.follow(early, "t", Scope.entries())) {
             assertThat(early.info().unreachableSince()).isNotNull();
             assertThatThrownBy(() -> answer(early.read("t", Selection.none())))
                     .isInstanceOf(BackendUnavailableException.class);

@@ -11,11 +11,11 @@ import org.jspecify.annotations.Nullable;
  * @param version the version for a check, which is {@link Version#ABSENT} for an absent entry
  * @param payload the payload, or {@code null} for an absent entry
  */
-record Known(Version version, @Nullable Payload payload) {
+record CachedEntry(Version version, @Nullable Payload payload) {
 
-    static final Known ABSENT = new Known(Version.ABSENT, null);
+    static final CachedEntry ABSENT = new CachedEntry(Version.ABSENT, null);
 
-    static Known of(@Nullable Entry entry) {
-        return entry == null ? ABSENT : new Known(entry.version(), entry.payload());
+    static CachedEntry of(@Nullable Entry entry) {
+        return entry == null ? ABSENT : new CachedEntry(entry.version(), entry.payload());
     }
 }

@@ -7,11 +7,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Reports stored values that cannot be decoded. */
-final class Undecodable {
+final class UndecodableValues {
 
-    private static final Logger log = LoggerFactory.getLogger(Undecodable.class);
+    private static final Logger log = LoggerFactory.getLogger(UndecodableValues.class);
 
-    private Undecodable() {}
+    private UndecodableValues() {}
 
     /**
      * Logs and counts a value that is skipped.

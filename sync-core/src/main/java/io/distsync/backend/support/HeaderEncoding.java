@@ -14,14 +14,14 @@ import java.util.stream.Collectors;
  * Encodes the headers of changes for storage. The headers of one change form a URL query ({@code
  * name=value&name=value}), and commas separate the changes.
  */
-public final class HeaderText {
+public final class HeaderEncoding {
 
-    private HeaderText() {}
+    private HeaderEncoding() {}
 
     /** Encodes the headers of each change as ASCII text. */
     public static byte[] bytes(List<Map<String, String>> headers) {
         return headers.stream()
-                .map(HeaderText::query)
+                .map(HeaderEncoding::query)
                 .collect(Collectors.joining(","))
                 .getBytes(StandardCharsets.US_ASCII);
     }

@@ -4,9 +4,9 @@ package io.distsync.backend.support;
  * Encodes keys as CESU-8 (Unicode Technical Report 26), which applies UTF-8 to each UTF-16 code unit separately. Every
  * Java string survives a round trip, and the bytes sort like the strings. Text without surrogates is plain UTF-8.
  */
-public final class KeyText {
+public final class KeyEncoding {
 
-    private KeyText() {}
+    private KeyEncoding() {}
 
     /** Encodes a string. */
     public static byte[] encode(String text) {

@@ -6,7 +6,7 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** A thread-safe set that allocates its table only while it has elements. */
-final class Members<E> {
+final class LazySet<E> {
 
     private @Nullable Set<E> elements;
 

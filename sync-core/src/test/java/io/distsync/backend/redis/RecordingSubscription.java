@@ -13,7 +13,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** A subscription that records its notifications. */
-public final class Told implements ChangeListener, AutoCloseable {
+public final class RecordingSubscription implements ChangeListener, AutoCloseable {
 
     private final List<Change> changes = new ArrayList<>();
     private final List<FeedState> states = new ArrayList<>();
@@ -23,8 +23,8 @@ public final class Told implements ChangeListener, AutoCloseable {
     private @Nullable Subscription subscription;
 
     /** Subscribes to a topic from its beginning. */
-    public static Told follow(SyncBackend backend, String topic, Scope scope) {
-        Told recorder = new Told();
+    public static RecordingSubscription follow(SyncBackend backend, String topic, Scope scope) {
+        RecordingSubscription recorder = new RecordingSubscription();
         recorder.subscription = backend.follow(topic, Version.ABSENT, scope, recorder);
         return recorder;
     }

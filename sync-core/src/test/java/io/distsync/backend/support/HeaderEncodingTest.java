@@ -12,13 +12,13 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
-class HeaderTextTest {
+class HeaderEncodingTest {
 
     @Test
     void writtenHeadersCanBeRead() {
         RandomTrials.run(1_000, random -> {
             List<Map<String, String>> headers = random.list(1, 5, () -> headers(random));
-            assertThat(HeaderText.parse(HeaderText.bytes(headers), headers.size()))
+            assertThat(HeaderEncoding.parse(HeaderEncoding.bytes(headers), headers.size()))
                     .isEqualTo(headers);
         });
     }
@@ -29,7 +29,7 @@ class HeaderTextTest {
             byte[] bytes = otherBytes(random);
             int changes = random.between(1, 4);
             List<Map<String, String>> read = new ArrayList<>();
-            Throwable thrown = catchThrowable(() -> read.addAll(HeaderText.parse(bytes, changes)));
+            Throwable thrown = catchThrowable(() -> read.addAll(HeaderEncoding.parse(bytes, changes)));
 
             if (thrown == null) {
                 assertThat(read).hasSize(changes).allSatisfy(Limits::checkHeaders);

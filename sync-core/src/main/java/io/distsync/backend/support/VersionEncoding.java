@@ -5,11 +5,11 @@ import io.distsync.version.Version;
 import java.nio.charset.StandardCharsets;
 
 /** Encodes versions for storage as {@code epoch-revision-link}, and decodes versions and request ids. */
-public final class VersionText {
+public final class VersionEncoding {
 
     private static final int LINK_DIGITS = 16;
 
-    private VersionText() {}
+    private VersionEncoding() {}
 
     /** Returns the version as ASCII bytes. */
     public static byte[] bytes(Version version) {
