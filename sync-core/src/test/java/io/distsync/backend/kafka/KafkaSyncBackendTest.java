@@ -176,8 +176,9 @@ class KafkaSyncBackendTest extends KafkaBackendTestBase {
 
     @Test
     void unresolvableBrokerIsReportedAsUnreachable() {
+        // This address fails to resolve without a DNS query.
         KafkaSyncBackend lost =
-                build(KafkaSyncBackend.builder(redis(), Map.of("bootstrap.servers", "no-such-host.invalid:9092")));
+                build(KafkaSyncBackend.builder(redis(), Map.of("bootstrap.servers", "[::1%no-such-interface]:9092")));
 
         List<Change> changes = commit(lost, Mutation.put("a", text("1")));
 
