@@ -22,7 +22,9 @@ public enum LogEvent {
             "an application's callback for a lock, permit or other leased resource threw"),
     LEASE_LOSS_CALLBACK_FAILED("sync.lease.loss_untold", Level.ERROR, "a callback for a lost lease threw"),
     PIPELINE_FORESIGHT_FAILED(
-            "sync.pipeline.foresight_failed", Level.WARN, "a defect of a backend; commits go one by one"),
+            "sync.pipeline.foresight_failed",
+            Level.WARN,
+            "only release 0.1.0 logs this event; the name stays reserved"),
     PIPELINE_FAILED("sync.pipeline.failed", Level.ERROR, "a bug in the library; the affected calls fail"),
     HANDLE_NOT_CLOSED("sync.handle.not_closed", Level.ERROR, "a handle failed to close during shutdown"),
     VIEW_RESET("sync.view.reset", Level.WARN, "history was lost, rewound or trimmed; listeners are reset"),

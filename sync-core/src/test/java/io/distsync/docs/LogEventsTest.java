@@ -9,7 +9,7 @@ import ch.qos.logback.core.read.ListAppender;
 import io.distsync.log.LogEvent;
 import io.distsync.testsupport.docs.LogStatement;
 import io.distsync.testsupport.docs.Repository;
-import java.util.Arrays;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
@@ -27,16 +27,20 @@ class LogEventsTest {
     private static final Pattern UNNAMED_LOG_CALL = Pattern.compile(
             "\\blog\\s*\\.(?:error|warn|info|atError|atWarn|atInfo|atLevel|makeLoggingEventBuilder)\\(");
 
+    /** All events except the retired one, whose name stays reserved. */
+    private static final EnumSet<LogEvent> ACTIVE =
+            EnumSet.complementOf(EnumSet.of(LogEvent.PIPELINE_FORESIGHT_FAILED));
+
     @Test
     void everyEventIsLoggedInOnePlaceAndDocumented() {
         Map<String, LogStatement> statements =
                 LogStatement.all().stream().collect(Collectors.toMap(LogStatement::event, Function.identity()));
         assertThat(statements.keySet())
                 .containsExactlyInAnyOrderElementsOf(
-                        Arrays.stream(LogEvent.values()).map(Enum::name).toList());
+                        ACTIVE.stream().map(Enum::name).toList());
 
         StringBuilder table = new StringBuilder("| event | level | line | meaning |\n|---|---|---|---|\n");
-        for (LogEvent event : LogEvent.values()) {
+        for (LogEvent event : ACTIVE) {
             table.append("| `%s` | %s | `%s` | %s |%n"
                     .formatted(
                             event.id(),
