@@ -20,11 +20,7 @@ public final class Callbacks implements AutoCloseable {
     private final ExecutorService threads;
 
     public Callbacks(String threadName) {
-        this(Executors.newCachedThreadPool(task -> {
-            Thread thread = new Thread(task, threadName);
-            thread.setDaemon(true);
-            return thread;
-        }));
+        this(Executors.newCachedThreadPool(task -> daemon(task, threadName)));
     }
 
     /** @param threads an executor that provides a thread for each task; {@link #close()} shuts it down */
@@ -33,7 +29,8 @@ public final class Callbacks implements AutoCloseable {
     }
 
     /**
-     * Runs the task asynchronously and logs any exception. After {@link #close()}, the calling thread runs the task.
+     * Runs the task asynchronously and logs any exception. After {@link #close()}, the task gets a temporary thread. It
+     * never runs inline, because the caller may be inside a mailbox that the task waits for.
      */
     public void run(Runnable task) {
         Runnable guarded = () -> {
@@ -46,9 +43,15 @@ public final class Callbacks implements AutoCloseable {
         try {
             threads.execute(guarded);
         } catch (RejectedExecutionException e) {
-            log.trace("The callback pool is closed; running the callback on the calling thread", e);
-            guarded.run();
+            log.trace("The callback pool is closed; running the callback on a temporary thread", e);
+            daemon(guarded, "distsync-late-callback").start();
         }
+    }
+
+    private static Thread daemon(Runnable task, String name) {
+        Thread thread = new Thread(task, name);
+        thread.setDaemon(true);
+        return thread;
     }
 
     /** Logs an exception that no caller can receive. Also serves as the error handler of a recipe's mailbox. */
