@@ -94,7 +94,10 @@ public final class QueueEntry {
     }
 
     void onJoinFailed(Throwable failure) {
-        request.post(() -> request.fail(failure));
+        request.post(() -> {
+            join = null; // already sent, so cancelJoin() need not search the backlog
+            request.fail(failure);
+        });
     }
 
     /** Deletes the entry that a join with an unknown outcome has left in the store. */
