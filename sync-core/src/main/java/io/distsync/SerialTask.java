@@ -67,7 +67,22 @@ abstract class SerialTask implements Subscription {
         } finally {
             running.unlock();
         }
-        dispatcher.execute(() -> mailbox.post(turn));
+        dispatcher.execute(this::resume);
+    }
+
+    /** Runs the next turn on this thread if possible, because a closing dispatcher accepts no further task. */
+    private void resume() {
+        if (!mailbox.tryEnter()) {
+            mailbox.post(turn);
+            return;
+        }
+        try {
+            runTurn();
+        } catch (Throwable e) {
+            onStepFailure(e);
+        } finally {
+            mailbox.exit();
+        }
     }
 
     private boolean stepIfOpen() {
