@@ -338,7 +338,7 @@ final class SessionManager implements Heartbeat.Listener {
         }
         LogEvent.STORE_LOST.on(log).log("Lost the connection to Redis at {}: {}", name, cause.getMessage());
         lastFailure = cause;
-        rejectedSessions = Failures.isErrorReply(cause) ? rejectedSessions + 1 : 0;
+        rejectedSessions = SessionRule.increasesBackoff(cause) ? rejectedSessions + 1 : 0;
         unreachableSince = time.instant();
         attempt = new CompletableFuture<>();
         session = null;

@@ -43,6 +43,14 @@ final class SessionRule {
         return refreshed.incarnation().equals(previous.incarnation()) ? RefreshStep.CONTINUE : RefreshStep.RESYNC;
     }
 
+    /**
+     * Returns whether a session that ended with this failure delays the next reconnect further. The handshake detects a
+     * {@link ServerCondition} and backs off by itself, but any other rejection may recur after a successful handshake.
+     */
+    static boolean increasesBackoff(Throwable failure) {
+        return Failures.isErrorReply(failure) && !Failures.isServerCondition(failure);
+    }
+
     /** Returns whether a failed command ends the session. The driver reports broken connections separately. */
     static boolean dropsAfterCommand(Throwable failure) {
         return Failures.isServerCondition(failure);

@@ -58,6 +58,13 @@ class SessionRuleTest {
                 .isEqualTo(drops);
     }
 
+    @ParameterizedTest
+    @CsvSource({"NOPERM channel, true", "LOADING data, false", "READONLY replica, false"})
+    void temporaryConditionsDoNotDelayLaterReconnects(String reply, boolean increases) {
+        assertThat(SessionRule.increasesBackoff(new RedisCommandExecutionException(reply)))
+                .isEqualTo(increases);
+    }
+
     @Test
     void driverFailureEndsTheSessionOnlyInAHeartbeat() {
         Throwable failure = new RedisException("Connection closed");
