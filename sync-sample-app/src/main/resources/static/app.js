@@ -1,4 +1,5 @@
 // The live page. Events update a small model, which is drawn at most once per frame.
+// The script is one long file because all panels share that model and the sample has no front-end build.
 // Text from the state is always inserted with textContent, never as markup.
 
 const MAX_ROWS = 60;

@@ -26,7 +26,8 @@ final class KeySequencer implements Sequencer {
      * the whole topic and reports each gap through liveAfterGap.
      *
      * Limit. If a feed silently loses both the creation and the deletion of an entry, the next change of that key still
-     * takes the shortcut. The listener then misses the pair, but its state is correct.
+     * takes the shortcut. The listener then misses the pair, but its state is correct. The next log read detects
+     * the missing pair and causes a reset.
      */
 
     private static final long MAX_DEFERRED_BYTES = 1 << 20;

@@ -1,4 +1,5 @@
 -- The prelude of the general scripts. docs/adr/0011-redis-layout.md explains the keys and fields.
+-- The file is long because its local functions share the state of one script run, and Redis scripts have no modules.
 --
 -- KEYS     state, log, requests (younger generation), requests (older generation), leases, names, due topics,
 --          epoch floor, topics with leases; with a broadcaster also the outbox
