@@ -212,7 +212,7 @@ public abstract class CounterConformance extends RecipeConformance {
             if (now == 8
                     && !seen.contains(
                             1L)) { // The poll can miss the expiry, because the node rewrites a lost share within
-                                   // milliseconds.
+                // milliseconds.
                 nodes.advance(LEASE);
                 a.wakeAfter(LEASE);
             }
