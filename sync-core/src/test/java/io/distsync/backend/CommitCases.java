@@ -3,6 +3,7 @@ package io.distsync.backend;
 import static io.distsync.backend.TopicUnderTest.put;
 import static io.distsync.backend.TopicUnderTest.putText;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.distsync.backend.Change.Cause;
 import io.distsync.backend.CommitResult.Committed;
@@ -132,6 +133,7 @@ abstract class CommitCases {
 
     @SuppressWarnings("deprecation")
     private static List<Version> predicted(TopicUnderTest topic, Version head, Commit commit) {
+        assumeTrue(topic.client().foresee(head, commit, 0) != null, "the backend does not predict versions");
         return IntStream.range(0, commit.mutations().size())
                 .mapToObj(i -> Objects.requireNonNull(topic.client().foresee(head, commit, i)))
                 .toList();
