@@ -19,7 +19,7 @@ public enum LogEvent {
     CALLBACK_FAILED(
             "sync.callback.failed",
             Level.ERROR,
-            "an application's callback for a lock, permit or other leased resource threw"),
+            "an application's callback for a lock, permit or other leased resource threw, or a step of a registration or counter failed"),
     LEASE_LOSS_CALLBACK_FAILED("sync.lease.loss_untold", Level.ERROR, "a callback for a lost lease threw"),
     PIPELINE_FORESIGHT_FAILED(
             "sync.pipeline.foresight_failed",
