@@ -9,9 +9,9 @@
     <appender-ref ref="CONSOLE"/>
   </root>
   <logger name="io.distsync" level="INFO"/>
-  <!-- Its tests play thousands of failed reads and resets. -->
+  <!-- The tests provoke thousands of failed reads and resets. -->
   <logger name="io.distsync.backend.support.Follower" level="ERROR"/>
-  <!-- Each client tells of each attempt to reach a broker that is away; a broker in this JVM of its start and its end. -->
+  <!-- The embedded broker warns at every start and stop, and clients warn about every failed connection. -->
   <logger name="org.apache.kafka.clients" level="ERROR"/>
   <logger name="org.apache.kafka.controller" level="ERROR"/>
 </configuration>

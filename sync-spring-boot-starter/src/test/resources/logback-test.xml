@@ -7,11 +7,11 @@
   <root level="WARN">
     <appender-ref ref="CONSOLE"/>
   </root>
-  <!-- Contexts that fail to start, and proxies of final methods, are what many tests are about. -->
+  <!-- Many tests provoke failed starts and proxies of final methods. -->
   <logger name="org.springframework.context" level="ERROR"/>
   <logger name="org.springframework.aop" level="ERROR"/>
   <logger name="io.distsync" level="WARN"/>
-  <!-- A broker in the JVM warns of each start and stop, a client of each connection that it cannot have. -->
+  <!-- The embedded broker warns at every start and stop, and clients warn about every failed connection. -->
   <logger name="org.apache.kafka.controller" level="ERROR"/>
   <logger name="org.apache.kafka.clients" level="ERROR"/>
 </configuration>

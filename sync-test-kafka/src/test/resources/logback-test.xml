@@ -9,10 +9,10 @@
     <appender-ref ref="CONSOLE"/>
   </root>
   <logger name="io.distsync" level="INFO"/>
-  <!-- A broker in the JVM warns of each start and stop, a client of each connection that a test has cut. -->
+  <!-- The embedded broker warns at every start and stop, and clients warn about every failed connection. -->
   <logger name="org.apache.kafka.controller" level="ERROR"/>
   <logger name="org.apache.kafka.clients" level="ERROR"/>
-  <!-- Told at length when a start fails, which a test makes it do: its exception is what counts. -->
+  <!-- Tests provoke failed starts and check the exception instead of the log. -->
   <logger name="kafka.network.DataPlaneAcceptor" level="OFF"/>
   <logger name="kafka.server.BrokerServer" level="OFF"/>
 </configuration>
