@@ -180,7 +180,10 @@ final class Cluster implements Topology {
         servers = Map.copyOf(primaries);
         slots = newSlots;
         if (closed) {
-            return; // close() may have missed the new servers, but they were never started
+            for (Server server : added) {
+                var unused = server.close(); // close() may have missed this server, and calls may be waiting for it
+            }
+            return;
         }
         added.forEach(Server::start);
         onSlotMap.run();

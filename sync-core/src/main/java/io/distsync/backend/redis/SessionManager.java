@@ -56,7 +56,7 @@ final class SessionManager implements Heartbeat.Listener {
     private volatile @Nullable Session session;
 
     /** The connection attempt as callers see it. It completes after the session is installed. */
-    private volatile @Nullable CompletableFuture<Session> attempt;
+    private volatile @Nullable CompletableFuture<Session> attempt = new CompletableFuture<>();
 
     /** The handshake of the last attempt. It owns the connections that {@link #close()} must close. */
     private volatile @Nullable CompletableFuture<Session> handshake;
@@ -94,7 +94,6 @@ final class SessionManager implements Heartbeat.Listener {
     }
 
     void start() {
-        attempt = new CompletableFuture<>();
         post(this::connect);
     }
 

@@ -1,0 +1,75 @@
+package io.distsync.backend.redis;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.distsync.error.ServiceClosedException;
+import io.distsync.testsupport.tier.ServerTest;
+import io.distsync.time.Scheduler;
+import io.distsync.time.TimeSource;
+import io.lettuce.core.RedisURI;
+import java.time.Duration;
+import java.util.concurrent.CompletionStage;
+import java.util.function.UnaryOperator;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** Tests calls that precede the start. {@link Cluster} routes calls to a new server just before it starts the server. */
+@ServerTest
+class SessionManagerTest extends RedisTestCase {
+
+    private static final Duration BOUND = Duration.ofSeconds(20);
+
+    private final Scheduler scheduler = Scheduler.threaded("sessions");
+    private SessionManager sessions;
+
+    @BeforeEach
+    void create() {
+        ServerSettings settings = new ServerSettings(BOUND, BOUND, 0, BOUND, false);
+        ServerCheck check = new ServerCheck("", "watch:", false, false, false);
+        Scripts scripts = new Scripts("", "watch:", false, false, UnaryOperator.identity());
+        Connector connector = new Connector(driver, RedisURI.create(server.uri()), check);
+        SessionFactory factory = new SessionFactory(connector, scripts, settings);
+        sessions = new SessionManager(factory, settings, scheduler, TimeSource.system(), new NoOpListener(), () -> {});
+    }
+
+    @AfterEach
+    void close() {
+        assertThat(sessions.close()).succeedsWithin(BOUND);
+        scheduler.close();
+    }
+
+    @Test
+    void earlyCallWaitsForTheFirstConnection() {
+        CompletionStage<String> reply = ping();
+
+        sessions.start();
+
+        assertThat(reply).succeedsWithin(BOUND).isEqualTo("PONG");
+    }
+
+    @Test
+    void earlyCallFailsOnClose() {
+        CompletionStage<String> reply = ping();
+
+        var unused = sessions.close();
+
+        assertThat(reply).failsWithin(BOUND).withThrowableThat().withCauseInstanceOf(ServiceClosedException.class);
+    }
+
+    private CompletionStage<String> ping() {
+        return sessions.withSession(session -> session.commands().ping());
+    }
+
+    private static final class NoOpListener implements SessionManager.Listener {
+
+        @Override
+        public void opened(Session session) {}
+
+        @Override
+        public void connected() {}
+
+        @Override
+        public void disconnected() {}
+    }
+}
