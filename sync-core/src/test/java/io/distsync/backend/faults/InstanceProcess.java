@@ -50,6 +50,7 @@ public final class InstanceProcess {
                             service.close();
                         },
                         "end"));
+        warmUp(registry, id);
         registry.instances(SERVICE).onChange((before, now) -> report("SEES", id, ids(now)));
         JobCounts counts = JobCounts.shared(counters.leased(SERVICE));
         jobs(all.get(1)).forEach(target -> {
@@ -62,6 +63,16 @@ public final class InstanceProcess {
                 RegistrationOptions.defaults().withLease(LEASE));
         registration.onStatus(status -> report("STATUS", id, status));
         new CountDownLatch(1).await();
+    }
+
+    /**
+     * Registers once under another service name. A lease counts from before its write, and a cold JVM on a busy machine can
+     * need longer than {@link #LEASE} to connect and write. The instance would then register twice.
+     */
+    private static void warmUp(SyncRegistry registry, String id) {
+        registry.instances("warm-up").whenCurrent().join();
+        ServiceInstance instance = ServiceInstance.of("warm-up", "127.0.0.1", 0).withId(id);
+        registry.register(instance).close();
     }
 
     static ServiceInstance instance(String id) {
