@@ -14,9 +14,11 @@ import java.util.List;
 import java.util.Objects;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.springframework.boot.SpringApplication;
+import org.springframework.boot.logging.LoggingSystem;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.ConfigurableApplicationContext;
@@ -28,6 +30,12 @@ import org.springframework.context.ConfigurableApplicationContext;
 class TracingTest {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
+
+    /** Spring Boot ignores {@code logging.config} if the cached context of another test has initialized logging. */
+    @BeforeEach
+    void resetLogging() {
+        LoggingSystem.get(getClass().getClassLoader()).cleanUp();
+    }
 
     @Test
     void everyNodeLogsTheRequestIdAndTraceId(CapturedOutput output) {
