@@ -85,8 +85,6 @@
     <jacoco.skip>true</jacoco.skip>
     <!-- Test JVMs live too short for the optimizing compiler and a concurrent collector to pay off. -->
     <test.jvm.args>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC</test.jvm.args>
-    <!-- Avoids full collections and code cache flushes while classes load. Only Linux has the option for huge pages. -->
-    <test.memory.args>-XX:MetaspaceSize=256m -XX:ReservedCodeCacheSize=240m -XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages</test.memory.args>
     <!-- Options of the test JVM: by JDK (profiles below) and by module. -->
     <test.jdk.args/>
     <test.module.args/>
@@ -345,7 +343,7 @@
           <artifactId>maven-surefire-plugin</artifactId>
           <version>3.6.1</version>
           <configuration>
-            <argLine>@{argLine} ${test.jvm.args} ${test.memory.args} ${test.jdk.args} ${test.module.args}</argLine>
+            <argLine>@{argLine} ${test.jvm.args} ${test.jdk.args} ${test.module.args}</argLine>
             <groups>${test.without-servers}</groups>
             <forkCount>${test.forks}</forkCount>
             <forkedProcessTimeoutInSeconds>2400</forkedProcessTimeoutInSeconds>
@@ -358,7 +356,7 @@
           <artifactId>maven-failsafe-plugin</artifactId>
           <version>3.6.1</version>
           <configuration>
-            <argLine>@{argLine} ${test.jvm.args} ${test.memory.args} ${test.jdk.args} ${test.module.args}</argLine>
+            <argLine>@{argLine} ${test.jvm.args} ${test.jdk.args} ${test.module.args}</argLine>
             <groups>${test.with-servers}</groups>
             <forkCount>${test.server-forks}</forkCount>
             <skipTests>${skipTests}</skipTests>
@@ -528,7 +526,7 @@
       </properties>
     </profile>
     <profile>
-      <!-- Runs every test with the default compilers and collector, and measures coverage. -->
+      <!-- Runs every test with default JVM options, and measures coverage. -->
       <id>full</id>
       <properties>
         <jacoco.skip>false</jacoco.skip>
