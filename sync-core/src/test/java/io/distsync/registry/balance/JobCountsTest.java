@@ -62,11 +62,14 @@ class JobCountsTest {
     @Test
     @DisplayName("R28: concurrent jobs are counted exactly")
     void manyThreads() throws InterruptedException {
+        Queue<JobCounts.Job> running = new ConcurrentLinkedQueue<>();
         List<Thread> threads = IntStream.range(0, 4)
                 .mapToObj(i -> new Thread(() -> {
                     for (int job = 0; job < 20_000; job++) {
                         JobCounts.Job started = counts.begin(job % 2 == 0 ? one : other);
-                        if (job >= 10) {
+                        if (job < 10) {
+                            running.add(started);
+                        } else {
                             started.close();
                         }
                     }
@@ -76,9 +79,12 @@ class JobCountsTest {
         for (Thread thread : threads) {
             thread.join(20_000);
         }
+        System.gc(); // Only the running jobs keep the counters alive.
         assertThat(counts.of(one).getAsInt()).isEqualTo(20);
         assertThat(counts.of(other).getAsInt()).isEqualTo(20);
         assertThat(counts.total()).isEqualTo(40);
+        running.forEach(JobCounts.Job::close);
+        assertThat(counts.total()).isZero();
     }
 
     @Test
