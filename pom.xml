@@ -34,6 +34,7 @@
     <module>sync-test-support</module>
     <module>sync-test-kafka</module>
     <module>sync-core</module>
+    <module>sync-raft</module>
     <module>sync-spring-boot-starter</module>
     <module>sync-sample-app</module>
     <module>sync-benchmarks</module>
@@ -50,6 +51,7 @@
     <!-- `spring-boot:run` with -am visits every module; only the sample switches this off. -->
     <spring-boot.run.skip>true</spring-boot.run.skip>
 
+    <ratis.version>3.3.0</ratis.version>
     <resilience4j.version>2.4.0</resilience4j.version>
 
     <archunit.version>1.5.0</archunit.version>
@@ -126,6 +128,11 @@
       </dependency>
       <dependency>
         <groupId>io.distsync</groupId>
+        <artifactId>sync-raft</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.distsync</groupId>
         <artifactId>sync-spring-boot-starter</artifactId>
         <version>${project.version}</version>
       </dependency>
@@ -160,6 +167,11 @@
       <dependency>
         <groupId>org.springframework.cloud</groupId>
         <artifactId>spring-cloud-commons</artifactId>
+        <version>${spring-cloud-commons.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.springframework.cloud</groupId>
+        <artifactId>spring-cloud-context</artifactId>
         <version>${spring-cloud-commons.version}</version>
       </dependency>
       <dependency>

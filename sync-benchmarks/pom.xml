@@ -30,6 +30,14 @@
       <artifactId>sync-core</artifactId>
     </dependency>
     <dependency>
+      <groupId>io.distsync</groupId>
+      <artifactId>sync-raft</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.distsync</groupId>
+      <artifactId>sync-spring-boot-starter</artifactId>
+    </dependency>
+    <dependency>
       <groupId>org.openjdk.jmh</groupId>
       <artifactId>jmh-core</artifactId>
     </dependency>
@@ -60,6 +68,10 @@
     <dependency>
       <groupId>org.apache.kafka</groupId>
       <artifactId>kafka-clients</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>org.springframework.data</groupId>
+      <artifactId>spring-data-redis</artifactId>
     </dependency>
     <dependency>
       <groupId>org.redisson</groupId>

@@ -47,6 +47,11 @@
       <groupId>io.distsync</groupId>
       <artifactId>sync-spring-boot-starter</artifactId>
     </dependency>
+    <!-- For sync.mode=raft. -->
+    <dependency>
+      <groupId>io.distsync</groupId>
+      <artifactId>sync-raft</artifactId>
+    </dependency>
     <dependency>
       <groupId>org.springframework.boot</groupId>
       <artifactId>spring-boot-starter-webmvc</artifactId>
