@@ -142,7 +142,19 @@ public enum LogEvent {
     LISTENER_ERROR_HANDLER_FAILED(
             "sync.listener.error_handler_failed", Level.ERROR, "a `SyncListenerErrorHandler` threw"),
     LOCK_LOST_IN_CALL(
-            "sync.lock.lost_in_call", Level.WARN, "a `@SyncLocked` method lost its lock while it was running");
+            "sync.lock.lost_in_call", Level.WARN, "a `@SyncLocked` method lost its lock while it was running"),
+    CONFIG_APPLIED("sync.config.applied", Level.INFO, "this node uses new versions of the configuration documents"),
+    CONFIG_REJECTED("sync.config.rejected", Level.WARN, "the stored configuration is invalid; the last valid one stays in use"),
+    CONFIG_REWOUND("sync.config.rewound", Level.WARN, "the store has lost versions of a configuration document"),
+    CONFIG_LISTENER_FAILED("sync.config.listener_failed", Level.ERROR, "a configuration listener threw"),
+    CONFIG_IMPORT_SKIPPED("sync.config.import_skipped", Level.WARN, "an optional import could not read the store at startup"),
+    CONFIG_KEYS_IGNORED("sync.config.keys_ignored", Level.WARN, "stored keys are reserved or outside `sync.config.prefixes`"),
+    CONFIG_CACHE_FAILED("sync.config.cache_failed", Level.WARN, "the node could not write `sync.config.cache-file`"),
+    PROJECTION_FAILED("sync.projection.failed", Level.ERROR, "a projection stopped at an event, or its checkpoint is gone"),
+    PROJECTION_EVENT_OMITTED("sync.projection.event_omitted", Level.WARN, "a projection skipped or parked a failing event"),
+    PROJECTION_RETRYING("sync.projection.retrying", Level.WARN, "a projection cannot reach the store or its read model, and retries"),
+    PROJECTION_REBUILT("sync.projection.rebuilt", Level.INFO, "a rebuilt read model has replaced the previous generation"),
+    SNAPSHOT_FAILED("sync.snapshot.failed", Level.WARN, "the snapshot of an event stream was not stored; the command succeeded");
 
     /** The key of the event name, as defined by the Elastic Common Schema. */
     public static final String KEY = "event.action";
