@@ -20,6 +20,7 @@
 
     <redisson.version>4.0.0</redisson.version>
     <hazelcast.version>5.5.0</hazelcast.version>
+    <axon.version>4.13.0</axon.version>
     <curator.version>5.9.0</curator.version>
     <zookeeper.metrics.version>4.1.12.1</zookeeper.metrics.version>
   </properties>
@@ -106,6 +107,24 @@
     <dependency>
       <groupId>ch.qos.logback</groupId>
       <artifactId>logback-classic</artifactId>
+    </dependency>
+    <!-- An event store, its embedded database and its serializer. -->
+    <dependency>
+      <groupId>org.axonframework</groupId>
+      <artifactId>axon-eventsourcing</artifactId>
+      <version>${axon.version}</version>
+    </dependency>
+    <dependency>
+      <groupId>com.h2database</groupId>
+      <artifactId>h2</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>com.fasterxml.jackson.core</groupId>
+      <artifactId>jackson-databind</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>com.fasterxml.jackson.datatype</groupId>
+      <artifactId>jackson-datatype-jsr310</artifactId>
     </dependency>
 
     <dependency>
