@@ -154,7 +154,13 @@ public enum LogEvent {
     PROJECTION_EVENT_OMITTED("sync.projection.event_omitted", Level.WARN, "a projection skipped or parked a failing event"),
     PROJECTION_RETRYING("sync.projection.retrying", Level.WARN, "a projection cannot reach the store or its read model, and retries"),
     PROJECTION_REBUILT("sync.projection.rebuilt", Level.INFO, "a rebuilt read model has replaced the previous generation"),
-    SNAPSHOT_FAILED("sync.snapshot.failed", Level.WARN, "the snapshot of an event stream was not stored; the command succeeded");
+    SNAPSHOT_FAILED("sync.snapshot.failed", Level.WARN, "the snapshot of an event stream was not stored; the command succeeded"),
+    CACHE_DEGRADED("sync.cache.degraded", Level.WARN, "the caches lost their feed or their store"),
+    CACHE_RECOVERED("sync.cache.recovered", Level.INFO, "the caches are in normal mode again"),
+    CACHE_UNDECODABLE("sync.cache.undecodable", Level.WARN, "a cached value cannot be decoded and counts as a miss; logged once per cache"),
+    CACHE_OVERSIZED("sync.cache.oversized", Level.WARN, "a value is too large for the shared level and stays in memory; logged once per cache"),
+    CACHE_INVALIDATIONS_LOST("sync.cache.invalidations_lost", Level.ERROR, "a node closed before the store received its invalidations; clear the cache"),
+    CACHE_EVICTION_POLICY("sync.cache.eviction_policy", Level.WARN, "caches can fill the Redis that holds shared state");
 
     /** The key of the event name, as defined by the Elastic Common Schema. */
     public static final String KEY = "event.action";
