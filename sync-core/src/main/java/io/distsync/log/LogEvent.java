@@ -160,7 +160,14 @@ public enum LogEvent {
     CACHE_UNDECODABLE("sync.cache.undecodable", Level.WARN, "a cached value cannot be decoded and counts as a miss; logged once per cache"),
     CACHE_OVERSIZED("sync.cache.oversized", Level.WARN, "a value is too large for the shared level and stays in memory; logged once per cache"),
     CACHE_INVALIDATIONS_LOST("sync.cache.invalidations_lost", Level.ERROR, "a node closed before the store received its invalidations; clear the cache"),
-    CACHE_EVICTION_POLICY("sync.cache.eviction_policy", Level.WARN, "caches can fill the Redis that holds shared state");
+    CACHE_EVICTION_POLICY("sync.cache.eviction_policy", Level.WARN, "caches can fill the Redis that holds shared state"),
+    SHARDS_ASSIGNED("sync.shards.assigned", Level.INFO, "this node has written a new target assignment"),
+    SHARDS_LEASE_LOST("sync.shards.lease_lost", Level.WARN, "the member lost its lease; it stops its shards and joins again"),
+    SHARDS_COUNT_DIFFERS("sync.shards.count_differs", Level.WARN, "the group uses another number of shards, so this member owns none"),
+    SHARDS_WRITE_REJECTED("sync.shards.write_rejected", Level.ERROR, "the store rejected a write of a member, or an entry of the group cannot be decoded"),
+    SHARDS_FENCE_FAILED("sync.shards.fence_failed", Level.WARN, "a new owner could not raise its fences; the shards start after a back-off"),
+    SHARDS_LISTENER_FAILED("sync.shards.listener_failed", Level.ERROR, "a shard listener threw"),
+    SHARDS_STOP_TIMED_OUT("sync.shards.stop_timed_out", Level.WARN, "the work on a shard outlasted the stop timeout; the shard moves regardless");
 
     /** The key of the event name, as defined by the Elastic Common Schema. */
     public static final String KEY = "event.action";
