@@ -167,7 +167,18 @@ public enum LogEvent {
     SHARDS_WRITE_REJECTED("sync.shards.write_rejected", Level.ERROR, "the store rejected a write of a member, or an entry of the group cannot be decoded"),
     SHARDS_FENCE_FAILED("sync.shards.fence_failed", Level.WARN, "a new owner could not raise its fences; the shards start after a back-off"),
     SHARDS_LISTENER_FAILED("sync.shards.listener_failed", Level.ERROR, "a shard listener threw"),
-    SHARDS_STOP_TIMED_OUT("sync.shards.stop_timed_out", Level.WARN, "the work on a shard outlasted the stop timeout; the shard moves regardless");
+    SHARDS_STOP_TIMED_OUT("sync.shards.stop_timed_out", Level.WARN, "the work on a shard outlasted the stop timeout; the shard moves regardless"),
+    RAFT_CLUSTER_FORMED("sync.raft.cluster_formed", Level.INFO, "a member with an empty directory formed or discovered its cluster"),
+    RAFT_LEADER_CHANGED("sync.raft.leader_changed", Level.INFO, "the cluster has a new leader"),
+    RAFT_MEMBERS_CHANGED("sync.raft.members_changed", Level.INFO, "the leader added, replaced or removed a member"),
+    RAFT_MAJORITY_LOST("sync.raft.majority_lost", Level.WARN, "the member reaches no majority; calls fail and views are stale"),
+    RAFT_CAUGHT_UP("sync.raft.caught_up", Level.INFO, "the member reaches a majority and is up to date"),
+    RAFT_WAITING("sync.raft.waiting", Level.WARN, "the member cannot form or join its cluster yet, or a configured member belongs to another cluster"),
+    RAFT_MEMBER_FAILED("sync.raft.member_failed", Level.ERROR, "the Raft server stopped, for example on a full disk; the member restarts it"),
+    RAFT_SNAPSHOT_FAILED("sync.raft.snapshot_failed", Level.WARN, "a snapshot could not be written; the Raft log grows until one succeeds"),
+    RAFT_SNAPSHOT_INSTALLED("sync.raft.snapshot_installed", Level.INFO, "the member replaced its state with the leader's snapshot"),
+    RAFT_CALLER_REJECTED("sync.raft.caller_rejected", Level.WARN, "a caller's certificate is trusted but names no member's host"),
+    RAFT_COMMAND_FAILED("sync.raft.command_failed", Level.ERROR, "a bug in the library; the outcome of the affected call is unknown");
 
     /** The key of the event name, as defined by the Elastic Common Schema. */
     public static final String KEY = "event.action";
