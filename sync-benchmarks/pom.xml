@@ -11,12 +11,14 @@
 
   <artifactId>sync-benchmarks</artifactId>
   <name>sync-benchmarks</name>
-  <description>JMH benchmarks; target/benchmarks.jar runs them.</description>
+  <description>JMH benchmarks; -Pbenchmarks builds target/benchmarks.jar, which runs them.</description>
 
   <properties>
     <!-- This module is never published, so its dependency versions need not converge. -->
     <convergence.skip>true</convergence.skip>
     <maven.deploy.skip>true</maven.deploy.skip>
+    <!-- The executable jar is slow to build, so only the profiles below build it. -->
+    <shade.phase>none</shade.phase>
 
     <redisson.version>4.0.0</redisson.version>
     <hazelcast.version>5.5.0</hazelcast.version>
@@ -160,7 +162,7 @@
             <goals>
               <goal>shade</goal>
             </goals>
-            <phase>package</phase>
+            <phase>${shade.phase}</phase>
             <configuration>
               <outputFile>${project.build.directory}/benchmarks.jar</outputFile>
               <createDependencyReducedPom>false</createDependencyReducedPom>
@@ -193,4 +195,19 @@
       </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <profile>
+      <id>benchmarks</id>
+      <properties>
+        <shade.phase>package</shade.phase>
+      </properties>
+    </profile>
+    <profile>
+      <id>full</id>
+      <properties>
+        <shade.phase>package</shade.phase>
+      </properties>
+    </profile>
+  </profiles>
 </project>
