@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.distsync.sample.EventClient.Event;
+import io.distsync.testsupport.tier.FullBuildTest;
 import io.distsync.testsupport.tier.ServerTest;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -33,6 +34,7 @@ import org.springframework.boot.test.web.server.LocalServerPort;
         webEnvironment = WebEnvironment.RANDOM_PORT,
         properties = {"sample.max-streams=3", "sample.heartbeat=100ms"})
 @ServerTest
+@FullBuildTest
 class EventStreamTest {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(30);

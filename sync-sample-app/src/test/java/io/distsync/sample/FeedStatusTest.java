@@ -6,6 +6,7 @@ import io.distsync.DistributedSync;
 import io.distsync.FeedStatus;
 import io.distsync.SyncService;
 import io.distsync.sample.EventClient.Event;
+import io.distsync.testsupport.tier.FullBuildTest;
 import io.distsync.testsupport.tier.ServerTest;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
@@ -23,6 +24,7 @@ import org.springframework.context.annotation.Primary;
 /** Tests how clients see a stale view. The test sets the status, because a view is always current in local mode. */
 @SpringBootTest(webEnvironment = WebEnvironment.RANDOM_PORT)
 @ServerTest
+@FullBuildTest
 class FeedStatusTest {
 
     @LocalServerPort

@@ -2,6 +2,7 @@ package io.distsync.sample;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.distsync.testsupport.tier.FullBuildTest;
 import io.distsync.testsupport.tier.ServerTest;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -31,6 +32,7 @@ import org.springframework.boot.test.web.server.LocalServerPort;
 @SpringBootTest(webEnvironment = WebEnvironment.RANDOM_PORT)
 @ExtendWith(OutputCaptureExtension.class)
 @ServerTest
+@FullBuildTest
 class HostileRequestTest {
 
     private static final String FORGED = "FORGED";

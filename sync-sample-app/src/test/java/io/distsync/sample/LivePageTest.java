@@ -2,6 +2,7 @@ package io.distsync.sample;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.distsync.testsupport.tier.FullBuildTest;
 import io.distsync.testsupport.tier.ServerTest;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -95,6 +96,7 @@ class LivePageTest {
     }
 
     @Test
+    @FullBuildTest
     void burstRaisesTheCounterBy500InBothTabs() {
         String other = openTab();
 
@@ -129,6 +131,7 @@ class LivePageTest {
     }
 
     @Test
+    @FullBuildTest
     void deleteShowsTheStateAsAbsent() {
         browser.click("delete");
 
@@ -145,6 +148,7 @@ class LivePageTest {
     }
 
     @Test
+    @FullBuildTest
     void numbersBeyondDoublePrecisionAreShownExactly() {
         browser.type("send-counter", "9223372036854775806");
         browser.click("send");
@@ -160,6 +164,7 @@ class LivePageTest {
     }
 
     @Test
+    @FullBuildTest
     void invalidFieldIsMarked() {
         browser.type("send-counter", "a lot");
         browser.click("send");
@@ -178,6 +183,7 @@ class LivePageTest {
     }
 
     @Test
+    @FullBuildTest
     void commonNumberFormatsAreAccepted() {
         Map<String, String> shown = new LinkedHashMap<>();
         shown.put("1,000", "1,000");
@@ -197,6 +203,7 @@ class LivePageTest {
     }
 
     @Test
+    @FullBuildTest
     void ambiguousNumbersAreNotSent() {
         for (String typed : List.of("1,5", "1.000", "1,0000", "1,000 000", "1e3", "-", "1,", "")) {
             browser.type("send-counter", typed);
@@ -207,6 +214,7 @@ class LivePageTest {
     }
 
     @Test
+    @FullBuildTest
     void pageReportsALostConnectionAndReconnects() {
         streams.stop();
         browser.await(driver -> !browser.text("stream").equals("live"));
@@ -226,6 +234,7 @@ class LivePageTest {
     }
 
     @Test
+    @FullBuildTest
     void newPageListsEarlierChanges() {
         api.put(30, "before");
         String later = openTab();
@@ -251,6 +260,7 @@ class LivePageTest {
     }
 
     @Test
+    @FullBuildTest
     void nodeCannotHoldTheLockTwice() {
         browser.click("hold");
         browser.await(driver -> browser.text("lock-holder").startsWith("tester holds the lock with token "));
@@ -265,6 +275,7 @@ class LivePageTest {
     }
 
     @Test
+    @FullBuildTest
     void writeWithAnOldTokenIsRejected() {
         browser.click("fence");
 
@@ -288,6 +299,7 @@ class LivePageTest {
     }
 
     @Test
+    @FullBuildTest
     void numbersWrapOnlyBetweenDigitGroups() {
         for (int width : new int[] {320, 390, 768, 1400}) {
             browser.emulatePhone(width, 844);
@@ -304,6 +316,7 @@ class LivePageTest {
     }
 
     @Test
+    @FullBuildTest
     void incrementBeyondDoublePrecisionIsListedAsPlusOne() {
         api.put(9_007_199_254_740_991L, "");
         api.post("/api/state/increment");
@@ -313,6 +326,7 @@ class LivePageTest {
     }
 
     @Test
+    @FullBuildTest
     void controlsHaveAccessibleNamesAndKeyboardSupport() {
         assertThat(browser.all("button, input, textarea, a, [tabindex]"))
                 .isNotEmpty()

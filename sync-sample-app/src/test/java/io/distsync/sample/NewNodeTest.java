@@ -7,6 +7,7 @@ import io.distsync.registry.Registration;
 import io.distsync.registry.RegistrationOptions;
 import io.distsync.registry.ServiceInstance;
 import io.distsync.registry.SyncRegistry;
+import io.distsync.testsupport.tier.FullBuildTest;
 import io.distsync.testsupport.tier.ServerTest;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -19,6 +20,7 @@ import org.springframework.boot.test.web.server.LocalServerPort;
 /** Tests the page of a newly started node with a long, platform-generated name. */
 @SpringBootTest(webEnvironment = WebEnvironment.RANDOM_PORT, properties = "sample.node=" + NewNodeTest.NAME)
 @ServerTest
+@FullBuildTest
 class NewNodeTest {
 
     static final String NAME = "distsync-sample-7f9c5d8b6-x2x4k.production.eu-central-1.example.org";

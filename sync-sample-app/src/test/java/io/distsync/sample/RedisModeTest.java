@@ -19,6 +19,7 @@ import tools.jackson.databind.JsonNode;
 
 /** Tests nodes that share a Redis server through their HTTP APIs. */
 @ServerTest
+@FullBuildTest
 class RedisModeTest {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
@@ -68,7 +69,6 @@ class RedisModeTest {
     }
 
     @Test
-    @FullBuildTest
     void leadershipMovesWhenTheLeaderResignsOrStops() throws Exception {
         try (RedisServer redis = RedisServer.start(Durability.NONE);
                 ConfigurableApplicationContext other = start(redis, "other");
@@ -103,7 +103,6 @@ class RedisModeTest {
     }
 
     @Test
-    @FullBuildTest
     void closingANodeHandsOffLeadershipAndLock() {
         try (RedisServer redis = RedisServer.start(Durability.NONE);
                 ConfigurableApplicationContext other = start(redis, "other")) {
@@ -127,7 +126,6 @@ class RedisModeTest {
     }
 
     @Test
-    @FullBuildTest
     void staleTokenIsRejectedOnEveryNode() {
         try (RedisServer redis = RedisServer.start(Durability.NONE);
                 ConfigurableApplicationContext one = start(redis, "one");

@@ -21,6 +21,7 @@ import org.springframework.mock.env.MockEnvironment;
 
 @ExtendWith(OutputCaptureExtension.class)
 @ServerTest
+@FullBuildTest
 class SampleApplicationTest {
 
     @Test
@@ -85,7 +86,6 @@ class SampleApplicationTest {
     }
 
     @Test
-    @FullBuildTest
     void twoNodesInOneProcessKeepTheirLocalStatesApart() {
         try (ConfigurableApplicationContext one = start("--sample.node=one");
                 ConfigurableApplicationContext other = start("--sample.node=other")) {

@@ -3,6 +3,7 @@ package io.distsync.sample;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.distsync.sample.Api.Response;
+import io.distsync.testsupport.tier.FullBuildTest;
 import io.distsync.testsupport.tier.ServerTest;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -12,6 +13,7 @@ import org.springframework.boot.test.web.server.LocalServerPort;
 
 @SpringBootTest(webEnvironment = WebEnvironment.RANDOM_PORT)
 @ServerTest
+@FullBuildTest
 class SecurityFilterTest {
 
     @LocalServerPort
