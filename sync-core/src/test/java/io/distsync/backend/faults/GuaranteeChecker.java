@@ -1,7 +1,6 @@
 package io.distsync.backend.faults;
 
 import static io.distsync.backend.faults.Convergence.awaitConvergence;
-import static io.distsync.backend.faults.StoreReader.changes;
 import static io.distsync.backend.faults.StoreReader.get;
 import static io.distsync.backend.faults.StoreReader.sums;
 import static io.distsync.backend.faults.StoreReader.versioned;
@@ -12,26 +11,15 @@ import io.distsync.backend.Selection;
 import io.distsync.backend.SyncBackend;
 import io.distsync.backend.faults.Call.UnknownReason;
 import io.distsync.backend.faults.FaultRun.Addition;
-import io.distsync.backend.faults.LedgerModel.Input;
-import io.distsync.backend.faults.LedgerModel.Output;
-import io.distsync.backend.faults.LedgerModel.Stored;
-import io.distsync.codec.Codec;
 import io.distsync.error.DeadlineExceededException;
 import io.distsync.error.NotAppliedException;
 import io.distsync.error.OutcomeUnknownException;
-import io.distsync.testsupport.history.LinearizabilityChecker;
-import io.distsync.testsupport.history.Operation;
-import io.distsync.testsupport.history.Verdict;
-import io.distsync.version.Version;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
-import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
@@ -52,14 +40,11 @@ final class GuaranteeChecker {
         FAILURES_HAVE_A_REASON
     }
 
-    private record LoggedChange(Version version, @Nullable Ledger ledger) {}
-
     private static final int MAX_REPORTED = 5;
 
     private final FaultRun run;
     private final FaultImpact impact;
     private final Map<Guarantee, List<String>> violations = new TreeMap<>();
-    private final Map<String, Ledger> contents = new HashMap<>();
     private final List<Call> calls;
     private final List<Addition> additions;
 
@@ -85,151 +70,16 @@ final class GuaranteeChecker {
     // --- checks ------------------------------------------------------------------------------------------------------
 
     private void checkAll(SyncBackend store) {
+        LedgerChecker ledgers = new LedgerChecker(calls, impact, this::recordViolation);
         for (String topic : FaultRun.topics()) {
-            List<LoggedChange> log = log(store, topic);
-            checkCalls(topic, log);
-            for (Node node : run.nodes()) {
-                node.recorders(topic).forEach(recorder -> checkListener(topic, recorder, log));
-            }
-            if (impact.stateKept()) {
-                checkLinearizability(topic, log);
-            }
+            List<StateRecorder> recorders = run.nodes().stream()
+                    .flatMap(node -> node.recorders(topic).stream())
+                    .toList();
+            ledgers.check(topic, LedgerChecker.log(store, topic), recorders);
         }
         checkCounts(store);
         checkSums(store);
         checkFailures();
-    }
-
-    private void checkCalls(String topic, List<LoggedChange> log) {
-        Map<String, Version> applied = new HashMap<>();
-        for (LoggedChange change : log) {
-            checkContent(topic, change.version(), change.ledger());
-            if (change.ledger() != null) {
-                Version before = applied.put(change.ledger().writeId(), change.version());
-                if (before != null) {
-                    recordViolation(
-                            Guarantee.APPLIED_ONCE,
-                            change.ledger().writeId() + " as " + before + " and " + change.version());
-                }
-            }
-        }
-        Set<String> observedIds = new HashSet<>(applied.keySet());
-        for (Node node : run.nodes()) {
-            for (StateRecorder recorder : node.recorders(topic)) {
-                recorder.events().forEach(each -> {
-                    if (each instanceof StateRecorder.Event.Change change) {
-                        observedIds.add(change.state().value().writeId());
-                    }
-                });
-            }
-        }
-        for (Call call : calls) {
-            if (!call.topic().equals(topic) || call.id().isEmpty()) {
-                continue;
-            }
-            if (call.version() != null
-                    && impact.acknowledgedKept()
-                    && impact.logKept()
-                    && !call.version().equals(applied.get(call.id()))) {
-                recordViolation(
-                        Guarantee.ACKNOWLEDGED_IS_KEPT,
-                        call.id() + " was acknowledged as " + call.version() + ", the log has "
-                                + applied.get(call.id()));
-            }
-            if (call.failure() instanceof NotAppliedException && observedIds.contains(call.id())) {
-                recordViolation(
-                        Guarantee.NOT_APPLIED_IS_NOT_APPLIED, call + " but the log has " + applied.get(call.id()));
-            }
-            if (call.version() != null && call.operation().output() instanceof Stored stored) {
-                checkContent(topic, call.version(), stored.ledger());
-            }
-        }
-    }
-
-    /** Checks that a version has the same content everywhere it appears. */
-    private void checkContent(String topic, Version version, @Nullable Ledger ledger) {
-        Ledger content = ledger == null ? Ledger.EMPTY : ledger;
-        Ledger before = contents.putIfAbsent(topic + " " + version, content);
-        if (before != null && !before.equals(content)) {
-            recordViolation(
-                    Guarantee.VERSIONS_NAME_ONE_CONTENT, topic + " " + version + ": " + before + " and " + content);
-        }
-    }
-
-    private void checkListener(String topic, StateRecorder recorder, List<LoggedChange> log) {
-        Set<Version> logged = new HashSet<>();
-        log.forEach(change -> logged.add(change.version()));
-        Version last = Version.ABSENT;
-        Version position = Version.ABSENT;
-        boolean mayJump = !recorder.isFromStart();
-        for (StateRecorder.Event event : recorder.events()) {
-            if (event instanceof StateRecorder.Event.Change change) {
-                Version version = change.state().version();
-                checkContent(
-                        topic,
-                        version,
-                        change.state().present() ? change.state().value() : null);
-                if (!version.isNewerThan(position) || (!mayJump && version.revision() != position.revision() + 1)) {
-                    recordViolation(Guarantee.NO_SILENT_GAP, recorder.name() + ": " + version + " after " + position);
-                }
-                if (impact.stateKept() && impact.logKept() && !logged.contains(version)) {
-                    recordViolation(Guarantee.NO_SILENT_GAP, recorder.name() + ": " + version + " is not in the log");
-                }
-                last = version;
-                position = version;
-                mayJump = false;
-            } else {
-                StateRecorder.Event.Reset reset = (StateRecorder.Event.Reset) event;
-                if (!reset.from().equals(last)) {
-                    recordViolation(Guarantee.NO_SILENT_GAP, recorder.name() + ": " + reset + " after " + last);
-                }
-                if (!impact.resetsAllowed()) {
-                    recordViolation(
-                            Guarantee.NO_SILENT_GAP, recorder.name() + ": " + reset + " though nothing was lost");
-                }
-                last = reset.current().version();
-                position = reset.to();
-                mayJump = reset.to().isAbsent(); // an absent state has no version of its own
-            }
-        }
-        for (Throwable error : recorder.errors()) {
-            recordViolation(Guarantee.NO_SILENT_GAP, recorder.name() + ": " + error);
-        }
-    }
-
-    private void checkLinearizability(String topic, List<LoggedChange> log) {
-        Map<String, LoggedChange> applied = new HashMap<>();
-        log.forEach(change -> {
-            if (change.ledger() != null) {
-                applied.put(change.ledger().writeId(), change);
-            }
-        });
-        List<Operation<Input, Output>> history = new ArrayList<>();
-        for (Call call : calls) {
-            Operation<Input, Output> operation = call.operation();
-            if (!call.topic().equals(topic)) {
-                continue;
-            }
-            if (operation.output() != null) {
-                history.add(operation);
-            } else if (call.isUnknown() && (!impact.logKept() || call.id().isEmpty())) {
-                history.add(operation);
-            } else if (call.isUnknown()) {
-                LoggedChange change = applied.get(call.id());
-                if (change != null) { // the log reveals the outcome that the caller did not learn
-                    history.add(Operation.answered(
-                            operation.process(),
-                            operation.input(),
-                            new Stored(true, change.version().revision(), Objects.requireNonNull(change.ledger())),
-                            operation.called(),
-                            Long.MAX_VALUE - 1));
-                }
-            }
-        }
-        Verdict verdict = new LinearizabilityChecker<>(new LedgerModel()).check(history);
-        if (!verdict.isLinearizable()) {
-            recordViolation(Guarantee.LINEARIZABLE, topic + ": " + verdict);
-        }
     }
 
     /** Checks the counters of the topic that is never overwritten or deleted. */
@@ -348,17 +198,5 @@ final class GuaranteeChecker {
         return calls.size() + additions.size() + " calls, " + run.acknowledged() + " writes acknowledged, " + notApplied
                 + " not applied, " + unknown + " unknown; " + faults + " connection faults; " + resets
                 + " resets; violated guarantees: " + violations.size();
-    }
-
-    // --- the store --------------------------------------------------------------------------------------------------
-
-    private static List<LoggedChange> log(SyncBackend store, String topic) {
-        return changes(store, topic).stream()
-                .map(change -> new LoggedChange(
-                        change.version(),
-                        change.payload() == null
-                                ? null
-                                : change.payload().value(Codec.json().format(Ledger.class))))
-                .toList();
     }
 }

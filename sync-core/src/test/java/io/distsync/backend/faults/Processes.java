@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -61,34 +62,38 @@ public final class Processes implements AutoCloseable {
 
     /** Starts a process on the given class path and returns its pid. */
     public long launch(Class<?> main, String classPath, List<String> arguments) {
+        return launch(main, List.of("-cp", classPath), arguments, this::add).pid();
+    }
+
+    /** Starts a process with the given JVM options. Its reports go to the receiver and are not retained. */
+    Process launch(Class<?> main, List<String> options, List<String> arguments, Consumer<Report> receiver) {
         List<String> command = new ArrayList<>(List.of(
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                 "-XX:TieredStopAtLevel=1",
                 "-XX:+UseSerialGC",
-                "-Xmx128m",
-                "-cp",
-                classPath,
-                main.getName()));
+                "-Xmx128m"));
+        command.addAll(options);
+        command.add(main.getName());
         command.addAll(arguments);
         try {
             Process process =
                     new ProcessBuilder(command).redirectErrorStream(true).start();
             started.add(process);
-            Thread reader = new Thread(() -> readOutput(process), "listening-to-" + process.pid());
+            Thread reader = new Thread(() -> readOutput(process, receiver), "listening-to-" + process.pid());
             outputReaders.add(reader);
             reader.start();
-            return process.pid();
+            return process;
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
     }
 
-    private void readOutput(Process process) {
+    private void readOutput(Process process, Consumer<Report> receiver) {
         try (BufferedReader lines = process.inputReader()) {
             lines.lines().forEach(line -> {
                 if (line.startsWith(REPORT_PREFIX)) {
                     String[] words = line.substring(REPORT_PREFIX.length()).split(" ", 3);
-                    add(new Report(process.pid(), words[0], words[1], words[2]));
+                    receiver.accept(new Report(process.pid(), words[0], words[1], words[2]));
                 } else {
                     log.debug("Process {}: {}", process.pid(), line);
                 }

@@ -21,6 +21,7 @@ import java.util.concurrent.TimeUnit;
 final class StoreReader {
 
     private static final int PAGE_SIZE = 1_000;
+    private static final int TIMEOUT_SECONDS = 60;
 
     private StoreReader() {}
 
@@ -58,7 +59,7 @@ final class StoreReader {
 
     static <T> T get(CompletionStage<T> stage) {
         return stage.toCompletableFuture()
-                .orTimeout(FaultRun.TIMEOUT.toSeconds(), TimeUnit.SECONDS)
+                .orTimeout(TIMEOUT_SECONDS, TimeUnit.SECONDS)
                 .join();
     }
 }

@@ -61,9 +61,14 @@ public final class FaultProxy implements AutoCloseable {
 
     /** Starts a proxy that forwards to the given loopback port. */
     public static FaultProxy to(int port) {
+        return between(new InetSocketAddress(InetAddress.getLoopbackAddress(), Ports.free()), port);
+    }
+
+    /** Starts a proxy that listens on the given loopback address and forwards to the given loopback port. */
+    public static FaultProxy between(InetSocketAddress address, int port) {
         try {
             ServerSocket server = new ServerSocket();
-            server.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), Ports.free()));
+            server.bind(address);
             FaultProxy proxy = new FaultProxy(new InetSocketAddress(InetAddress.getLoopbackAddress(), port), server);
             proxy.acceptor.start();
             return proxy;
