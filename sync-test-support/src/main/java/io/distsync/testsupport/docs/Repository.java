@@ -61,7 +61,7 @@ public final class Repository {
 
     /** Returns the main Java sources of the published modules. */
     public static List<Path> publishedSources() {
-        return Stream.of("sync-core", "sync-spring-boot-starter")
+        return Stream.of("sync-core", "sync-raft", "sync-spring-boot-starter")
                 .flatMap(module -> files(module + "/src/main/java", ".java").stream())
                 .toList();
     }
