@@ -6,6 +6,8 @@
   </appender>
   <!-- Hazelcast warns whenever a member leaves, which happens at the end of every run. -->
   <logger name="com.hazelcast" level="ERROR"/>
+  <!-- Ratis warns about each call to a member that a benchmark has killed. -->
+  <logger name="org.apache.ratis" level="ERROR"/>
   <root level="WARN">
     <appender-ref ref="CONSOLE"/>
   </root>

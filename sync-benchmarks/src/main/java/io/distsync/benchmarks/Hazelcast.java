@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * Two Hazelcast members in this process, connected over loopback. One member owns the state and the other keeps the
  * default synchronous backup.
  */
-final class Hazelcast implements SharedState {
+public final class Hazelcast implements SharedState {
 
     private static final String KEY = "app_state";
     private static final Increment INCREMENT = new Increment(null);
@@ -55,7 +55,8 @@ final class Hazelcast implements SharedState {
         return new Hazelcast(1);
     }
 
-    private static Config config(int port, List<String> addresses) {
+    /** Returns the configuration of a member that uses only loopback. */
+    public static Config config(int port, List<String> addresses) {
         Config config = new Config();
         config.setClusterName(String.join("-", addresses));
         Map.of(

@@ -14,9 +14,9 @@ import org.jspecify.annotations.Nullable;
  * A child process that runs one round per line of input. The child exits when its input closes, so it does not outlive
  * this process.
  */
-final class Peer implements AutoCloseable {
+public final class Peer implements AutoCloseable {
 
-    static final String DONE = "done";
+    public static final String DONE = "done";
 
     private static final String NONE = "none";
     private static final List<String> HEAP = List.of("-Xms1g", "-Xmx1g");
@@ -58,7 +58,7 @@ final class Peer implements AutoCloseable {
     }
 
     /** Starts a main class with the given JVM options and waits until it is ready. */
-    static Peer start(List<String> options, Class<?> main, String... arguments) {
+    public static Peer start(List<String> options, Class<?> main, String... arguments) {
         List<String> command = new ArrayList<>();
         command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
         command.addAll(options);
@@ -81,7 +81,7 @@ final class Peer implements AutoCloseable {
     }
 
     /** Starts the next round with a line of parameters. */
-    void begin(String round) {
+    public void begin(String round) {
         try {
             process.getOutputStream().write((round + '\n').getBytes(StandardCharsets.UTF_8));
             process.getOutputStream().flush();
@@ -91,7 +91,7 @@ final class Peer implements AutoCloseable {
     }
 
     /** Waits for the end of the round and returns its result. */
-    String awaitDone() {
+    public String awaitDone() {
         try {
             String line = output.readLine();
             while (line != null && !line.startsWith(DONE)) {
@@ -108,7 +108,7 @@ final class Peer implements AutoCloseable {
         }
     }
 
-    ProcessHandle handle() {
+    public ProcessHandle handle() {
         return process.toHandle();
     }
 

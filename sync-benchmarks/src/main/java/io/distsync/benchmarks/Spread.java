@@ -6,10 +6,10 @@ import java.math.RoundingMode;
 import java.util.List;
 
 /** The median, minimum and maximum of repeated measurements. */
-record Spread(double median, double min, double max) {
+public record Spread(double median, double min, double max) {
 
     /** Returns the spread of a non-empty list. */
-    static Spread of(List<Double> values) {
+    public static Spread of(List<Double> values) {
         if (values.isEmpty()) {
             throw new IllegalArgumentException("A spread needs at least one value");
         }
@@ -23,7 +23,7 @@ record Spread(double median, double min, double max) {
     /**
      * Formats values from 100 as integers, and smaller values with three significant digits and at most three decimals.
      */
-    static String format(double value) {
+    public static String format(double value) {
         if (!Double.isFinite(value)) {
             return Double.toString(value);
         }

@@ -1,4 +1,4 @@
 package io.distsync.benchmarks;
 
 /** The durations of a warm-up and of the measurement that follows. */
-record Timing(long warmUpMillis, long millis) {}
+public record Timing(long warmUpMillis, long millis) {}

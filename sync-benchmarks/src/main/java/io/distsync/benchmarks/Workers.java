@@ -9,18 +9,18 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 
 /** A fixed group of threads that run the same task concurrently. */
-final class Workers implements AutoCloseable {
+public final class Workers implements AutoCloseable {
 
     private final int threads;
     private final ExecutorService pool;
 
-    Workers(int threads) {
+    public Workers(int threads) {
         this.threads = threads;
         this.pool = Executors.newFixedThreadPool(threads);
     }
 
     /** Runs the task the given number of times on every thread and waits for completion. */
-    void runOnEach(int times, Runnable work) {
+    public void runOnEach(int times, Runnable work) {
         Callable<Void> task = () -> {
             for (int i = 0; i < times; i++) {
                 work.run();
