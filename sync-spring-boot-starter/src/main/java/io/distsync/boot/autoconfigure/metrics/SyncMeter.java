@@ -1,20 +1,11 @@
 package io.distsync.boot.autoconfigure.metrics;
 
-import io.micrometer.common.docs.KeyName;
-import io.micrometer.core.instrument.Counter;
-import io.micrometer.core.instrument.DistributionSummary;
-import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.Meter;
-import io.micrometer.core.instrument.TimeGauge;
-import io.micrometer.core.instrument.Timer;
-import io.micrometer.core.instrument.docs.MeterDocumentation;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
-import java.util.function.ToDoubleFunction;
 import org.jspecify.annotations.Nullable;
 
-/** The definitions of all meters. The table in docs/metrics.md is generated from this enum. */
-enum SyncMeter implements MeterDocumentation {
+/** The meters of the service, locks, semaphores, elections and the registry. */
+enum SyncMeter implements DocumentedMeter {
     UPDATES(
             "sync.updates",
             Meter.Type.COUNTER,
@@ -168,65 +159,15 @@ enum SyncMeter implements MeterDocumentation {
             SyncTag.SERVICE,
             SyncTag.INSTANCE_STATUS);
 
-    private final String id;
-    private final Meter.Type type;
-    private final @Nullable String unit;
-    private final String description;
+    @SuppressWarnings("ImmutableEnumChecker") // The definition is immutable.
+    private final Definition definition;
 
-    @SuppressWarnings("ImmutableEnumChecker") // The list is immutable.
-    private final List<KeyName> tags;
-
-    SyncMeter(String id, Meter.Type type, @Nullable String unit, String description, SyncTag... tags) {
-        this.id = id;
-        this.type = type;
-        this.unit = unit;
-        this.description = description;
-        this.tags = List.of(tags);
+    SyncMeter(String name, Meter.Type type, @Nullable String unit, String description, MeterTag... tags) {
+        this.definition = new Definition(name, type, unit, description, List.of(tags));
     }
 
     @Override
-    public String getName() {
-        return id;
-    }
-
-    @Override
-    public Meter.Type getType() {
-        return type;
-    }
-
-    @Override
-    public @Nullable String getBaseUnit() {
-        return unit;
-    }
-
-    @Override
-    public KeyName[] getKeyNames() {
-        return tags.toArray(EMPTY);
-    }
-
-    String description() {
-        return description;
-    }
-
-    Counter.Builder counter() {
-        return Counter.builder(id).description(description).baseUnit(unit);
-    }
-
-    /** Returns a timer builder. The registry determines the published unit. */
-    Timer.Builder timer() {
-        return Timer.builder(id).description(description);
-    }
-
-    DistributionSummary.Builder summary() {
-        return DistributionSummary.builder(id).description(description).baseUnit(unit);
-    }
-
-    <T> Gauge.Builder<T> gauge(T source, ToDoubleFunction<T> value) {
-        return Gauge.builder(id, source, value).description(description).baseUnit(unit);
-    }
-
-    /** Returns a gauge builder for a value in milliseconds. The registry determines the published unit. */
-    <T> TimeGauge.Builder<T> millis(T source, ToDoubleFunction<T> value) {
-        return TimeGauge.builder(id, source, TimeUnit.MILLISECONDS, value).description(description);
+    public Definition definition() {
+        return definition;
     }
 }

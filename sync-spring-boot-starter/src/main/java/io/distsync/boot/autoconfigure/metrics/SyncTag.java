@@ -5,69 +5,21 @@ import io.distsync.lease.HoldMetrics;
 import io.distsync.lease.LossReason;
 import io.distsync.registry.InstanceStatus;
 import io.distsync.registry.RegistrationStatus;
-import io.micrometer.common.docs.KeyName;
-import io.micrometer.core.instrument.Tag;
-import java.util.Arrays;
-import java.util.List;
-import java.util.Locale;
 
-/** The tags of the meters and, for closed sets, their allowed values. */
-enum SyncTag implements KeyName {
-    TOPIC("topic"),
-    ELECTION("election"),
-    SERVICE("service"),
-    UPDATE_OUTCOME("outcome", "applied", "not_applied", "unknown"),
-    DELIVERY_OUTCOME("outcome", "success", "failure"),
-    FEED_STATE("state", FeedState.values()),
-    ACQUIRE_OUTCOME("outcome", HoldMetrics.Outcome.values()),
-    LOSS_REASON("reason", LossReason.values()),
-    REGISTRATION_STATUS("status", RegistrationStatus.REGISTERED, RegistrationStatus.RETRYING),
-    INSTANCE_STATUS("status", InstanceStatus.values());
+/** The tags of the meters in {@link SyncMeter}. */
+final class SyncTag {
 
-    private final String key;
+    static final MeterTag TOPIC = MeterTag.any("topic");
+    static final MeterTag ELECTION = MeterTag.any("election");
+    static final MeterTag SERVICE = MeterTag.any("service");
+    static final MeterTag UPDATE_OUTCOME = MeterTag.oneOf("outcome", "applied", "not_applied", "unknown");
+    static final MeterTag DELIVERY_OUTCOME = MeterTag.oneOf("outcome", "success", "failure");
+    static final MeterTag FEED_STATE = MeterTag.oneOf("state", FeedState.values());
+    static final MeterTag ACQUIRE_OUTCOME = MeterTag.oneOf("outcome", HoldMetrics.Outcome.values());
+    static final MeterTag LOSS_REASON = MeterTag.oneOf("reason", LossReason.values());
+    static final MeterTag REGISTRATION_STATUS =
+            MeterTag.oneOf("status", RegistrationStatus.REGISTERED, RegistrationStatus.RETRYING);
+    static final MeterTag INSTANCE_STATUS = MeterTag.oneOf("status", InstanceStatus.values());
 
-    @SuppressWarnings("ImmutableEnumChecker") // The list is immutable.
-    private final List<String> possible;
-
-    SyncTag(String key) {
-        this(key, List.of());
-    }
-
-    SyncTag(String key, String... possible) {
-        this(key, List.of(possible));
-    }
-
-    SyncTag(String key, Enum<?>... possible) {
-        this(key, Arrays.stream(possible).map(SyncTag::text).toList());
-    }
-
-    SyncTag(String key, List<String> possible) {
-        this.key = key;
-        this.possible = possible;
-    }
-
-    @Override
-    public String asString() {
-        return key;
-    }
-
-    /** Returns the allowed values, or an empty list if any value is allowed. */
-    List<String> possible() {
-        return possible;
-    }
-
-    Tag of(Enum<?> value) {
-        return of(text(value));
-    }
-
-    Tag of(String value) {
-        if (!possible.isEmpty() && !possible.contains(value)) {
-            throw new IllegalArgumentException(key + " must be one of " + possible + ", not " + value);
-        }
-        return Tag.of(key, value);
-    }
-
-    private static String text(Enum<?> value) {
-        return value.name().toLowerCase(Locale.ROOT);
-    }
+    private SyncTag() {}
 }

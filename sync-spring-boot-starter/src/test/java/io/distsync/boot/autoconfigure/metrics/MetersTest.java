@@ -45,7 +45,7 @@ class MetersTest {
     void everyMeterIsDocumented() {
         StringBuilder table = new StringBuilder("| meter | kind | unit | tags | in Prometheus | meaning |\n");
         table.append("|---|---|---|---|---|---|\n");
-        for (SyncMeter meter : SyncMeter.values()) {
+        for (DocumentedMeter meter : DocumentedMeters.all()) {
             table.append("| `%s` | %s | %s | %s | `%s` | %s |%n"
                     .formatted(
                             meter.getName(),
@@ -93,12 +93,7 @@ class MetersTest {
                     await().atMost(TIMEOUT)
                             .until(() -> meters.find("sync.leader").gauge() != null);
 
-                    for (SyncMeter meter : SyncMeter.values()) {
-                        assertThat(meters.find(meter.getName()).meters())
-                                .as(meter.getName())
-                                .isNotEmpty()
-                                .allSatisfy(it -> assertMatches(meter, it.getId()));
-                    }
+                    DocumentedMeters.assertRegistered(meters, SyncMeter.values());
                     assertThat(meters.getMeters())
                             .extracting(it -> it.getId().getName())
                             .isSubsetOf(Arrays.stream(SyncMeter.values())
@@ -116,17 +111,6 @@ class MetersTest {
                 .hasMessage("outcome must be one of [applied, not_applied, unknown], not lost");
     }
 
-    private static void assertMatches(SyncMeter documented, Meter.Id registered) {
-        assertThat(registered.getType()).isEqualTo(documented.getType());
-        assertThat(registered.getBaseUnit()).isEqualTo(documented.getBaseUnit());
-        assertThat(registered.getDescription()).isEqualTo(documented.description());
-        assertThat(registered.getTags())
-                .extracting(Tag::getKey)
-                .containsExactlyInAnyOrder(Arrays.stream(documented.getKeyNames())
-                        .map(KeyName::asString)
-                        .toArray(String[]::new));
-    }
-
     private static String kind(Meter.Type type) {
         return type == Meter.Type.DISTRIBUTION_SUMMARY ? "summary" : type.name().toLowerCase(Locale.ROOT);
     }
@@ -136,13 +120,13 @@ class MetersTest {
     }
 
     private static String tag(KeyName tag) {
-        List<String> possible = ((SyncTag) tag).possible();
+        List<String> possible = ((MeterTag) tag).possible();
         return "`" + tag.asString() + "`"
                 + (possible.isEmpty() ? "" : possible.stream().collect(Collectors.joining("`, `", ": `", "`")));
     }
 
     /** Returns the meter's Prometheus name, or {@code prefix_{a,b}} if it has several series. */
-    private static String prometheus(SyncMeter meter) {
+    private static String prometheus(DocumentedMeter meter) {
         PrometheusMeterRegistry registry = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
         switch (meter.getType()) {
             case COUNTER -> meter.counter().register(registry);

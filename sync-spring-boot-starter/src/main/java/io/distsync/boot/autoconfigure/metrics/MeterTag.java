@@ -1,0 +1,50 @@
+package io.distsync.boot.autoconfigure.metrics;
+
+import io.micrometer.common.docs.KeyName;
+import io.micrometer.core.instrument.Tag;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Locale;
+
+/**
+ * A tag of a {@link DocumentedMeter}. The type is internal to the starter.
+ *
+ * @param possible the allowed values, or an empty list if any value is allowed
+ */
+public record MeterTag(String key, List<String> possible) implements KeyName {
+
+    /** Returns a tag that allows any value. */
+    public static MeterTag any(String key) {
+        return new MeterTag(key, List.of());
+    }
+
+    /** Returns a tag that allows the given values. */
+    public static MeterTag oneOf(String key, String... possible) {
+        return new MeterTag(key, List.of(possible));
+    }
+
+    /** Returns a tag that allows the names of the given constants, in lower case. */
+    public static MeterTag oneOf(String key, Enum<?>... possible) {
+        return new MeterTag(key, Arrays.stream(possible).map(MeterTag::text).toList());
+    }
+
+    @Override
+    public String asString() {
+        return key;
+    }
+
+    public Tag of(Enum<?> value) {
+        return of(text(value));
+    }
+
+    public Tag of(String value) {
+        if (!possible.isEmpty() && !possible.contains(value)) {
+            throw new IllegalArgumentException(key + " must be one of " + possible + ", not " + value);
+        }
+        return Tag.of(key, value);
+    }
+
+    private static String text(Enum<?> value) {
+        return value.name().toLowerCase(Locale.ROOT);
+    }
+}
