@@ -1,11 +1,13 @@
 package io.distsync.boot.autoconfigure.endpoint;
 
+import com.fasterxml.jackson.annotation.JsonAnyGetter;
 import io.distsync.FeedStatus;
 import io.distsync.SyncService;
 import io.distsync.SyncStatus;
 import io.distsync.backend.BackendInfo;
 import io.distsync.backend.FeedState;
 import io.distsync.boot.SyncListenerRegistry;
+import io.distsync.boot.autoconfigure.StatusSection;
 import io.distsync.boot.autoconfigure.ViewAge;
 import io.distsync.boot.autoconfigure.endpoint.RecipeDescriptors.ElectionDescriptor;
 import io.distsync.boot.autoconfigure.endpoint.RecipeDescriptors.HoldDescriptor;
@@ -35,6 +37,7 @@ public final class SyncEndpoint {
     private final SyncService service;
     private final Supplier<@Nullable SyncListenerRegistry> listeners;
     private final Recipes recipes;
+    private final Iterable<StatusSection> sections;
     private final Show showValues;
     private final TimeSource time;
 
@@ -50,9 +53,20 @@ public final class SyncEndpoint {
             Recipes recipes,
             Show showValues,
             TimeSource time) {
+        this(service, listeners, recipes, List.of(), showValues, time);
+    }
+
+    SyncEndpoint(
+            SyncService service,
+            Supplier<@Nullable SyncListenerRegistry> listeners,
+            Recipes recipes,
+            Iterable<StatusSection> sections,
+            Show showValues,
+            TimeSource time) {
         this.service = service;
         this.listeners = listeners;
         this.recipes = recipes;
+        this.sections = sections;
         this.showValues = showValues;
         this.time = time;
     }
@@ -91,7 +105,8 @@ public final class SyncEndpoint {
                 recipes.leaders().stream().limit(maxItems).toList(),
                 recipes.services(showValues.isShown(false)).stream()
                         .limit(maxItems)
-                        .toList());
+                        .toList(),
+                describeSections(maxItems));
     }
 
     /**
@@ -110,6 +125,17 @@ public final class SyncEndpoint {
                 .findFirst()
                 .map(topic -> TopicDescriptor.of(topic, time.instant(), showValue))
                 .orElse(null);
+    }
+
+    private Map<String, Object> describeSections(int limit) {
+        Map<String, Object> described = new TreeMap<>();
+        for (StatusSection section : sections) {
+            Object content = section.describe(limit);
+            if (content != null) {
+                described.put(section.name(), content);
+            }
+        }
+        return described;
     }
 
     private Map<String, String> listenerMethods() {
@@ -132,6 +158,7 @@ public final class SyncEndpoint {
      * @param semaphores the semaphores, sorted by name
      * @param elections the elections that this node has joined or observes, sorted by name
      * @param services the services that this node subscribes to, sorted by name
+     * @param sections the other parts in use, such as {@code caches}; each is a top-level field in JSON
      */
     public record ServiceDescriptor(
             String mode,
@@ -147,8 +174,50 @@ public final class SyncEndpoint {
             List<HoldDescriptor> locks,
             List<HoldDescriptor> semaphores,
             List<ElectionDescriptor> elections,
-            List<ServiceViewDescriptor> services)
-            implements OperationResponseBody {}
+            List<ServiceViewDescriptor> services,
+            Map<String, Object> sections)
+            implements OperationResponseBody {
+
+        /** Creates a descriptor without sections. */
+        public ServiceDescriptor(
+                String mode,
+                Map<String, String> details,
+                @Nullable Instant unreachableSince,
+                @Nullable BroadcastDescriptor broadcast,
+                int topicCount,
+                long followedTopics,
+                long pendingUpdates,
+                List<TopicSummary> topics,
+                Map<String, String> listenerMethods,
+                int lockCount,
+                List<HoldDescriptor> locks,
+                List<HoldDescriptor> semaphores,
+                List<ElectionDescriptor> elections,
+                List<ServiceViewDescriptor> services) {
+            this(
+                    mode,
+                    details,
+                    unreachableSince,
+                    broadcast,
+                    topicCount,
+                    followedTopics,
+                    pendingUpdates,
+                    topics,
+                    listenerMethods,
+                    lockCount,
+                    locks,
+                    semaphores,
+                    elections,
+                    services,
+                    Map.of());
+        }
+
+        @Override
+        @JsonAnyGetter
+        public Map<String, Object> sections() {
+            return sections;
+        }
+    }
 
     /**
      * Describes the system that broadcasts changes to other nodes.

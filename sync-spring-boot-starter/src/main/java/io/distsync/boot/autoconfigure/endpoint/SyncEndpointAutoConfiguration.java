@@ -3,6 +3,7 @@ package io.distsync.boot.autoconfigure.endpoint;
 import io.distsync.SyncService;
 import io.distsync.boot.SyncListenerRegistry;
 import io.distsync.boot.autoconfigure.ActiveService;
+import io.distsync.boot.autoconfigure.StatusSection;
 import io.distsync.boot.autoconfigure.SyncAutoConfiguration;
 import io.distsync.boot.autoconfigure.SyncListenerAutoConfiguration;
 import io.distsync.election.SyncElections;
@@ -41,6 +42,7 @@ public final class SyncEndpointAutoConfiguration {
             ObjectProvider<SyncElections> elections,
             ObjectProvider<SyncRegistry> registry,
             ObjectProvider<Balancer> balancers,
+            ObjectProvider<StatusSection> sections,
             SyncEndpointProperties properties,
             ObjectProvider<TimeSource> time) {
         return new SyncEndpoint(
@@ -52,6 +54,7 @@ public final class SyncEndpointAutoConfiguration {
                         elections::getIfUnique,
                         registry::getIfUnique,
                         balancers::stream),
+                sections,
                 properties.showValues(),
                 time.getIfUnique(TimeSource::system));
     }

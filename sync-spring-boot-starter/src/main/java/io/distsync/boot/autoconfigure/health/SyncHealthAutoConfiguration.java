@@ -2,6 +2,7 @@ package io.distsync.boot.autoconfigure.health;
 
 import io.distsync.SyncService;
 import io.distsync.boot.autoconfigure.ActiveService;
+import io.distsync.boot.autoconfigure.StatusSection;
 import io.distsync.boot.autoconfigure.SyncAutoConfiguration;
 import io.distsync.boot.autoconfigure.SyncProperties;
 import io.distsync.time.TimeSource;
@@ -26,8 +27,15 @@ public final class SyncHealthAutoConfiguration {
     @Bean
     @ConditionalOnMissingBean(name = {"syncHealthIndicator", "syncHealthContributor"})
     SyncHealthIndicator syncHealthContributor(
-            SyncService service, ObjectProvider<ActiveService> active, TimeSource time, SyncProperties properties) {
+            SyncService service,
+            ObjectProvider<ActiveService> active,
+            ObjectProvider<StatusSection> sections,
+            TimeSource time,
+            SyncProperties properties) {
         return new SyncHealthIndicator(
-                ActiveService.of(active, service), time, properties.health().downAfter());
+                ActiveService.of(active, service),
+                sections,
+                time,
+                properties.health().downAfter());
     }
 }

@@ -4,6 +4,8 @@ import io.distsync.FeedStatus;
 import io.distsync.SyncService;
 import io.distsync.SyncStatus;
 import io.distsync.backend.BackendInfo;
+import io.distsync.boot.autoconfigure.StatusSection;
+import io.distsync.boot.autoconfigure.StatusSection.Level;
 import io.distsync.boot.autoconfigure.ViewAge;
 import io.distsync.time.TimeSource;
 import java.time.Duration;
@@ -27,6 +29,7 @@ import org.springframework.boot.health.contributor.Status;
  * </ul>
  *
  * <p>A broadcast failure alone never causes {@code DOWN}, because subscriptions fall back to reading from the store.
+ * Other parts in use, such as caches and projections, add a section to the details and can lower the status.
  */
 public final class SyncHealthIndicator extends AbstractHealthIndicator {
 
@@ -34,10 +37,14 @@ public final class SyncHealthIndicator extends AbstractHealthIndicator {
     public static final Status DEGRADED = new Status(
             "DEGRADED", "The store does not answer, its changes are not broadcast, or a followed topic is not current");
 
+    private static final Status SECTION_DEGRADED =
+            new Status(DEGRADED.getCode(), "The store answers, but a section of the details reports a problem");
+
     /** The maximum number of stale topics to list. Keeps the response small when thousands of topics are stale. */
     private static final int MAX_NAMES = 20;
 
     private final SyncService service;
+    private final Iterable<StatusSection> sections;
     private final TimeSource time;
     private final Duration downAfter;
 
@@ -47,8 +54,13 @@ public final class SyncHealthIndicator extends AbstractHealthIndicator {
      * @param downAfter how long the store may be unreachable before the status is {@code DOWN}
      */
     public SyncHealthIndicator(SyncService service, TimeSource time, Duration downAfter) {
+        this(service, List.of(), time, downAfter);
+    }
+
+    SyncHealthIndicator(SyncService service, Iterable<StatusSection> sections, TimeSource time, Duration downAfter) {
         super("Health check of the synchronisation service failed");
         this.service = service;
+        this.sections = sections;
         this.time = time;
         this.downAfter = downAfter;
     }
@@ -59,8 +71,7 @@ public final class SyncHealthIndicator extends AbstractHealthIndicator {
         List<SyncStatus.TopicStatus> notCurrent = status.notCurrent();
         Instant unreachableSince = status.backend().unreachableSince();
         BackendInfo.Broadcast broadcast = status.backend().broadcast();
-        builder.status(determineStatus(unreachableSince, broadcast, notCurrent))
-                .withDetail("mode", status.backend().name())
+        builder.withDetail("mode", status.backend().name())
                 .withDetail("followedTopics", status.followedTopics())
                 .withDetail("staleTopics", notCurrent.size())
                 .withDetail("pendingUpdates", status.pendingUpdates());
@@ -77,6 +88,30 @@ public final class SyncHealthIndicator extends AbstractHealthIndicator {
         if (!store.isEmpty()) {
             builder.withDetail("store", new TreeMap<>(store)); // Sorted for stable output.
         }
+        builder.status(worse(determineStatus(unreachableSince, broadcast, notCurrent), addSections(builder)));
+    }
+
+    /** Adds the details of each section and returns the worst level. */
+    private Level addSections(Health.Builder builder) {
+        Level worst = Level.UP;
+        for (StatusSection section : sections) {
+            StatusSection.Report report = section.health();
+            if (report != null) {
+                Map<String, Object> details = new TreeMap<>(report.details());
+                details.put("status", report.level().name());
+                builder.withDetail(section.name(), details);
+                worst = report.level().compareTo(worst) > 0 ? report.level() : worst;
+            }
+        }
+        return worst;
+    }
+
+    private static Status worse(Status service, Level sections) {
+        return switch (sections) {
+            case UP -> service;
+            case DEGRADED -> service.equals(Status.UP) ? SECTION_DEGRADED : service;
+            case DOWN -> Status.DOWN;
+        };
     }
 
     private Status determineStatus(
