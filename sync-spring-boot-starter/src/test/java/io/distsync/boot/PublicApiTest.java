@@ -2,7 +2,12 @@ package io.distsync.boot;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.distsync.boot.autoconfigure.ProcessName;
+import io.distsync.boot.autoconfigure.StatusSection;
+import io.distsync.boot.autoconfigure.StoreResetListener;
 import io.distsync.boot.autoconfigure.SyncProperties;
+import io.distsync.boot.autoconfigure.metrics.DocumentedMeter;
+import io.distsync.boot.autoconfigure.metrics.MeterTag;
 import io.distsync.testsupport.api.ApiFile;
 import io.distsync.testsupport.api.PublicApi;
 import io.micrometer.common.docs.KeyName;
@@ -16,6 +21,7 @@ import java.lang.reflect.Parameter;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -31,7 +37,12 @@ class PublicApiTest {
     private static final List<Class<? extends Annotation>> OPERATIONS =
             List.of(ReadOperation.class, WriteOperation.class, DeleteOperation.class);
 
-    private final PublicApi api = PublicApi.ofModule(SyncProperties.class, type -> true);
+    /** Public for other packages of the starter only. */
+    private static final Set<Class<?>> INTERNAL_TYPES = Set.of(
+            StatusSection.class, DocumentedMeter.class, MeterTag.class, ProcessName.class, StoreResetListener.class);
+
+    private final PublicApi api =
+            PublicApi.ofModule(SyncProperties.class, type -> !INTERNAL_TYPES.contains(type.getNestHost()));
     private int added;
 
     @BeforeEach

@@ -34,7 +34,7 @@ class RecipeConfiguration {
             ObjectProvider<HoldMetrics> metrics) {
         return SyncLocks.builder(active.service())
                 .defaults(LockOptions.defaults().withLease(properties.lock().lease()))
-                .owner(owner(environment))
+                .owner(ProcessName.of(environment))
                 .time(time)
                 .metrics(metrics.getIfAvailable(() -> HoldMetrics.NONE))
                 .build();
@@ -50,7 +50,7 @@ class RecipeConfiguration {
             @Qualifier("syncSemaphoreMetrics") ObjectProvider<HoldMetrics> metrics) {
         return SyncSemaphores.builder(active.service())
                 .lease(properties.semaphore().lease())
-                .owner(owner(environment))
+                .owner(ProcessName.of(environment))
                 .time(time)
                 .metrics(metrics.getIfAvailable(() -> HoldMetrics.NONE))
                 .build();
@@ -72,7 +72,7 @@ class RecipeConfiguration {
         return SyncElections.builder(active.service())
                 .defaults(CandidateOptions.defaults()
                         .withLease(properties.election().lease()))
-                .owner(owner(environment))
+                .owner(ProcessName.of(environment))
                 .time(time)
                 .build();
     }
@@ -85,16 +85,5 @@ class RecipeConfiguration {
                         .withLease(properties.registry().lease()))
                 .time(time)
                 .build();
-    }
-
-    /**
-     * Returns the name under which other nodes see this process. The name includes the host, because processes in
-     * containers often have the same process id.
-     */
-    private static String owner(Environment environment) {
-        String host = environment.getProperty("HOSTNAME", environment.getProperty("COMPUTERNAME", ""));
-        return environment.getProperty("spring.application.name", "application")
-                + (host.isEmpty() ? "" : "@" + host)
-                + ":" + ProcessHandle.current().pid();
     }
 }

@@ -2,6 +2,7 @@ package io.distsync.boot.test;
 
 import io.distsync.backend.local.LocalSyncBackend;
 import io.distsync.boot.SyncListenerRegistry;
+import io.distsync.boot.autoconfigure.StoreResetListener;
 import io.distsync.boot.autoconfigure.SyncAutoConfiguration;
 import io.distsync.boot.autoconfigure.SyncServiceCustomizer;
 import org.springframework.beans.factory.ObjectProvider;
@@ -21,8 +22,11 @@ public final class SyncTestAutoConfiguration {
     }
 
     @Bean
-    SyncTestStore syncTestStore(LocalSyncBackend syncTestBackend, ObjectProvider<SyncListenerRegistry> listeners) {
-        return new SyncTestStore(syncTestBackend, listeners);
+    SyncTestStore syncTestStore(
+            LocalSyncBackend syncTestBackend,
+            ObjectProvider<SyncListenerRegistry> listeners,
+            ObjectProvider<StoreResetListener> recipes) {
+        return new SyncTestStore(syncTestBackend, listeners, recipes);
     }
 
     /** Makes in-memory tests fail for types that Redis could not store. */

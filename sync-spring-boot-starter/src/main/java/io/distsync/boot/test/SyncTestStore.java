@@ -2,6 +2,7 @@ package io.distsync.boot.test;
 
 import io.distsync.backend.local.LocalSyncBackend;
 import io.distsync.boot.SyncListenerRegistry;
+import io.distsync.boot.autoconfigure.StoreResetListener;
 import java.util.ArrayList;
 import java.util.List;
 import org.springframework.beans.factory.ObjectProvider;
@@ -17,15 +18,21 @@ import org.springframework.test.context.event.BeforeTestMethodEvent;
  */
 public final class SyncTestStore implements ApplicationListener<BeforeTestMethodEvent> {
 
-    /** Clearing these topics would end the leadership and the registration of the running application. */
-    private static final List<String> PRESERVED_PREFIXES = List.of("election:", "registry:");
+    /** Clearing these topics would end the leadership, registration, shards and projections of the running application. */
+    private static final List<String> PRESERVED_PREFIXES =
+            List.of("election:", "registry:", "shards:", "projection:", "readmodel:");
 
     private final LocalSyncBackend backend;
     private final ObjectProvider<SyncListenerRegistry> listeners;
+    private final Iterable<StoreResetListener> recipes;
 
-    SyncTestStore(LocalSyncBackend backend, ObjectProvider<SyncListenerRegistry> listeners) {
+    SyncTestStore(
+            LocalSyncBackend backend,
+            ObjectProvider<SyncListenerRegistry> listeners,
+            Iterable<StoreResetListener> recipes) {
         this.backend = backend;
         this.listeners = listeners;
+        this.recipes = recipes;
     }
 
     /**
@@ -39,7 +46,9 @@ public final class SyncTestStore implements ApplicationListener<BeforeTestMethod
                     registry.stop(id);
                     stopped.add(id);
                 }));
+        recipes.forEach(StoreResetListener::beforeReset);
         backend.clear(topic -> PRESERVED_PREFIXES.stream().noneMatch(topic::startsWith));
+        recipes.forEach(StoreResetListener::afterReset);
         listeners.ifAvailable(registry -> stopped.forEach(registry::start));
     }
 
