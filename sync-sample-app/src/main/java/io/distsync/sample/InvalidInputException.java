@@ -4,19 +4,19 @@ import java.util.Collection;
 import java.util.stream.Collectors;
 
 /** Thrown when a client sends an invalid value. It carries the field name, so that the page can mark the field. */
-final class InvalidInputException extends RuntimeException {
+public final class InvalidInputException extends RuntimeException {
 
     private static final long serialVersionUID = 1L;
     private static final int MAX_NAME_LENGTH = 50;
 
     private final String field;
 
-    InvalidInputException(String field, String message) {
+    public InvalidInputException(String field, String message) {
         super(message);
         this.field = field;
     }
 
-    String field() {
+    public String field() {
         return field;
     }
 
@@ -24,7 +24,7 @@ final class InvalidInputException extends RuntimeException {
      * Creates the exception for an unknown field or parameter. Accepting a misspelt name would silently discard its
      * value.
      */
-    static InvalidInputException unknown(String name, Collection<String> known) {
+    public static InvalidInputException unknown(String name, Collection<String> known) {
         String truncated = name.length() > MAX_NAME_LENGTH ? name.substring(0, MAX_NAME_LENGTH) + "…" : name;
         return new InvalidInputException(
                 truncated,
@@ -33,7 +33,7 @@ final class InvalidInputException extends RuntimeException {
     }
 
     /** Returns the value, or throws if it is outside the inclusive range. */
-    static long inRange(String field, long value, long min, long max) {
+    public static long inRange(String field, long value, long min, long max) {
         if (value < min || value > max) {
             throw new InvalidInputException(
                     field, "'" + field + "' must be from " + min + " to " + max + ", but is " + value + ".");

@@ -91,12 +91,7 @@ final class ProblemHandler extends ResponseEntityExceptionHandler {
             String field = cause.getPath().get(0).getPropertyName();
             return respond(e, invalid(field, "'" + field + "' is of the wrong type or out of range."), request);
         }
-        return respond(
-                e,
-                problem(
-                        HttpStatus.BAD_REQUEST,
-                        "The body must be JSON of the form {\"counter\": 1, \"note\": \"text\"}, of at most 64 kB."),
-                request);
+        return respond(e, problem(HttpStatus.BAD_REQUEST, "The body must be a JSON object of at most 64 kB."), request);
     }
 
     private @Nullable ResponseEntity<Object> respond(Exception e, ProblemDetail problem, WebRequest request) {

@@ -15,13 +15,13 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  * @param heartbeat the idle time after which an event stream sends a keep-alive comment
  */
 @ConfigurationProperties("sample")
-record SampleProperties(
+public record SampleProperties(
         @DefaultValue("") String node,
         @DefaultValue("localhost") String host,
         @DefaultValue("100") int maxStreams,
         @DefaultValue("15s") Duration heartbeat) {
 
-    SampleProperties {
+    public SampleProperties {
         node = node.isBlank() ? "node-" + UUID.randomUUID().toString().substring(0, 4) : node.strip();
         host = host.isBlank() ? "localhost" : host.strip();
         if (node.length() > Limits.MAX_KEY_LENGTH) {

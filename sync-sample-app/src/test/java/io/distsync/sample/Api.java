@@ -16,38 +16,43 @@ import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.MissingNode;
 
 /** An HTTP client for the sample's API. */
-final class Api {
+public final class Api {
 
-    static final JsonMapper JSON = JsonMapper.shared();
+    public static final JsonMapper JSON = JsonMapper.shared();
     private static final HttpClient HTTP = HttpClient.newHttpClient();
 
     private final String base;
 
-    Api(int port) {
+    public Api(int port) {
         this.base = "http://localhost:" + port;
     }
 
-    Response get(String path) {
+    public Response get(String path) {
         return call("GET", path, null, "Accept", "*/*");
     }
 
-    Response post(String path) {
+    public Response post(String path) {
         return call("POST", path, null, "Accept", "*/*");
     }
 
-    Response delete(String path) {
+    public Response delete(String path) {
         return call("DELETE", path, null, "Accept", "*/*");
     }
 
-    Response put(String json) {
+    public Response put(String json) {
         return call("PUT", "/api/state", json, "Content-Type", "application/json");
     }
 
-    Response put(long counter, String note) {
+    public Response put(long counter, String note) {
         return put("{\"counter\":%d,\"note\":%s}".formatted(counter, JSON.writeValueAsString(note)));
     }
 
-    Response call(String method, String path, @Nullable String body, String... headers) {
+    /** Sends the body as JSON. */
+    public Response send(String method, String path, Object body) {
+        return call(method, path, JSON.writeValueAsString(body), "Content-Type", "application/json");
+    }
+
+    public Response call(String method, String path, @Nullable String body, String... headers) {
         HttpRequest request = HttpRequest.newBuilder(URI.create(base + path))
                 .method(method, body == null ? BodyPublishers.noBody() : BodyPublishers.ofString(body))
                 .headers(headers)
@@ -68,21 +73,21 @@ final class Api {
         return EventClient.connect(HTTP, URI.create(base + "/api/events"));
     }
 
-    record Response(int status, HttpHeaders headers, String text) {
+    public record Response(int status, HttpHeaders headers, String text) {
 
-        String header(String name) {
+        public String header(String name) {
             return headers.firstValue(name).orElse("");
         }
 
-        JsonNode json() {
+        public JsonNode json() {
             return text.isEmpty() ? MissingNode.getInstance() : JSON.readTree(text);
         }
 
-        long counter() {
+        public long counter() {
             return json().at("/value/counter").asLong();
         }
 
-        long version() {
+        public long version() {
             return json().at("/version").asLong();
         }
 

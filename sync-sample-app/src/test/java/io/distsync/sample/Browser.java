@@ -34,7 +34,7 @@ import org.springframework.util.FileSystemUtils;
 /**
  * Drives the locally installed browser in headless mode with a temporary profile. It downloads no browser or driver.
  */
-final class Browser implements AutoCloseable {
+public final class Browser implements AutoCloseable {
 
     private static final Logger log = LoggerFactory.getLogger(Browser.class);
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
@@ -50,7 +50,7 @@ final class Browser implements AutoCloseable {
     }
 
     /** Starts the browser. If none is installed, logs a warning and skips the test. */
-    static Browser open() throws IOException {
+    public static Browser open() throws IOException {
         File browser = find(BROWSERS);
         File driver = find(DRIVERS);
         Path profile = Files.createTempDirectory("distsync-browser-");
@@ -79,63 +79,63 @@ final class Browser implements AutoCloseable {
     }
 
     /** Opens the page in a new tab, waits until it is connected, and returns the handle for {@link #show}. */
-    String openTab(String url) {
+    public String openTab(String url) {
         driver.switchTo().newWindow(WindowType.TAB);
         driver.get(url);
         awaitText("stream", "live");
         return driver.getWindowHandle();
     }
 
-    void show(String tab) {
+    public void show(String tab) {
         driver.switchTo().window(tab);
     }
 
-    void closeTab(String tab) {
+    public void closeTab(String tab) {
         show(tab);
         driver.close();
         driver.switchTo().window(driver.getWindowHandles().iterator().next());
     }
 
-    void click(String id) {
+    public void click(String id) {
         WebElement element = element(id);
         await(ExpectedConditions.elementToBeClickable(element));
         element.click();
     }
 
-    void type(String id, String text) {
+    public void type(String id, String text) {
         element(id).clear();
         element(id).sendKeys(text);
     }
 
-    String text(String id) {
+    public String text(String id) {
         return element(id).getText();
     }
 
-    void awaitText(String id, String text) {
+    public void awaitText(String id, String text) {
         await(ExpectedConditions.textToBe(By.id(id), text));
     }
 
-    <T> T await(ExpectedCondition<T> condition) {
+    public <T> T await(ExpectedCondition<T> condition) {
         return new WebDriverWait(driver, TIMEOUT, Duration.ofMillis(50)).until(condition);
     }
 
-    List<WebElement> all(String selector) {
+    public List<WebElement> all(String selector) {
         return driver.findElements(By.cssSelector(selector));
     }
 
-    Object script(String script) {
+    public Object script(String script) {
         Object result = driver.executeScript(script);
         return result == null ? "" : result;
     }
 
     /** Returns the text of a column in the newest row of the change list. */
-    String newest(String column) {
+    public String newest(String column) {
         return String.valueOf(
                 script("return document.querySelector('#rows tr:first-child ." + column + "')?.textContent ?? ''"));
     }
 
     /** Returns the texts that overflow the selected elements. */
-    List<?> clippedTexts(String selector) {
+    public List<?> clippedTexts(String selector) {
         return texts("""
             return [...document.querySelectorAll(arguments[0])]
               .filter(element => element.scrollWidth > element.clientWidth && getComputedStyle(element).display !== 'inline')
@@ -144,7 +144,7 @@ final class Browser implements AutoCloseable {
     }
 
     /** Returns the text nodes of the selected elements that wrap onto another line. */
-    List<?> wrappedTexts(String selector) {
+    public List<?> wrappedTexts(String selector) {
         return texts("""
             return [...document.querySelectorAll(arguments[0])].flatMap(element => [...element.childNodes])
               .filter(text => {
@@ -161,19 +161,19 @@ final class Browser implements AutoCloseable {
     }
 
     /** Emulates a phone with the given screen size. */
-    void emulatePhone(int width, int height) {
+    public void emulatePhone(int width, int height) {
         driver.executeCdpCommand(
                 "Emulation.setDeviceMetricsOverride",
                 Map.of("width", width, "height", height, "deviceScaleFactor", 2, "mobile", true));
     }
 
-    void prefer(String feature, String value) {
+    public void prefer(String feature, String value) {
         driver.executeCdpCommand(
                 "Emulation.setEmulatedMedia", Map.of("features", List.of(Map.of("name", feature, "value", value))));
     }
 
     /** Returns the console warnings and errors since the last call. */
-    List<String> consoleWarnings() {
+    public List<String> consoleWarnings() {
         return driver.manage().logs().get(LogType.BROWSER).getAll().stream()
                 .filter(entry -> entry.getLevel().intValue() >= Level.WARNING.intValue())
                 .map(LogEntry::getMessage)

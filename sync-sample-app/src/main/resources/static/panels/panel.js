@@ -1,0 +1,94 @@
+// The functions that the scripts in this directory share. Each script adds one panel to the live page.
+// Text from a node or a user is always inserted with textContent, never as markup.
+
+const REQUEST_TIMEOUT_MS = 15_000;
+const NO_RESPONSE = 'No response from the node: the change may or may not have been applied.';
+
+export const $ = (id) => document.getElementById(id);
+export const integers = new Intl.NumberFormat('en');
+
+/** Adds a card to the page. The markup must be a constant. The card ends with the status line `<id>-message`. */
+export function addPanel({ id, title, markup, wide = false }) {
+  const card = document.createElement('section');
+  card.id = id;
+  card.className = wide ? 'card panel wide' : 'card panel';
+  card.setAttribute('aria-labelledby', `${id}-title`);
+  card.innerHTML = `<div class="head"><h2 id="${id}-title">${title}</h2></div>${markup}
+    <p id="${id}-message" class="result outcome" role="status"></p>`;
+  $('panels').append(card);
+
+  /** Shows a text in the status line. The level is idle, good, warn or bad. */
+  function say(text, level = 'idle') {
+    pill($(`${id}-message`), text, level);
+  }
+
+  /** Sends a request and resolves to the JSON response. On failure, shows the reason and resolves to null. */
+  async function send(method, path, body) {
+    const { ok, json } = await request(method, path, body);
+    if (!ok) {
+      say(json.detail ?? json.title ?? 'The node rejected the request.', 'bad');
+    }
+    return ok ? json : null;
+  }
+
+  /** Draws a resource at regular intervals while the page is visible. Returns a function that refreshes it at once. */
+  function poll(path, draw, intervalMs = 1_000) {
+    let latest = 0;
+    async function refresh() {
+      const number = ++latest;
+      const { ok, json } = await request('GET', path);
+      if (number === latest) {
+        card.classList.toggle('outdated', !ok);
+        if (ok) {
+          draw(json);
+        }
+      }
+    }
+    async function repeat() {
+      try {
+        if (!document.hidden) {
+          await refresh();
+        }
+      } finally {
+        setTimeout(repeat, intervalMs);
+      }
+    }
+    repeat();
+    return refresh;
+  }
+
+  return { card, say, send, poll };
+}
+
+async function request(method, path, body) {
+  try {
+    const response = await fetch(path, {
+      method,
+      body: JSON.stringify(body),
+      headers: body === undefined ? {} : { 'Content-Type': 'application/json' },
+      signal: AbortSignal.timeout(REQUEST_TIMEOUT_MS),
+    });
+    return { ok: response.ok, json: JSON.parse(await response.text() || '{}') };
+  } catch {
+    return { ok: false, json: { detail: method === 'GET' ? 'No response from the node.' : NO_RESPONSE } };
+  }
+}
+
+/** Sets the text only if it differs, because screen readers announce every write to a live region. */
+export function setText(element, text) {
+  if (element.textContent !== String(text)) {
+    element.textContent = text;
+  }
+}
+
+export function pill(element, text, level) {
+  setText(element, text);
+  element.dataset.level = level;
+}
+
+/** Returns a table row with one cell for each text or element. */
+export function row(...cells) {
+  const element = document.createElement('tr');
+  cells.forEach((content) => element.insertCell().append(content));
+  return element;
+}
