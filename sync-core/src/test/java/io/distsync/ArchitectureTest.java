@@ -53,7 +53,8 @@ class ArchitectureTest {
         "io.distsync.registry..",
         "io.distsync.cache..",
         "io.distsync.event..",
-        "io.distsync.config.."
+        "io.distsync.config..",
+        "io.distsync.shard.."
     };
     private static final DescribedPredicate<JavaClass> LIBRARY = resideInAPackage("io.distsync..");
 
@@ -195,7 +196,7 @@ class ArchitectureTest {
             .because("time arrives through the constructor: tests move it by hand, and elapsed time is never"
                     + " wall-clock");
 
-    private static DescribedPredicate<JavaAccess<?>> readsAClockOrSleeps() {
+    static DescribedPredicate<JavaAccess<?>> readsAClockOrSleeps() {
         Map<String, Set<String>> forbidden = Map.of(
                 System.class.getName(), Set.of("nanoTime", "currentTimeMillis"),
                 Thread.class.getName(), Set.of("sleep"),

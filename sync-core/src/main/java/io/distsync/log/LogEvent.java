@@ -144,41 +144,94 @@ public enum LogEvent {
     LOCK_LOST_IN_CALL(
             "sync.lock.lost_in_call", Level.WARN, "a `@SyncLocked` method lost its lock while it was running"),
     CONFIG_APPLIED("sync.config.applied", Level.INFO, "this node uses new versions of the configuration documents"),
-    CONFIG_REJECTED("sync.config.rejected", Level.WARN, "the stored configuration is invalid; the last valid one stays in use"),
+    CONFIG_REJECTED(
+            "sync.config.rejected", Level.WARN, "the stored configuration is invalid; the last valid one stays in use"),
     CONFIG_REWOUND("sync.config.rewound", Level.WARN, "the store has lost versions of a configuration document"),
     CONFIG_LISTENER_FAILED("sync.config.listener_failed", Level.ERROR, "a configuration listener threw"),
-    CONFIG_IMPORT_SKIPPED("sync.config.import_skipped", Level.WARN, "an optional import could not read the store at startup"),
-    CONFIG_KEYS_IGNORED("sync.config.keys_ignored", Level.WARN, "stored keys are reserved or outside `sync.config.prefixes`"),
+    CONFIG_IMPORT_SKIPPED(
+            "sync.config.import_skipped", Level.WARN, "an optional import could not read the store at startup"),
+    CONFIG_KEYS_IGNORED(
+            "sync.config.keys_ignored", Level.WARN, "stored keys are reserved or outside `sync.config.prefixes`"),
     CONFIG_CACHE_FAILED("sync.config.cache_failed", Level.WARN, "the node could not write `sync.config.cache-file`"),
-    PROJECTION_FAILED("sync.projection.failed", Level.ERROR, "a projection stopped at an event, or its checkpoint is gone"),
-    PROJECTION_EVENT_OMITTED("sync.projection.event_omitted", Level.WARN, "a projection skipped or parked a failing event"),
-    PROJECTION_RETRYING("sync.projection.retrying", Level.WARN, "a projection cannot reach the store or its read model, and retries"),
-    PROJECTION_REBUILT("sync.projection.rebuilt", Level.INFO, "a rebuilt read model has replaced the previous generation"),
-    SNAPSHOT_FAILED("sync.snapshot.failed", Level.WARN, "the snapshot of an event stream was not stored; the command succeeded"),
+    PROJECTION_FAILED(
+            "sync.projection.failed", Level.ERROR, "a projection stopped at an event, or its checkpoint is gone"),
+    PROJECTION_EVENT_OMITTED(
+            "sync.projection.event_omitted", Level.WARN, "a projection skipped or parked a failing event"),
+    PROJECTION_RETRYING(
+            "sync.projection.retrying",
+            Level.WARN,
+            "a projection cannot reach the store or its read model, and retries"),
+    PROJECTION_REBUILT(
+            "sync.projection.rebuilt", Level.INFO, "a rebuilt read model has replaced the previous generation"),
+    SNAPSHOT_FAILED(
+            "sync.snapshot.failed",
+            Level.WARN,
+            "the snapshot of an event stream was not stored; the command succeeded"),
     CACHE_DEGRADED("sync.cache.degraded", Level.WARN, "the caches lost their feed or their store"),
     CACHE_RECOVERED("sync.cache.recovered", Level.INFO, "the caches are in normal mode again"),
-    CACHE_UNDECODABLE("sync.cache.undecodable", Level.WARN, "a cached value cannot be decoded and counts as a miss; logged once per cache"),
-    CACHE_INVALIDATIONS_LOST("sync.cache.invalidations_lost", Level.ERROR, "a node closed before the store received its invalidations; clear the cache"),
-    CACHE_EVICTION_POLICY("sync.cache.eviction_policy", Level.WARN, "caches can fill the Redis that holds shared state"),
-    CACHE_UNSHARED("sync.cache.unshared", Level.WARN, "a value is too large or cannot be encoded, so it stays in the memory of one node; logged once per cache"),
+    CACHE_UNDECODABLE(
+            "sync.cache.undecodable",
+            Level.WARN,
+            "a cached value cannot be decoded and counts as a miss; logged once per cache"),
+    CACHE_INVALIDATIONS_LOST(
+            "sync.cache.invalidations_lost",
+            Level.ERROR,
+            "a node closed before the store received its invalidations; clear the cache"),
+    CACHE_EVICTION_POLICY(
+            "sync.cache.eviction_policy", Level.WARN, "caches can fill the Redis that holds shared state"),
+    CACHE_UNSHARED(
+            "sync.cache.unshared",
+            Level.WARN,
+            "a value is too large or cannot be encoded, so it stays in the memory of one node; logged once per cache"),
     SHARDS_ASSIGNED("sync.shards.assigned", Level.INFO, "this node has written a new target assignment"),
-    SHARDS_LEASE_LOST("sync.shards.lease_lost", Level.WARN, "the member lost its lease; it stops its shards and joins again"),
-    SHARDS_COUNT_DIFFERS("sync.shards.count_differs", Level.WARN, "the group uses another number of shards, so this member owns none"),
-    SHARDS_WRITE_REJECTED("sync.shards.write_rejected", Level.ERROR, "the store rejected a write of a member, or an entry of the group cannot be decoded"),
-    SHARDS_FENCE_FAILED("sync.shards.fence_failed", Level.WARN, "a new owner could not raise its fences; the shards start after a back-off"),
+    SHARDS_LEASE_LOST(
+            "sync.shards.lease_lost", Level.WARN, "the member lost its lease; it stops its shards and joins again"),
+    SHARDS_COUNT_DIFFERS(
+            "sync.shards.count_differs",
+            Level.WARN,
+            "the group uses another number of shards, so this member owns none"),
+    SHARDS_WRITE_REJECTED(
+            "sync.shards.write_rejected",
+            Level.ERROR,
+            "the store rejected a write of a member, or an entry of the group cannot be decoded"),
+    SHARDS_FENCE_FAILED(
+            "sync.shards.fence_failed",
+            Level.WARN,
+            "a new owner could not raise its fences; the shards start after a back-off"),
     SHARDS_LISTENER_FAILED("sync.shards.listener_failed", Level.ERROR, "a shard listener threw"),
-    SHARDS_STOP_TIMED_OUT("sync.shards.stop_timed_out", Level.WARN, "the work on a shard outlasted the stop timeout; the shard moves regardless"),
-    RAFT_CLUSTER_FORMED("sync.raft.cluster_formed", Level.INFO, "a member with an empty directory formed or discovered its cluster"),
+    SHARDS_STOP_TIMED_OUT(
+            "sync.shards.stop_timed_out",
+            Level.WARN,
+            "the work on a shard outlasted the stop timeout; the shard moves regardless"),
+    RAFT_CLUSTER_FORMED(
+            "sync.raft.cluster_formed",
+            Level.INFO,
+            "a member with an empty directory formed or discovered its cluster"),
     RAFT_LEADER_CHANGED("sync.raft.leader_changed", Level.INFO, "the cluster has a new leader"),
     RAFT_MEMBERS_CHANGED("sync.raft.members_changed", Level.INFO, "the leader added, replaced or removed a member"),
-    RAFT_MAJORITY_LOST("sync.raft.majority_lost", Level.WARN, "the member reaches no majority; calls fail and views are stale"),
+    RAFT_MAJORITY_LOST(
+            "sync.raft.majority_lost", Level.WARN, "the member reaches no majority; calls fail and views are stale"),
     RAFT_CAUGHT_UP("sync.raft.caught_up", Level.INFO, "the member reaches a majority and is up to date"),
-    RAFT_WAITING("sync.raft.waiting", Level.WARN, "the member cannot form or join its cluster yet, or a configured member belongs to another cluster"),
-    RAFT_MEMBER_FAILED("sync.raft.member_failed", Level.ERROR, "the Raft server stopped, for example on a full disk; the member restarts it"),
-    RAFT_SNAPSHOT_FAILED("sync.raft.snapshot_failed", Level.WARN, "a snapshot could not be written; the Raft log grows until one succeeds"),
-    RAFT_SNAPSHOT_INSTALLED("sync.raft.snapshot_installed", Level.INFO, "the member replaced its state with the leader's snapshot"),
-    RAFT_CALLER_REJECTED("sync.raft.caller_rejected", Level.WARN, "a caller's certificate is trusted but names no member's host"),
-    RAFT_COMMAND_FAILED("sync.raft.command_failed", Level.ERROR, "a bug in the library; the outcome of the affected call is unknown");
+    RAFT_WAITING(
+            "sync.raft.waiting",
+            Level.WARN,
+            "the member cannot form or join its cluster yet, or a configured member belongs to another cluster"),
+    RAFT_MEMBER_FAILED(
+            "sync.raft.member_failed",
+            Level.ERROR,
+            "the Raft server stopped, for example on a full disk; the member restarts it"),
+    RAFT_SNAPSHOT_FAILED(
+            "sync.raft.snapshot_failed",
+            Level.WARN,
+            "a snapshot could not be written; the Raft log grows until one succeeds"),
+    RAFT_SNAPSHOT_INSTALLED(
+            "sync.raft.snapshot_installed", Level.INFO, "the member replaced its state with the leader's snapshot"),
+    RAFT_CALLER_REJECTED(
+            "sync.raft.caller_rejected", Level.WARN, "a caller's certificate is trusted but names no member's host"),
+    RAFT_COMMAND_FAILED(
+            "sync.raft.command_failed",
+            Level.ERROR,
+            "a bug in the library; the outcome of the affected call is unknown");
 
     /** The key of the event name, as defined by the Elastic Common Schema. */
     public static final String KEY = "event.action";

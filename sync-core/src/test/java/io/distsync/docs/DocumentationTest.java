@@ -137,7 +137,7 @@ class DocumentationTest {
 
     private static Set<String> testedCases() {
         Set<String> cases = new TreeSet<>();
-        for (Path source : Repository.files("sync-core/src/test/java", ".java")) {
+        for (Path source : testSources().toList()) {
             String testClass = source.getFileName().toString().replace(".java", "");
             for (String name : matches(DISPLAY_NAME, Repository.read(source))) {
                 Matcher numbered = NUMBERED.matcher(String.join("", matches(STRING, name)));
@@ -174,12 +174,16 @@ class DocumentationTest {
         return documents;
     }
 
-    /** Returns the test sources of all packages named {@code docs}. */
-    private static Stream<String> exampleSources() {
+    private static Stream<Path> testSources() {
         return modules()
                 .map(module -> module.resolve("src/test/java"))
                 .filter(Files::isDirectory)
-                .flatMap(sources -> Repository.files(sources.toString(), ".java").stream())
+                .flatMap(sources -> Repository.files(sources.toString(), ".java").stream());
+    }
+
+    /** Returns the test sources of all packages named {@code docs}. */
+    private static Stream<String> exampleSources() {
+        return testSources()
                 .filter(source -> source.getParent().endsWith("docs") && !source.endsWith("DocumentationTest.java"))
                 .map(Repository::read);
     }
