@@ -49,6 +49,16 @@ final class ChangeLog {
         epoch = base.epoch();
         baseRevision = base.revision();
         baseLink = base.link();
+        trimmed = baseRevision > 0;
+    }
+
+    /** Returns the retained commits, oldest first. */
+    List<TopicImage.LoggedCommit> commits() {
+        List<TopicImage.LoggedCommit> commits = new ArrayList<>(size);
+        for (int i = 0; i < size; i++) {
+            commits.add(new TopicImage.LoggedCommit(outcomes(i), digest(i), metadata[ringIndex(i) * WIDTH + MILLIS]));
+        }
+        return commits;
     }
 
     /** Returns the position before the oldest retained change. */

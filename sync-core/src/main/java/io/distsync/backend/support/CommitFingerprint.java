@@ -18,7 +18,7 @@ final class CommitFingerprint {
 
     private CommitFingerprint() {}
 
-    /** Returns a hash of the checks and mutations, without the payloads. */
+    /** Returns a hash of the checks and mutations, without the payloads. Snapshots store it, so it must not change. */
     static long digest(Commit commit) {
         long digest = 1;
         List<Check> checks = commit.checks();
@@ -42,7 +42,10 @@ final class CommitFingerprint {
             return 5L * exists.key().hashCode() + 1;
         }
         Check.Fence fence = (Check.Fence) check;
-        return 7L * fence.name().hashCode() + fence.token().hashCode();
+        return 7L * fence.name().hashCode()
+                + 37 * fence.token().epoch()
+                + 41 * fence.token().revision()
+                + fence.token().link();
     }
 
     private static long digest(Mutation mutation) {

@@ -1,6 +1,8 @@
 package io.distsync.backend.support;
 
 import io.distsync.backend.Payload;
+import java.util.Collection;
+import java.util.List;
 import java.util.NavigableMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -50,6 +52,14 @@ final class EntryTable {
         if (map != null) {
             map.remove(entry.key);
         }
+    }
+
+    /** Returns all entries in key order, without creating the map. */
+    Collection<StoredEntry> values() {
+        if (map != null) {
+            return map.values();
+        }
+        return recent == null ? List.of() : List.of(recent);
     }
 
     /** Returns the live map of all entries. */

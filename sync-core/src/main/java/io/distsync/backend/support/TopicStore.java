@@ -55,9 +55,10 @@ import org.jspecify.annotations.Nullable;
  * <p>No operation returns or renews an entry whose lease is due; it expires the entry instead. For entries that no
  * operation touches, the backend calls {@link #sweep} periodically.
  *
- * <p>This class is not thread-safe and cannot be saved or loaded. It reads no clock: each {@code now} is the store's
+ * <p>This class is not thread-safe. It reads no clock: each {@code now} is the store's
  * time in milliseconds, and a time before an earlier call does not move the clock back. The same calls in the same
- * order produce the same results, so a replicated log can drive one instance on each node.
+ * order produce the same results, so a replicated log can drive one instance on each node. {@link #image} and
+ * {@link #restore} provide the snapshots of such a log, and {@link #peek} reads outside of it.
  *
  * <p>The class exceeds 400 lines because these steps share one state and their order is part of the contract.
  */
@@ -106,11 +107,59 @@ public final class TopicStore {
      *     store
      */
     public TopicStore(String topic, long epoch, Version horizon, Consumer<List<Change>> feed) {
+        this(topic, new Version(epoch, 0, 0), horizon, feed);
+    }
+
+    private TopicStore(String topic, Version base, Version horizon, Consumer<List<Change>> feed) {
         this.topic = topic;
         this.feed = feed;
-        this.epoch = epoch;
+        this.epoch = base.epoch();
+        this.revision = base.revision();
+        this.link = base.link();
         this.horizon = horizon;
-        this.log = new ChangeLog(head());
+        this.log = new ChangeLog(base);
+    }
+
+    /** Creates a store that behaves exactly like the source of the image. The feed receives only later changes. */
+    public static TopicStore restore(TopicImage image, Consumer<List<Change>> feed) {
+        TopicStore store = new TopicStore(image.topic(), image.base(), image.horizon(), feed);
+        store.options = image.options();
+        store.nowMillis = image.nowMillis();
+        store.lastUsedMillis = image.lastUsedMillis();
+        store.fences = image.fences().isEmpty() ? null : new HashMap<>(image.fences());
+        image.log().forEach(store::restoreCommit);
+        image.entries().forEach(store::restoreEntry);
+        return store;
+    }
+
+    private void restoreCommit(TopicImage.LoggedCommit commit) {
+        Change last = ChangeLog.last(commit.outcomes());
+        log.append(commit.outcomes(), commit.digest(), commit.millis());
+        if (last.cause() != Cause.EXPIRED) {
+            requests.remember(requests.find(last.request()), last.request(), revision + 1, log.oldestRevision());
+        }
+        revision = last.version().revision();
+        link = last.version().link();
+    }
+
+    private void restoreEntry(TopicImage.Item item) {
+        StoredEntry entry = new StoredEntry(item.written().key(), item.written());
+        table.add(entry);
+        LeaseRule.Set lease = item.lease();
+        if (lease != null) {
+            leases().set(entry, lease, item.deadlineMillis() - lease.ttlMillis());
+        }
+    }
+
+    /** Returns the complete state. The call copies one reference per entry and retained commit, but no payloads. */
+    public TopicImage image() {
+        List<TopicImage.Item> entries = new ArrayList<>();
+        for (StoredEntry entry : table.values()) {
+            entries.add(new TopicImage.Item(entry.written, entry.lease, entry.deadlineMillis));
+        }
+        Map<String, Version> tokens = fences == null ? Map.of() : new HashMap<>(fences);
+        return new TopicImage(
+                topic, horizon, options, nowMillis, lastUsedMillis, log.base(), log.commits(), entries, tokens);
     }
 
     /**
@@ -197,6 +246,17 @@ public final class TopicStore {
         lastUsedMillis = nowMillis;
         if (isDue()) {
             sweep(now, MAX_SWEEP);
+        }
+        return selection == Selection.none() ? new Page(head(), List.of(), false) : select(selection);
+    }
+
+    /**
+     * Returns the selected entries without changing the store. Returns {@code null} if a lease is due, because only
+     * {@link #read} can expire it.
+     */
+    public @Nullable Page peek(Selection selection, long now) {
+        if (leases != null && leases.hasDue(Math.max(now, nowMillis))) {
+            return null;
         }
         return selection == Selection.none() ? new Page(head(), List.of(), false) : select(selection);
     }
