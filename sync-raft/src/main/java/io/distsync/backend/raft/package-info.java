@@ -1,4 +1,18 @@
-/** The backend that replicates topics among the application's own nodes with Apache Ratis. */
+/**
+ * A backend that replicates its topics among the application's own nodes, on Apache Ratis. See {@link
+ * io.distsync.backend.raft.RaftSyncBackend}.
+ *
+ * <p>The implementation has four parts:
+ *
+ * <ul>
+ *   <li>State: {@code TopicStateMachine} applies each {@code Command} to the {@code Topics} and stores a {@code
+ *       Snapshot}.
+ *   <li>Calls: {@code StoreClient} validates them and {@code ReplicatedStore} admits them. {@code Proposer} and {@code
+ *       ReadBarrier} send them through the {@code Router} to the leader's {@code Leadership}.
+ *   <li>Membership: {@code Discovery} follows the {@code BootstrapRule}, and the leader runs {@code MembershipChanges}.
+ *   <li>Server: {@code Supervisor} runs a {@code RatisServer} in a {@code MemberDirectory}, behind a {@code PortGuard}.
+ * </ul>
+ */
 @NullMarked
 package io.distsync.backend.raft;
 

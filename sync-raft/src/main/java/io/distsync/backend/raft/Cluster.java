@@ -1,0 +1,36 @@
+package io.distsync.backend.raft;
+
+import java.nio.file.Path;
+import java.util.List;
+import java.util.UUID;
+import org.apache.ratis.protocol.RaftGroup;
+import org.apache.ratis.protocol.RaftGroupId;
+
+/**
+ * One formation of a cluster.
+ *
+ * @param id a random id, which distinguishes clusters with the same name
+ * @param founders the first Raft configuration
+ */
+record Cluster(UUID id, List<Peer> founders) {
+
+    /** Returns the directory in which Ratis keeps the log and the snapshots. */
+    Path storage(Path memberDirectory) {
+        return memberDirectory.resolve(MemberDirectory.RATIS).resolve(id.toString());
+    }
+
+    /** Returns the configuration before the first log entry. It is empty for a later member, which thus cannot vote. */
+    RaftGroup initialGroup(Peer self) {
+        List<Peer> peers = founders.stream().anyMatch(founder -> founder.id().equals(self.id())) ? founders : List.of();
+        return RaftGroup.valueOf(
+                RaftGroupId.valueOf(id), peers.stream().map(Peer::toRatis).toList());
+    }
+
+    void write(Encoder out) {
+        out.text(id.toString()).list(founders, founder -> founder.write(out));
+    }
+
+    static Cluster read(Decoder in) {
+        return new Cluster(UUID.fromString(in.text()), in.list(() -> Peer.read(in)));
+    }
+}

@@ -1,0 +1,50 @@
+package io.distsync.backend.raft;
+
+import io.distsync.backend.Commit;
+import io.distsync.backend.CommitResult;
+import io.distsync.backend.Lease;
+import io.distsync.backend.Page;
+import io.distsync.backend.Selection;
+import java.util.List;
+
+/**
+ * An operation in the Raft log. Every member applies it with the same result.
+ *
+ * @param <R> the type of the result
+ */
+sealed interface Command<R> {
+
+    R applyTo(Topics topics);
+
+    /** Applies a commit, and creates its topic if necessary. */
+    record Write(Commit commit) implements Command<CommitResult> {
+        @Override
+        public CommitResult applyTo(Topics topics) {
+            return topics.commit(commit);
+        }
+    }
+
+    /** Reads a topic after expiring its overdue entries. The read also restarts the topic's idle time. */
+    record Read(String topic, Selection selection) implements Command<Page> {
+        @Override
+        public Page applyTo(Topics topics) {
+            return topics.read(topic, selection);
+        }
+    }
+
+    /** Renews leases and returns those that are gone. */
+    record Renew(List<Lease> leases) implements Command<List<Lease>> {
+        @Override
+        public List<Lease> applyTo(Topics topics) {
+            return topics.renew(leases);
+        }
+    }
+
+    /** Sweeps topics and returns whether overdue entries remain. Without topics, it only advances the log time. */
+    record Sweep(List<String> names) implements Command<Boolean> {
+        @Override
+        public Boolean applyTo(Topics topics) {
+            return topics.sweep(names);
+        }
+    }
+}

@@ -1,0 +1,80 @@
+package io.distsync.backend.raft;
+
+import io.distsync.backend.Change;
+import io.distsync.backend.CommitResult;
+import io.distsync.backend.Entry;
+import io.distsync.backend.History;
+import io.distsync.backend.Page;
+import io.distsync.backend.Payload;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Copies values that leave the replicated state. A {@link Payload} caches its decoded object. In the state, that object
+ * would occupy memory and could change the result of an addition on one member only. The copies share the bytes.
+ */
+final class Detached {
+
+    private Detached() {}
+
+    static Page page(Page page) {
+        return page.entries().isEmpty()
+                ? page
+                : new Page(
+                        page.head(),
+                        page.entries().stream().map(Detached::entry).toList(),
+                        page.more());
+    }
+
+    static History history(History history) {
+        return history instanceof History.Changes page
+                ? new History.Changes(changes(page.changes()), page.head())
+                : history;
+    }
+
+    static List<Change> changes(List<Change> changes) {
+        return changes.stream().map(Detached::change).toList();
+    }
+
+    static CommitResult result(CommitResult result) {
+        if (result instanceof CommitResult.Committed committed) {
+            List<@Nullable Change> outcomes =
+                    new ArrayList<>(committed.outcomes().size());
+            committed.outcomes().forEach(outcome -> outcomes.add(outcome == null ? null : change(outcome)));
+            return new CommitResult.Committed(committed.head(), outcomes, page(committed.selected()));
+        }
+        if (result instanceof CommitResult.Conflict conflict) {
+            var failed = conflict.failed().stream().map(Detached::failedCheck).toList();
+            return new CommitResult.Conflict(conflict.head(), failed, page(conflict.selected()));
+        }
+        return result;
+    }
+
+    private static CommitResult.FailedCheck failedCheck(CommitResult.FailedCheck failed) {
+        Entry entry = failed.entry();
+        return entry == null ? failed : new CommitResult.FailedCheck(failed.check(), entry(entry), failed.fence());
+    }
+
+    private static Entry entry(Entry entry) {
+        return new Entry(entry.key(), Payload.ofBytes(entry.payload().bytes()), entry.version(), entry.leaseId());
+    }
+
+    private static Change change(Change change) {
+        Payload payload = change.payload();
+        if (payload == null) {
+            return change;
+        }
+        return new Change(
+                change.version(),
+                change.previousLink(),
+                change.key(),
+                change.previous(),
+                Payload.ofBytes(payload.bytes()),
+                change.cause(),
+                change.request(),
+                change.index(),
+                change.count(),
+                change.headers());
+    }
+}

@@ -1,0 +1,151 @@
+package io.distsync.backend.raft;
+
+import io.distsync.backend.raft.RaftStartupException.Reason;
+import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import org.apache.ratis.server.storage.RaftStorageDirectory;
+import org.apache.ratis.util.FileUtils;
+import org.apache.ratis.util.IOUtils;
+import org.jspecify.annotations.Nullable;
+
+/** The locked directory of a running member. It holds the {@link Identity} and the files of Ratis. */
+final class MemberDirectory implements AutoCloseable {
+
+    /* Threads. Only the supervisor changes the identity. Any thread may read it. */
+
+    static final String RATIS = "ratis";
+    static final String LOG = RaftStorageDirectory.CURRENT_DIR_NAME;
+    static final String SNAPSHOTS = RaftStorageDirectory.STATE_MACHINE_DIR_NAME;
+
+    private static final String IDENTITY = "identity";
+    private static final int FORMAT = 1;
+
+    /** The directories in use in this JVM. On POSIX, closing a second channel would release the first one's lock. */
+    private static final Set<Path> OPEN = ConcurrentHashMap.newKeySet();
+
+    private final Path path;
+    private @Nullable FileChannel lock;
+    private volatile Identity identity;
+
+    private MemberDirectory(Path path, Identity identity) {
+        this.path = path;
+        this.identity = identity;
+    }
+
+    static MemberDirectory open(Settings settings) throws IOException {
+        Path given = settings.directory();
+        Path path = (Files.isDirectory(given) ? given : Files.createDirectories(given)).toRealPath();
+        if (!OPEN.add(path)) {
+            throw locked(path);
+        }
+        MemberDirectory directory = new MemberDirectory(path, Identity.create(settings));
+        try {
+            directory.acquireLock();
+            directory.load(settings);
+            return directory;
+        } catch (IOException | RuntimeException e) {
+            directory.close();
+            throw e;
+        }
+    }
+
+    static @Nullable Identity readIdentity(Path directory) throws IOException {
+        Path file = directory.resolve(IDENTITY);
+        if (Files.notExists(file)) {
+            return null;
+        }
+        Decoder in = new Decoder(Files.readAllBytes(file));
+        in.expectFormat("directory", FORMAT);
+        return Identity.read(in);
+    }
+
+    private void acquireLock() throws IOException {
+        lock = FileChannel.open(path.resolve("lock"), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
+        if (lock.tryLock() == null) {
+            throw locked(path);
+        }
+    }
+
+    private static RaftStartupException locked(Path path) {
+        return new RaftStartupException(
+                Reason.DIRECTORY_LOCKED, "another member uses the directory " + path + "; each member needs its own");
+    }
+
+    private void load(Settings settings) throws IOException {
+        Identity stored = readIdentity(path);
+        if (stored == null) {
+            if (!DurableFiles.list(path.resolve(RATIS)).isEmpty()) {
+                throw new IOException("the file '" + IDENTITY + "' is missing; restore it, or empty the directory");
+            }
+            save(identity);
+        } else if (stored.cluster() != null) {
+            checkOwner(stored, settings);
+            identity = stored.under(settings);
+        } else {
+            // The member has not started a log. It keeps its id if it can, because a founder may have listed that id.
+            FileUtils.deleteFully(path.resolve(RATIS));
+            boolean unchanged =
+                    !identity.isForeign(stored) && stored.self().name().equals(settings.name());
+            save(unchanged ? stored.under(settings) : identity);
+        }
+    }
+
+    private void checkOwner(Identity stored, Settings settings) {
+        if (!stored.clusterName().equals(settings.cluster())) {
+            throw new RaftStartupException(
+                    Reason.OTHER_CLUSTER,
+                    "the directory " + path + " belongs to cluster '" + stored.clusterName() + "', not to '"
+                            + settings.cluster() + "'");
+        }
+        if (!stored.self().name().equals(settings.name())) {
+            throw new RaftStartupException(
+                    Reason.OTHER_MEMBER,
+                    "the directory " + path + " belongs to member '"
+                            + stored.self().name() + "', not to '" + settings.name() + "'");
+        }
+    }
+
+    Identity identity() {
+        return identity;
+    }
+
+    void save(Identity changed) throws IOException {
+        Path temporary = path.resolve(IDENTITY + ".tmp");
+        Files.write(temporary, Encoder.encode(out -> changed.write(out.number(FORMAT))));
+        DurableFiles.publish(temporary, path.resolve(IDENTITY));
+        identity = changed;
+    }
+
+    /** Binds the directory to a cluster. The log directory comes first, so its later absence proves a loss. */
+    void join(Cluster cluster) throws IOException {
+        FileUtils.deleteFully(path.resolve(RATIS));
+        Files.createDirectories(cluster.storage(path).resolve(LOG));
+        DurableFiles.forceAll(path.resolve(RATIS));
+        save(identity.withCluster(cluster));
+    }
+
+    /** Verifies that the log exists and the disk accepts writes. Ratis would recreate a lost log and vote without it. */
+    void verify() throws IOException {
+        Cluster cluster = identity.cluster();
+        if (cluster != null && !Files.isDirectory(cluster.storage(path).resolve(LOG))) {
+            throw new IOException("the Raft log is missing; restore it, or empty the directory and restart the member");
+        }
+        Path probe = path.resolve("probe.tmp");
+        try {
+            Files.write(probe, new byte[RatisProperties.PREALLOCATED_BYTES]);
+        } finally {
+            Files.deleteIfExists(probe);
+        }
+    }
+
+    @Override
+    public void close() {
+        IOUtils.cleanup(null, lock);
+        OPEN.remove(path);
+    }
+}

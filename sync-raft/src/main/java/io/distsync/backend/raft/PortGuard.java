@@ -1,0 +1,141 @@
+package io.distsync.backend.raft;
+
+import io.distsync.log.LogEvent;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
+import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
+import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
+import org.apache.ratis.proto.RaftProtos.RequestVoteReplyProto;
+import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
+import org.apache.ratis.proto.RaftProtos.StartLeaderElectionRequestProto;
+import org.apache.ratis.proto.grpc.RaftServerProtocolServiceGrpc;
+import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
+import org.apache.ratis.thirdparty.io.grpc.ForwardingServerCall.SimpleForwardingServerCall;
+import org.apache.ratis.thirdparty.io.grpc.ForwardingServerCallListener.SimpleForwardingServerCallListener;
+import org.apache.ratis.thirdparty.io.grpc.Grpc;
+import org.apache.ratis.thirdparty.io.grpc.Metadata;
+import org.apache.ratis.thirdparty.io.grpc.ServerCall;
+import org.apache.ratis.thirdparty.io.grpc.ServerCallHandler;
+import org.apache.ratis.thirdparty.io.grpc.ServerInterceptor;
+import org.apache.ratis.thirdparty.io.grpc.Status;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Filters the calls on a member's port.
+ *
+ * <ul>
+ *   <li>It hides the client and admin services of Ratis, which could append arbitrary bytes or delete the log.
+ *   <li>With TLS, it requires a certificate for a member's host. One authority may sign for many applications.
+ *   <li>It rejects messages for another Raft id. Ratis ignores the addressee, so the successor at an address would
+ *       otherwise vote and acknowledge entries for its predecessor.
+ * </ul>
+ */
+final class PortGuard implements ServerInterceptor {
+
+    private static final Logger log = LoggerFactory.getLogger(PortGuard.class);
+
+    private final Settings settings;
+    private final ByteString id;
+    private final Supplier<Stream<String>> memberAddresses;
+    private final AtomicLong rejections = new AtomicLong();
+
+    PortGuard(Settings settings, String id, Supplier<Stream<String>> memberAddresses) {
+        this.settings = settings;
+        this.id = ByteString.copyFromUtf8(id);
+        this.memberAddresses = memberAddresses;
+    }
+
+    @Override
+    public <Q, R> ServerCall.Listener<Q> interceptCall(
+            ServerCall<Q, R> call, Metadata headers, ServerCallHandler<Q, R> next) {
+        String service = call.getMethodDescriptor().getServiceName();
+        boolean raft = RaftServerProtocolServiceGrpc.SERVICE_NAME.equals(service);
+        if (settings.isStandalone() || !(raft || Transport.SERVICE.equals(service)) || !isFromMember(call)) {
+            call.close(
+                    Status.PERMISSION_DENIED.withDescription("this port serves only the members of its cluster"),
+                    new Metadata());
+            return new ServerCall.Listener<>() {};
+        }
+        return raft
+                ? checkingAddressee(call, next.startCall(withoutShutdown(call), headers))
+                : next.startCall(call, headers);
+    }
+
+    private boolean isFromMember(ServerCall<?, ?> call) {
+        if (settings.tls() == null) {
+            return true;
+        }
+        CertificateHosts hosts = CertificateHosts.ofPeer(call.getAttributes().get(Grpc.TRANSPORT_ATTR_SSL_SESSION));
+        boolean member = memberAddresses.get().map(Address::hostOf).anyMatch(hosts::covers);
+        if (!member && LogEvent.shouldLogOccurrence(rejections.incrementAndGet())) {
+            LogEvent.RAFT_CALLER_REJECTED
+                    .on(log)
+                    .log(
+                            "Raft member '{}' rejected {}: its certificate names {}, but no member's host",
+                            settings.name(),
+                            call.getAttributes().get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR),
+                            hosts.names());
+        }
+        return member;
+    }
+
+    private <Q> ServerCall.Listener<Q> checkingAddressee(ServerCall<Q, ?> call, ServerCall.Listener<Q> ratis) {
+        return new SimpleForwardingServerCallListener<>(ratis) {
+            private boolean rejected;
+
+            @Override
+            public void onMessage(Q message) {
+                if (rejected) {
+                    return;
+                }
+                if (header(message).getReplyId().equals(id)) {
+                    super.onMessage(message);
+                } else {
+                    rejected = true;
+                    call.close(
+                            Status.UNAVAILABLE.withDescription("this address now belongs to " + id.toStringUtf8()),
+                            new Metadata());
+                }
+            }
+
+            @Override
+            public void onHalfClose() {
+                if (!rejected) {
+                    super.onHalfClose();
+                }
+            }
+        };
+    }
+
+    private static RaftRpcRequestProto header(Object message) {
+        if (message instanceof AppendEntriesRequestProto append) {
+            return append.getServerRequest();
+        }
+        if (message instanceof RequestVoteRequestProto vote) {
+            return vote.getServerRequest();
+        }
+        if (message instanceof InstallSnapshotRequestProto install) {
+            return install.getServerRequest();
+        }
+        return message instanceof StartLeaderElectionRequestProto start
+                ? start.getServerRequest()
+                : RaftRpcRequestProto.getDefaultInstance();
+    }
+
+    /** Keeps a removed member running, so that an operator can add it again. Ratis would order it to shut down. */
+    private static <Q, R> ServerCall<Q, R> withoutShutdown(ServerCall<Q, R> call) {
+        return new SimpleForwardingServerCall<>(call) {
+            @Override
+            @SuppressWarnings("unchecked") // the copy has the type of the message
+            public void sendMessage(R message) {
+                super.sendMessage(
+                        message instanceof RequestVoteReplyProto vote
+                                ? (R) vote.toBuilder().setShouldShutdown(false).build()
+                                : message);
+            }
+        };
+    }
+}

@@ -1,0 +1,352 @@
+package io.distsync.backend.raft;
+
+import static java.util.Objects.requireNonNull;
+
+import io.distsync.backend.BackendInfo;
+import io.distsync.backend.ChangeListener;
+import io.distsync.backend.Commit;
+import io.distsync.backend.CommitResult;
+import io.distsync.backend.History;
+import io.distsync.backend.Lease;
+import io.distsync.backend.Page;
+import io.distsync.backend.Scope;
+import io.distsync.backend.Selection;
+import io.distsync.backend.Subscription;
+import io.distsync.backend.SyncBackend;
+import io.distsync.log.Text;
+import io.distsync.time.TimeSource;
+import io.distsync.version.Limits;
+import io.distsync.version.Version;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
+import javax.net.ssl.X509ExtendedKeyManager;
+import javax.net.ssl.X509ExtendedTrustManager;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A backend that replicates all topics among the application's own nodes with the Raft protocol. Each instance is one
+ * member. It keeps the whole state in memory, and a log and snapshots in its directory.
+ *
+ * <p>A commit succeeds once a majority of the voters has forced it to disk. Reads are linearizable on every member. A
+ * call waits through a leader election. Without a majority, calls fail and subscriptions become stale.
+ *
+ * <pre>{@code
+ * RaftSyncBackend backend = RaftSyncBackend.builder(Path.of("data/a"))
+ *         .name("a")
+ *         .members(Map.of("a", "localhost:7001", "b", "localhost:7002", "c", "localhost:7003"))
+ *         .build();
+ * }</pre>
+ */
+public final class RaftSyncBackend implements SyncBackend {
+
+    private final RaftNode node;
+    private final StoreClient client;
+
+    private RaftSyncBackend(Settings settings) {
+        node = RaftNode.start(settings);
+        client = new StoreClient(node.store());
+    }
+
+    /** Returns a builder for a member that keeps its data in the directory. The member creates a missing directory. */
+    public static Builder builder(Path directory) {
+        return new Builder(requireNonNull(directory, "directory"));
+    }
+
+    /**
+     * Reads all entries of a topic from the directory of a stopped member, without changing the directory. The result
+     * contains only committed data, but it may lack the latest commits. The call loads the whole state.
+     *
+     * @return an empty page with an absent head if the directory or the topic does not exist
+     * @throws java.io.UncheckedIOException if the directory is unreadable or damaged
+     */
+    public static Page readOffline(Path directory, String topic) {
+        Limits.checkTopic(topic);
+        return OfflineReader.load(directory).entries(topic);
+    }
+
+    @Override
+    public CompletionStage<Page> read(String topic, Selection selection) {
+        return client.read(topic, selection);
+    }
+
+    @Override
+    public CompletionStage<CommitResult> commit(Commit commit) {
+        return client.commit(commit);
+    }
+
+    @Override
+    public CompletionStage<History> history(String topic, Version after, int limit) {
+        return client.history(topic, after, limit);
+    }
+
+    @Override
+    public Subscription follow(String topic, Version after, Scope scope, ChangeListener listener) {
+        return client.follow(topic, after, scope, listener);
+    }
+
+    @Override
+    public CompletionStage<List<Lease>> keepAlive(Collection<Lease> leases) {
+        return client.keepAlive(leases);
+    }
+
+    @Override
+    public BackendInfo info() {
+        return client.info();
+    }
+
+    /** Returns this member's view of the cluster, without I/O. */
+    public RaftStatus status() {
+        return node.status();
+    }
+
+    /**
+     * Adds a running node to the cluster. The node replaces a stopped member of the same name. Its own settings decide
+     * whether it votes. The stage completes when the node has received the state and the change is committed.
+     *
+     * <p>Any member accepts this call, and repeating it is safe. The stage fails with a {@link
+     * io.distsync.error.NotAppliedException} or an {@link io.distsync.error.OutcomeUnknownException}.
+     *
+     * @param address the {@code host:port} of the node, exactly as in its own settings
+     */
+    public CompletionStage<Void> addMember(String name, String address) {
+        return node.change(new Request.Add(
+                Peer.checkName("member name", name), Address.parse(address).toString()));
+    }
+
+    /**
+     * Removes a member, with the same outcomes as {@link #addMember}. The cluster rejects an unknown name, and a removal
+     * that would leave it without a reachable majority. Stop a listener first, because a running listener joins again.
+     */
+    public CompletionStage<Void> removeMember(String name) {
+        return node.change(new Request.Remove(Peer.checkName("member name", name)));
+    }
+
+    /** Stops this member, which remains part of the cluster. A leader first transfers its leadership. */
+    @Override
+    public void close() {
+        client.close();
+        node.close();
+    }
+
+    /** Returns a hash of the whole state. Members with the same index have the same hash. */
+    StateDigest digest() {
+        return node.digest();
+    }
+
+    RaftNode node() {
+        return node;
+    }
+
+    /** A builder for a {@link RaftSyncBackend}. */
+    public static final class Builder {
+
+        private final Path directory;
+        private String cluster = "distsync";
+        private String name = "default";
+        private Map<String, Address> members = Map.of();
+        private @Nullable Address listener;
+        private @Nullable Address bind;
+        private @Nullable Tls tls;
+        private boolean allowPlaintext;
+        private Duration electionTimeout = Duration.ofMillis(400);
+        private Duration requestTimeout = Duration.ofSeconds(2);
+        private Duration sweep = Duration.ofMillis(500);
+        private long snapshotThresholdBytes = 8 << 20;
+        private int maxPending = 10_000;
+        private int maxPayloadBytes = Limits.DEFAULT_MAX_PAYLOAD_BYTES;
+        private TimeSource time = TimeSource.system();
+
+        private Builder(Path directory) {
+            this.directory = directory;
+        }
+
+        /** Sets the name of the cluster, which has the syntax of a {@link #name}. The default is {@code distsync}. */
+        public Builder cluster(String value) {
+            cluster = Peer.checkName("cluster name", value);
+            return this;
+        }
+
+        /**
+         * Sets the name of this member: 1 to 100 characters of {@code A-Z a-z 0-9 . _ -}. The default is {@code
+         * default}. A directory keeps the name of its first start.
+         */
+        public Builder name(String value) {
+            name = Peer.checkName("member name", value);
+            return this;
+        }
+
+        /**
+         * Sets the {@code host:port} of each voter by name. The cluster forms when all of them run with empty
+         * directories. Afterwards the log defines the membership, and these addresses only locate the cluster. By
+         * default, this member is alone and accepts no calls from other nodes.
+         */
+        public Builder members(Map<String, String> addresses) {
+            Map<String, Address> parsed = new TreeMap<>();
+            addresses.forEach(
+                    (member, address) -> parsed.put(Peer.checkName("member name", member), Address.parse(address)));
+            if (Set.copyOf(parsed.values()).size() < parsed.size()) {
+                throw new IllegalArgumentException("each member needs its own address, but the members are " + parsed);
+            }
+            members = parsed;
+            return this;
+        }
+
+        /**
+         * Makes this member a listener, which supports all operations but does not vote. Its name must not be among
+         * the {@link #members}.
+         *
+         * @param address the {@code host:port} at which the voters reach this member
+         */
+        public Builder listener(String address) {
+            listener = Address.parse(address);
+            return this;
+        }
+
+        /** Sets the {@code host:port} to listen on, such as {@code 0.0.0.0:7001}. The default is this member's address. */
+        public Builder bindAddress(String address) {
+            bind = Address.parse(address);
+            return this;
+        }
+
+        /**
+         * Enables mutual TLS. The certificate of each member must have the host of its address as a subject alternative
+         * name. Each handshake calls the suppliers, so new connections use renewed certificates.
+         */
+        public Builder tls(Supplier<X509ExtendedKeyManager> keys, Supplier<X509ExtendedTrustManager> trust) {
+            tls = new Tls(requireNonNull(keys, "keys"), requireNonNull(trust, "trust"));
+            return this;
+        }
+
+        /**
+         * Sets whether this member may listen beyond loopback without TLS. Any process that reaches the port can then
+         * read and change all data. The default is false.
+         */
+        public Builder allowPlaintext(boolean value) {
+            allowPlaintext = value;
+            return this;
+        }
+
+        /**
+         * Sets the minimum time without a leader before a voter starts an election, from 50 ms to 1 minute. The default
+         * is 400 ms. An election starts after at most three times this value.
+         */
+        public Builder electionTimeout(Duration value) {
+            electionTimeout = checkRange("electionTimeout", value, Duration.ofMillis(50), Duration.ofMinutes(1));
+            return this;
+        }
+
+        /**
+         * Sets how long one attempt waits for a majority, from 100 ms to 10 minutes. The default is 2 seconds. After
+         * this time without a majority, subscriptions become stale and calls fail immediately. A value above four
+         * {@linkplain #electionTimeout election timeouts} hides elections from callers.
+         */
+        public Builder requestTimeout(Duration value) {
+            requestTimeout = checkRange("requestTimeout", value, Duration.ofMillis(100), Duration.ofMinutes(10));
+            return this;
+        }
+
+        /** Sets the interval between sweeps, from 1 ms to 1 hour. The default is 500 ms. */
+        public Builder sweep(Duration value) {
+            sweep = checkRange("sweep", value, Duration.ofMillis(1), Duration.ofHours(1));
+            return this;
+        }
+
+        /**
+         * Sets the growth of the Raft log that triggers a snapshot, from 16 KiB to 16 GiB. The default is 8 MiB. The
+         * threshold rises to half the size of the previous snapshot, which bounds the cost of snapshots per commit.
+         */
+        public Builder snapshotThresholdBytes(long value) {
+            checkRange("snapshotThresholdBytes", value, 16 << 10, 16L << 30);
+            snapshotThresholdBytes = value;
+            return this;
+        }
+
+        /**
+         * Sets how many writes of this member may await their result, from 1 to 1,000,000. The default is 10,000.
+         * Pending writes are also limited to 64 MiB. Further writes fail as not applied.
+         */
+        public Builder maxPending(int value) {
+            checkRange("maxPending", value, 1, 1_000_000);
+            maxPending = value;
+            return this;
+        }
+
+        /** Sets the maximum total size of the payloads in one commit, up to 8 MiB. The default is 1 MiB. */
+        public Builder maxPayloadBytes(int value) {
+            checkRange("maxPayloadBytes", value, 1, Settings.MAX_PAYLOAD_BYTES);
+            maxPayloadBytes = value;
+            return this;
+        }
+
+        /** Sets the clock that drives leases and epochs while this member leads. The default is the system clock. */
+        public Builder time(TimeSource value) {
+            time = requireNonNull(value, "time");
+            return this;
+        }
+
+        /**
+         * Starts the member. The only member of a cluster is ready on return. Other members do not wait for a majority;
+         * see {@link RaftStatus#ready()}.
+         *
+         * @throws IllegalArgumentException if the settings contradict each other
+         * @throws RaftStartupException if the member cannot use its address or its directory
+         */
+        public RaftSyncBackend build() {
+            Address address = ownAddress();
+            return new RaftSyncBackend(new Settings(
+                    directory.toAbsolutePath(),
+                    cluster,
+                    name,
+                    members,
+                    address,
+                    bind == null || members.isEmpty() ? address : bind,
+                    tls,
+                    allowPlaintext,
+                    electionTimeout,
+                    requestTimeout,
+                    sweep,
+                    snapshotThresholdBytes,
+                    maxPending,
+                    maxPayloadBytes,
+                    time));
+        }
+
+        private Address ownAddress() {
+            if (listener != null) {
+                if (members.isEmpty() || members.containsKey(name) || members.containsValue(listener)) {
+                    throw new IllegalArgumentException("listener '" + name + "' at " + listener
+                            + " needs members with other names and addresses, but the members are " + members);
+                }
+                return listener;
+            }
+            Address address = members.isEmpty() ? Address.STANDALONE : members.get(name);
+            if (address == null) {
+                throw new IllegalArgumentException(
+                        "name must be one of the members " + members.keySet() + ", but is '" + name + "'");
+            }
+            return address;
+        }
+
+        private static Duration checkRange(String setting, Duration value, Duration min, Duration max) {
+            if (value.compareTo(min) < 0 || value.compareTo(max) > 0) {
+                throw new IllegalArgumentException(setting + " must be from " + Text.of(min) + " to " + Text.of(max)
+                        + ", but is " + Text.of(value));
+            }
+            return value;
+        }
+
+        private static void checkRange(String setting, long value, long min, long max) {
+            if (value < min || value > max) {
+                throw new IllegalArgumentException(
+                        setting + " must be from " + min + " to " + max + ", but is " + value);
+            }
+        }
+    }
+}

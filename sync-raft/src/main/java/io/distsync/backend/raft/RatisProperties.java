@@ -1,0 +1,74 @@
+package io.distsync.backend.raft;
+
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import org.apache.ratis.conf.RaftProperties;
+import org.apache.ratis.grpc.GrpcConfigKeys;
+import org.apache.ratis.server.RaftServerConfigKeys;
+import org.apache.ratis.server.RaftServerConfigKeys.LeaderElection;
+import org.apache.ratis.server.RaftServerConfigKeys.Log;
+import org.apache.ratis.server.RaftServerConfigKeys.RetryCache;
+import org.apache.ratis.server.RaftServerConfigKeys.Rpc;
+import org.apache.ratis.server.RaftServerConfigKeys.Write;
+import org.apache.ratis.util.SizeInBytes;
+import org.apache.ratis.util.TimeDuration;
+
+/** Translates the {@link Settings} into the configuration of Ratis. */
+final class RatisProperties {
+
+    static final int PREALLOCATED_BYTES = 1 << 20;
+
+    private RatisProperties() {}
+
+    static RaftProperties of(Settings settings) {
+        RaftProperties properties = new RaftProperties();
+        GrpcConfigKeys.Server.setHost(properties, settings.bind().host());
+        GrpcConfigKeys.Server.setPort(properties, settings.bind().port());
+        configureTimeouts(properties, settings);
+        configureLog(properties, settings);
+        return properties;
+    }
+
+    private static void configureTimeouts(RaftProperties properties, Settings settings) {
+        long election = settings.electionTimeout().toMillis();
+        long request = settings.requestTimeout().toMillis();
+        Rpc.setTimeoutMin(properties, millis(election));
+        Rpc.setTimeoutMax(properties, millis(election * 3 / 2));
+        // An early first election speeds up the start. The pre-vote phase keeps it from disturbing a leader.
+        long first = settings.voters().size() <= 1 ? 20 : Math.min(election, 400);
+        Rpc.setFirstElectionTimeoutMin(properties, millis(first));
+        Rpc.setFirstElectionTimeoutMax(properties, millis(first * 2));
+        Rpc.setRequestTimeout(properties, millis(request));
+        RaftServerConfigKeys.setStagingTimeout(properties, millis(election * 3 + request * 5));
+        // A deposed leader may have the only complete log. By default, it would not stand for election for 10 seconds.
+        LeaderElection.setLeaderStepDownWaitTime(properties, millis(election * 2));
+        // By default, Ratis closes after a process pause of one minute.
+        RaftServerConfigKeys.setCloseThreshold(properties, TimeDuration.valueOf(365, TimeUnit.DAYS));
+        // The request memory of each topic detects retries, so this cache only costs memory.
+        RetryCache.setExpiryTime(properties, TimeDuration.ONE_SECOND);
+        // By default, the leader contacts a returning member only every 5 seconds.
+        Log.Appender.setRetryPolicy(properties, "10ms,5, 200ms," + Integer.MAX_VALUE / 2);
+        Log.Appender.setWaitTimeMin(properties, TimeDuration.ZERO);
+    }
+
+    private static void configureLog(RaftProperties properties, Settings settings) {
+        RaftServerConfigKeys.setStorageDir(
+                properties,
+                List.of(settings.directory().resolve(MemberDirectory.RATIS).toFile()));
+        // Ratis purges whole segments, so several of them must fit between two snapshots.
+        long segmentBytes = Math.min(settings.snapshotThresholdBytes() / 4, 8 << 20);
+        Log.setSegmentSizeMax(properties, SizeInBytes.valueOf(segmentBytes));
+        Log.setPreallocatedSize(properties, SizeInBytes.valueOf(Math.min(segmentBytes, PREALLOCATED_BYTES)));
+        Log.setSegmentCacheNumMax(properties, 2);
+        Log.setPurgeGap(properties, 1);
+        Log.Appender.setBufferByteLimit(properties, SizeInBytes.valueOf(Settings.MAX_ENTRY_BYTES));
+        Log.Appender.setSnapshotChunkSizeMax(properties, SizeInBytes.ONE_MB);
+        Log.setWriteBufferSize(properties, SizeInBytes.valueOf(Settings.MAX_ENTRY_BYTES + 8));
+        // The limits of this module apply first, because they can report "not applied". Ratis rounds up to 1 MiB each.
+        Write.setByteLimit(properties, SizeInBytes.valueOf("8GB"));
+    }
+
+    private static TimeDuration millis(long millis) {
+        return TimeDuration.valueOf(millis, TimeUnit.MILLISECONDS);
+    }
+}

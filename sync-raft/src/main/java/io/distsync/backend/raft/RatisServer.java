@@ -1,0 +1,114 @@
+package io.distsync.backend.raft;
+
+import io.distsync.backend.raft.RaftStartupException.Reason;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.ServerSocket;
+import org.apache.ratis.conf.Parameters;
+import org.apache.ratis.grpc.GrpcConfigKeys;
+import org.apache.ratis.protocol.ClientId;
+import org.apache.ratis.protocol.GroupManagementRequest;
+import org.apache.ratis.protocol.RaftGroup;
+import org.apache.ratis.protocol.RaftPeerId;
+import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.storage.RaftStorage;
+import org.apache.ratis.statemachine.StateMachine;
+import org.apache.ratis.thirdparty.io.grpc.ServerServiceDefinition;
+import org.apache.ratis.util.ExitUtils;
+import org.apache.ratis.util.IOUtils;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** One run of a Ratis server. It listens from the start, but has a {@link Group} only once its cluster is known. */
+final class RatisServer implements AutoCloseable {
+
+    private static final Logger log = LoggerFactory.getLogger(RatisServer.class);
+
+    static {
+        // Ratis ends the JVM if it cannot bind its port. Loading ExitUtils also installs a JVM-wide handler that does
+        // the same for any uncaught exception.
+        Thread.UncaughtExceptionHandler handler = Thread.getDefaultUncaughtExceptionHandler();
+        ExitUtils.disableSystemExit();
+        Thread.setDefaultUncaughtExceptionHandler(handler);
+    }
+
+    private final RaftServer server;
+    private final Peer self;
+
+    private RatisServer(RaftServer server, Peer self) {
+        this.server = server;
+        this.self = self;
+    }
+
+    static RatisServer start(
+            Settings settings,
+            Identity identity,
+            StateMachine.Registry machines,
+            ServerServiceDefinition service,
+            PortGuard guard)
+            throws IOException {
+        Parameters parameters = new Parameters();
+        GrpcConfigKeys.Server.setServicesCustomizer(
+                parameters, (builder, types) -> builder.addService(service).intercept(guard));
+        Tls tls = settings.tls();
+        if (tls != null) {
+            GrpcConfigKeys.TLS.setConf(parameters, tls.toRatis());
+        }
+        Cluster cluster = identity.cluster();
+        RaftServer server = RaftServer.newBuilder()
+                .setServerId(RaftPeerId.valueOf(identity.self().id()))
+                .setGroup(cluster == null ? null : cluster.initialGroup(identity.self()))
+                .setOption(RaftStorage.StartupOption.RECOVER)
+                .setStateMachineRegistry(machines)
+                .setProperties(RatisProperties.of(settings))
+                .setParameters(parameters)
+                .build();
+        try {
+            server.start();
+            return new RatisServer(server, identity.self());
+        } catch (IOException | RuntimeException e) {
+            IOUtils.cleanup(log, server);
+            if (e instanceof ExitUtils.ExitException) {
+                throw unavailable(settings.bind(), e);
+            }
+            throw e;
+        }
+    }
+
+    /** Verifies that the member may and can listen on its bind address. */
+    @SuppressWarnings("AddressSelection") // selects the same address as Ratis
+    static void checkAddress(Settings settings) {
+        Address bind = settings.bind();
+        InetSocketAddress address = new InetSocketAddress(bind.host(), bind.port());
+        boolean exposed = !address.isUnresolved() && !address.getAddress().isLoopbackAddress();
+        if (exposed && settings.tls() == null && !settings.allowPlaintext()) {
+            throw new RaftStartupException(
+                    Reason.TLS_REQUIRED,
+                    "the Raft port " + bind + " would be open to other machines; configure TLS or allow plaintext");
+        }
+        try (ServerSocket probe = new ServerSocket()) {
+            probe.bind(address);
+        } catch (IOException e) {
+            throw unavailable(bind, e);
+        }
+    }
+
+    private static RaftStartupException unavailable(Address bind, Exception cause) {
+        return new RaftStartupException(
+                Reason.ADDRESS_UNAVAILABLE, "cannot listen on " + bind + ": " + cause.getMessage(), cause);
+    }
+
+    /** Returns the group of the cluster, and starts it if the server started without one. */
+    Group group(Cluster cluster) throws IOException {
+        RaftGroup group = cluster.initialGroup(self);
+        if (!server.getGroupIds().iterator().hasNext()) {
+            server.groupManagement(GroupManagementRequest.newAdd(ClientId.randomId(), server.getId(), 0, group, false));
+        }
+        return new Group(server.getDivision(group.getGroupId()), self);
+    }
+
+    @Override
+    public void close() {
+        IOUtils.cleanup(log, server);
+    }
+}

@@ -1,0 +1,120 @@
+package io.distsync.backend.raft;
+
+import io.distsync.error.BackendUnavailableException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Delays reads until the local state contains every write that completed before them. All waiting reads share one round
+ * trip to the leader. A read never joins a round that has already started.
+ */
+final class ReadBarrier {
+
+    /* Threads. Confined to the event loop. */
+
+    /** A state that is up to date, with the leader's log time. */
+    record Current(Topics topics, long logMillis) {}
+
+    private record Read(long deadlineNanos, CompletableFuture<Current> result) {}
+
+    private static final class Round {
+        final long term;
+        final List<Read> reads;
+        Reply.@Nullable ReadPoint point;
+
+        Round(long term, List<Read> reads) {
+            this.term = term;
+            this.reads = reads;
+        }
+    }
+
+    private final Router router;
+    private final Executor loop;
+    private List<Read> waiting = new ArrayList<>();
+    private @Nullable Round round;
+
+    /** The reason why the latest round failed. The next round starts with the next tick. */
+    private @Nullable String failure;
+
+    ReadBarrier(Router router, Executor loop) {
+        this.router = router;
+        this.loop = loop;
+    }
+
+    void submit(long deadlineNanos, CompletableFuture<Current> result) {
+        waiting.add(new Read(deadlineNanos, result));
+        startRound();
+    }
+
+    /** Completes the round if the local state has reached its read point. */
+    void onApplied() {
+        Round current = round;
+        Reply.ReadPoint point = current == null ? null : current.point;
+        Topics topics = router.group().map(Group::topics).orElse(null);
+        if (current != null && point != null && topics != null && topics.index() >= point.index()) {
+            round = null;
+            startRound();
+            current.reads.forEach(read -> read.result().complete(new Current(topics, point.logMillis())));
+        }
+    }
+
+    /** Fails the reads whose deadline has passed, and repeats a round that has failed or waits for a deposed leader. */
+    void tick(long nowNanos) {
+        onApplied();
+        Predicate<Read> overdue = read -> nowNanos - read.deadlineNanos() >= 0;
+        Round current = round;
+        if (current != null
+                && (current.term != router.term() || current.reads.stream().anyMatch(overdue))) {
+            abort(
+                    current,
+                    current.point == null ? "no majority replied in time" : "this member lags behind the leader");
+        }
+        waiting.stream()
+                .filter(overdue)
+                .forEach(read -> read.result()
+                        .completeExceptionally(new BackendUnavailableException(
+                                Objects.requireNonNullElse(failure, "no majority replied in time"))));
+        waiting.removeIf(overdue);
+        failure = null;
+        startRound();
+    }
+
+    private void startRound() {
+        if (round == null && failure == null && !waiting.isEmpty()) {
+
+            Group group = router.group().orElse(null);
+            if (group == null) {
+                failure = "this member has no running Raft server";
+                return;
+            }
+            Round started = new Round(group.term(), waiting);
+            round = started;
+            waiting = new ArrayList<>();
+            router.send(new Request.ReadIndex(group.self().id(), started.term))
+                    .thenAcceptAsync(reply -> onReply(started, reply), loop);
+        }
+    }
+
+    private void onReply(Round replied, Reply reply) {
+        if (replied != round) {
+            return;
+        }
+        if (reply instanceof Reply.ReadPoint point) {
+            replied.point = point;
+            onApplied();
+        } else {
+            abort(replied, reply.reason());
+        }
+    }
+
+    private void abort(Round aborted, String reason) {
+        round = null;
+        failure = reason;
+        waiting.addAll(aborted.reads);
+    }
+}

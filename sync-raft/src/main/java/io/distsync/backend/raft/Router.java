@@ -1,0 +1,135 @@
+package io.distsync.backend.raft;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** Sends this member's requests to the leader, and serves the requests of other members. */
+final class Router implements LeaderLink {
+
+    /* Threads. Any thread may call. Only the supervisor changes the group. The monitor guards the start of a term. */
+
+    private final Settings settings;
+    private final Supplier<Identity> identity;
+    private final Transport transport;
+    private final Executor appender;
+    private final MembershipChanges changes;
+    private volatile @Nullable Group group;
+    private volatile @Nullable Leadership leadership;
+
+    Router(Settings settings, Supplier<Identity> identity, Transport transport, Executor appender) {
+        this.settings = settings;
+        this.identity = identity;
+        this.transport = transport;
+        this.appender = appender;
+        this.changes = new MembershipChanges(settings, identity, transport, appender);
+    }
+
+    /** Returns the group, unless the member has no cluster yet or its server is down. */
+    Optional<Group> group() {
+        return Optional.ofNullable(group);
+    }
+
+    synchronized void setGroup(@Nullable Group started) {
+        group = started;
+        leadership = null;
+    }
+
+    /** Returns the leadership of this member, if it leads. */
+    synchronized Optional<Leadership> leadership() {
+        Group current = group;
+        long term = term();
+        if (current == null || !current.leads(term)) {
+            return Optional.empty();
+        }
+        Leadership known = leadership;
+        if (known == null || known.term() != term) {
+            leadership = new Leadership(current, term, transport, appender, settings.time());
+        }
+        return Optional.ofNullable(leadership);
+    }
+
+    void onApplied() {
+        Leadership current = leadership;
+        if (current != null) {
+            current.onApplied();
+        }
+    }
+
+    @Override
+    public long term() {
+        return group().map(Group::term).orElse(0L);
+    }
+
+    String id() {
+        return identity.get().self().id();
+    }
+
+    @Override
+    public CompletionStage<Reply> send(Request request) {
+        Optional<Peer> leader = group().filter(current -> current.isMember() && !current.awaitsListenerRole())
+                .flatMap(Group::leader);
+        if (leader.isEmpty()) {
+            return completedFuture(Leadership.NOT_LEADER);
+        }
+        return leader.get().id().equals(id())
+                ? serveAsLeader(request).exceptionally(Transport::unknown)
+                : transport.call(leader.get(), request);
+    }
+
+    CompletionStage<Reply> serve(Transport.Envelope envelope) {
+        Request request = envelope.request();
+        if (request instanceof Request.Hello) {
+            return completedFuture(greeting());
+        }
+        Group current = group;
+        if (current == null || !envelope.addressee().equals(current.self().id())) {
+            return completedFuture(new Reply.Unavailable("member " + envelope.addressee() + " is not running"));
+        }
+        if (request instanceof Request.Term) {
+            return completedFuture(new Reply.Term(current.term()));
+        }
+        // A joining node does not know the leader, which may even be missing from its settings.
+        return request instanceof Request.Join ? send(request) : serveAsLeader(request);
+    }
+
+    private CompletionStage<Reply> serveAsLeader(Request request) {
+        Group current = group;
+        Optional<Leadership> active = leadership();
+        if (current == null || active.isEmpty()) {
+            return completedFuture(Leadership.NOT_LEADER);
+        }
+        if (request instanceof Request.Propose propose) {
+            return active.get().append(propose.proposal());
+        }
+        return request instanceof Request.ReadIndex read
+                ? active.get().readPoint(read)
+                : changes.handle(current, request);
+    }
+
+    Reply.Greeting greeting() {
+        return new Reply.Greeting(
+                identity.get(), settings.voters().keySet().stream().sorted().toList());
+    }
+
+    /** Returns the addresses of the configured, the current and the invited members. */
+    Stream<String> memberAddresses() {
+        Stream<String> configured = settings.voters().values().stream().map(Address::toString);
+        Stream<String> current =
+                group().map(Group::membership).orElse(Membership.NONE).all().map(Peer::address);
+        return Stream.concat(Stream.concat(configured, current), changes.invited());
+    }
+
+    /** Transfers the leadership if this member leads and other voters exist. */
+    CompletionStage<Reply> handOver() {
+        return group().filter(current -> current.leads(current.term())
+                        && current.membership().voters().size() > 1)
+                .map(changes::resign)
+                .orElse(completedFuture(new Reply.Done()));
+    }
+}

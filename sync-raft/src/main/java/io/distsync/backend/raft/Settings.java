@@ -1,0 +1,51 @@
+package io.distsync.backend.raft;
+
+import io.distsync.time.TimeSource;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The validated settings of a member. {@link RaftSyncBackend.Builder} documents them.
+ *
+ * @param address the address at which the other members reach this member
+ */
+record Settings(
+        Path directory,
+        String cluster,
+        String name,
+        Map<String, Address> voters,
+        Address address,
+        Address bind,
+        @Nullable Tls tls,
+        boolean allowPlaintext,
+        Duration electionTimeout,
+        Duration requestTimeout,
+        Duration sweep,
+        long snapshotThresholdBytes,
+        int maxPending,
+        int maxPayloadBytes,
+        TimeSource time) {
+
+    static final int MAX_PAYLOAD_BYTES = 8 << 20;
+
+    /** Leaves room for the longest keys, leases and headers beside the largest payload. */
+    static final int MAX_COMMAND_BYTES = 15 << 20;
+
+    /** Ratis cannot read a larger entry from its log, so this limit must never decrease. */
+    static final int MAX_ENTRY_BYTES = 16 << 20;
+
+    static final int MAX_PENDING_BYTES = 64 << 20;
+
+    /** Bounds a membership change, which includes the transfer of the state. */
+    static final Duration CHANGE_TIMEOUT = Duration.ofMinutes(5);
+
+    boolean isStandalone() {
+        return voters.isEmpty();
+    }
+
+    boolean isVoter() {
+        return isStandalone() || voters.containsKey(name);
+    }
+}

@@ -1,0 +1,145 @@
+package io.distsync.backend.raft;
+
+import io.distsync.backend.Change;
+import io.distsync.backend.LeaseRule;
+import io.distsync.backend.Payload;
+import io.distsync.backend.RequestId;
+import io.distsync.backend.support.TopicImage;
+import io.distsync.version.Version;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.security.DigestOutputStream;
+import java.security.MessageDigest;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import org.apache.ratis.io.MD5Hash;
+import org.apache.ratis.thirdparty.com.google.protobuf.CodedInputStream;
+import org.apache.ratis.util.MD5FileUtil;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * An unchanging copy of the {@link Topics}, and its stored form. Equal states have equal bytes.
+ *
+ * @param index the last log entry that changed the state
+ */
+record Snapshot(long index, long logMillis, long droppedEpoch, Map<String, Long> idleSince, List<TopicImage> topics) {
+
+    static final Snapshot EMPTY = new Snapshot(-1, 0, 0, Map.of(), List.of());
+
+    private static final int FORMAT = 1;
+    private static final int BUFFER_BYTES = 1 << 16;
+    private static final List<Change.Cause> CAUSES =
+            List.of(Change.Cause.WRITE, Change.Cause.DELETE, Change.Cause.EXPIRED);
+
+    /** Writes the snapshot and returns the checksum that Ratis expects beside a snapshot file. */
+    MD5Hash writeTo(OutputStream target) {
+        MessageDigest checksum = MD5FileUtil.newMD5();
+        List<TopicImage> sorted =
+                topics.stream().sorted(Comparator.comparing(TopicImage::topic)).toList();
+        Encoder.write(new DigestOutputStream(target, checksum), BUFFER_BYTES, out -> {
+            out.number(FORMAT).number(index).number(logMillis).number(droppedEpoch);
+            out.map(idleSince, out::number);
+            out.list(sorted, topic -> writeTopic(out, topic));
+        });
+        return MD5Hash.newInstance(checksum.digest());
+    }
+
+    static Snapshot readFrom(InputStream source) {
+        Decoder in = new Decoder(CodedInputStream.newInstance(source, BUFFER_BYTES));
+        in.expectFormat("snapshot", FORMAT);
+        return new Snapshot(in.number(), in.number(), in.number(), in.map(in::number), in.list(() -> readTopic(in)));
+    }
+
+    StateDigest digest() {
+        return new StateDigest(index, writeTo(OutputStream.nullOutputStream()).toString());
+    }
+
+    private static void writeTopic(Encoder out, TopicImage topic) {
+        out.version(topic.base());
+        out.list(topic.log(), commit -> writeCommit(out, commit));
+        out.text(topic.topic()).version(topic.horizon());
+        CommandCodec.writeOptions(out, topic.options());
+        out.number(topic.nowMillis()).number(topic.lastUsedMillis());
+        out.list(topic.entries(), item -> writeItem(out, item, topic.base()));
+        out.map(topic.fences(), out::version);
+    }
+
+    private static TopicImage readTopic(Decoder in) {
+        Version base = in.version();
+        List<Change> logged = new ArrayList<>();
+        List<TopicImage.LoggedCommit> log = in.list(() -> readCommit(in, logged));
+        return new TopicImage(
+                in.text(),
+                in.version(),
+                CommandCodec.readOptions(in),
+                in.number(),
+                in.number(),
+                base,
+                log,
+                in.list(() -> readItem(in, logged)),
+                in.map(in::version));
+    }
+
+    private static void writeCommit(Encoder out, TopicImage.LoggedCommit commit) {
+        out.list(commit.outcomes(), outcome -> out.optional(outcome, change -> writeChange(out, change)));
+        out.number(commit.digest()).number(commit.millis());
+    }
+
+    private static TopicImage.LoggedCommit readCommit(Decoder in, List<Change> logged) {
+        @Nullable Change[] outcomes = new Change[in.integer()];
+        for (int i = 0; i < outcomes.length; i++) {
+            if (in.flag()) {
+                Change change = readChange(in);
+                outcomes[i] = change;
+                logged.add(change);
+            }
+        }
+        return new TopicImage.LoggedCommit(Arrays.asList(outcomes), in.number(), in.number());
+    }
+
+    /** Refers to a change that is still in the log by its position, so each payload exists once on disk and in memory. */
+    private static void writeItem(Encoder out, TopicImage.Item item, Version base) {
+        long position = Math.max(0, item.written().version().revision() - base.revision());
+        out.number(position);
+        if (position == 0) {
+            writeChange(out, item.written());
+        }
+        out.optional(
+                item.lease(),
+                lease -> out.text(lease.id()).number(lease.ttlMillis()).number(item.deadlineMillis()));
+    }
+
+    private static TopicImage.Item readItem(Decoder in, List<Change> logged) {
+        int position = in.integer();
+        Change written = position == 0 ? readChange(in) : logged.get(position - 1);
+        return in.flag()
+                ? new TopicImage.Item(written, new LeaseRule.Set(in.text(), in.number()), in.number())
+                : new TopicImage.Item(written, null, Long.MAX_VALUE);
+    }
+
+    private static void writeChange(Encoder out, Change change) {
+        out.version(change.version()).number(change.previousLink());
+        out.text(change.key()).version(change.previous());
+        out.optional(change.payload(), payload -> out.bytes(payload.bytes()));
+        out.number(CAUSES.indexOf(change.cause()));
+        out.number(change.request().sender()).number(change.request().sequence());
+        out.number(change.index()).number(change.count()).map(change.headers(), out::text);
+    }
+
+    private static Change readChange(Decoder in) {
+        return new Change(
+                in.version(),
+                in.number(),
+                in.text(),
+                in.version(),
+                in.optional(() -> Payload.ofBytes(in.bytes())),
+                CAUSES.get(in.integer()),
+                new RequestId(in.number(), in.number()),
+                in.integer(),
+                in.integer(),
+                in.map(in::text));
+    }
+}

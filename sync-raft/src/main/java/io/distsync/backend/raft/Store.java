@@ -1,0 +1,39 @@
+package io.distsync.backend.raft;
+
+import io.distsync.backend.BackendInfo;
+import io.distsync.backend.Change;
+import java.util.List;
+import java.util.concurrent.CompletionStage;
+
+/** The replicated state as a {@link StoreClient} uses it. All methods are thread-safe and do not block. */
+interface Store {
+
+    /** Receives the feed on the event loop. Between a connect and the next disconnect, the feed has no gaps. */
+    interface Feed {
+
+        void onConnected();
+
+        void onDisconnected();
+
+        void onChanges(String topic, List<Change> changes);
+
+        void onDropped(String topic);
+
+        boolean follows(String topic);
+    }
+
+    /** Runs a command through the log. */
+    <R> CompletionStage<R> write(Command<R> command);
+
+    /** Completes with a state that contains every write that completed before this call. */
+    CompletionStage<ReadBarrier.Current> current();
+
+    /** Attaches a feed, which then receives the connection state unless the member is still starting. */
+    void attach(Feed feed);
+
+    void detach(Feed feed);
+
+    EventLoop loop();
+
+    BackendInfo info();
+}

@@ -1,0 +1,303 @@
+package io.distsync.backend.raft;
+
+import static java.util.Objects.requireNonNull;
+
+import io.distsync.backend.Change;
+import io.distsync.backend.Commit;
+import io.distsync.backend.CommitResult;
+import io.distsync.backend.Entry;
+import io.distsync.backend.History;
+import io.distsync.backend.Lease;
+import io.distsync.backend.LeaseRule;
+import io.distsync.backend.Page;
+import io.distsync.backend.RequestId;
+import io.distsync.backend.Selection;
+import io.distsync.backend.support.MalformedDataException;
+import io.distsync.backend.support.TopicImage;
+import io.distsync.backend.support.TopicStore;
+import io.distsync.error.OutcomeUnknownException;
+import io.distsync.error.RejectedException;
+import io.distsync.log.LogEvent;
+import io.distsync.version.Version;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The replicated state: one {@link TopicStore} per topic, and the log time. Only {@link #apply} changes the state, and
+ * it depends on nothing but the log.
+ *
+ * <p>Subscriptions are not in the log, so dropping an idle topic takes two sweeps. The first marks the topic. A member
+ * that follows it then reads it through the log, which removes the mark. The second sweep drops a topic that has been
+ * marked for {@link #IDLE_GRACE}.
+ */
+final class Topics {
+
+    /*
+     * Threads. The monitor guards the state, and no callback runs under it. The methods for commands run only inside
+     * apply().
+     */
+
+    static final Duration IDLE_GRACE = Duration.ofSeconds(30);
+
+    private static final Logger log = LoggerFactory.getLogger(Topics.class);
+    private static final Page ABSENT = new Page(Version.ABSENT, List.of(), false);
+    private static final int MAX_TOPICS_PER_SWEEP = 1_000;
+
+    // A new leader continues from the last logged time. These intervals bound the time that a leader change loses.
+    private static final long LEASE_TICK_MILLIS = 1_000;
+    private static final long IDLE_TICK_MILLIS = 30_000;
+
+    /** The changes of one commit or expiry. */
+    record Published(String topic, List<Change> changes) {}
+
+    /**
+     * The effects of one log entry.
+     *
+     * @param results the result or the exception of each command
+     */
+    record Effects(RequestId proposal, List<Object> results, List<Published> published, List<String> dropped) {
+
+        static Effects empty(RequestId proposal) {
+            return new Effects(proposal, new ArrayList<>(), new ArrayList<>(), new ArrayList<>());
+        }
+    }
+
+    private final Map<String, TopicStore> stores = new ConcurrentHashMap<>();
+
+    /** The topics with a lease or with options that depend on time. */
+    private final Map<String, TopicStore> timed = new HashMap<>();
+
+    private final Map<String, Long> idleSince;
+    private volatile long index;
+    private volatile long logMillis;
+
+    /** The highest epoch of any dropped topic, or 0. */
+    private long droppedEpoch;
+
+    // These two fields belong to the entry that is being applied.
+    private long wallMillis;
+    private Effects effects = Effects.empty(RequestId.NONE);
+
+    Topics(Snapshot snapshot) {
+        index = snapshot.index();
+        logMillis = snapshot.logMillis();
+        droppedEpoch = snapshot.droppedEpoch();
+        idleSince = new HashMap<>(snapshot.idleSince());
+        for (TopicImage image : snapshot.topics()) {
+            TopicStore store = TopicStore.restore(image, feed(image.topic()));
+            stores.put(image.topic(), store);
+            updateTimed(image.topic(), store);
+        }
+    }
+
+    /**
+     * Applies a log entry.
+     *
+     * @throws MalformedDataException if a command is unknown; skipping it would make this member diverge
+     */
+    synchronized Effects apply(long entryTerm, long entryIndex, LogRecord entry) {
+        Proposal proposal = entry.proposal();
+        if (proposal.term() != entryTerm) {
+            return Effects.empty(RequestId.NONE);
+        }
+        List<Command<?>> commands = proposal.commands().stream()
+                .<Command<?>>map(CommandCodec::decode)
+                .toList();
+        logMillis = Math.max(logMillis, entry.logMillis());
+        wallMillis = entry.wallMillis();
+        effects = Effects.empty(proposal.id());
+        commands.forEach(command -> effects.results().add(resultOf(command)));
+        index = entryIndex;
+        return effects;
+    }
+
+    /** Returns a failure as a value. An exception would stop every member, again after each restart. */
+    private Object resultOf(Command<?> command) {
+        try {
+            return command.applyTo(this);
+        } catch (RejectedException e) {
+            return e;
+        } catch (RuntimeException e) {
+            LogEvent.RAFT_COMMAND_FAILED.on(log).setCause(e).log("Raft command after index {} failed", index);
+            return new OutcomeUnknownException("the command failed while it was applied", e);
+        }
+    }
+
+    // --- commands ---------------------------------------------------------------------------------------------------
+
+    CommitResult commit(Commit commit) {
+        TopicStore store = stores.computeIfAbsent(commit.topic(), this::create);
+        idleSince.remove(commit.topic());
+        try {
+            return store.commit(commit, logMillis);
+        } finally {
+            updateTimed(commit.topic(), store);
+        }
+    }
+
+    Page read(String topic, Selection selection) {
+        return use(topic, ABSENT, store -> store.read(selection, logMillis));
+    }
+
+    List<Lease> renew(List<Lease> leases) {
+        List<Lease> gone = new ArrayList<>();
+        for (Lease lease : leases) {
+            if (!use(lease.topic(), false, store -> store.keepAlive(lease.key(), lease.id(), logMillis))) {
+                gone.add(lease);
+            }
+        }
+        return gone;
+    }
+
+    boolean sweep(List<String> names) {
+        boolean more = names.size() >= MAX_TOPICS_PER_SWEEP;
+        for (String name : names) {
+            TopicStore store = stores.get(name);
+            if (store != null) {
+                store.sweep(logMillis, TopicStore.MAX_SWEEP);
+                more |= store.nextDueMillis() <= logMillis;
+                updateTimed(name, store);
+                if (needsIdleSweep(name, store, logMillis)) {
+                    markOrDrop(name, store);
+                }
+            }
+        }
+        return more;
+    }
+
+    private void markOrDrop(String name, TopicStore store) {
+        if (idleSince.remove(name) == null) {
+            idleSince.put(name, logMillis);
+            return;
+        }
+        droppedEpoch = Math.max(droppedEpoch, store.head().epoch());
+        stores.remove(name);
+        timed.remove(name);
+        effects.dropped().add(name);
+    }
+
+    private boolean needsIdleSweep(String name, TopicStore store, long now) {
+        if (!store.isIdle(now)) {
+            return false;
+        }
+        Long marked = idleSince.get(name);
+        return marked == null || now - marked >= IDLE_GRACE.toMillis();
+    }
+
+    private <R> R use(String topic, R ifAbsent, Function<TopicStore, R> operation) {
+        TopicStore store = stores.get(topic);
+        if (store == null) {
+            return ifAbsent;
+        }
+        R result = operation.apply(store);
+        idleSince.remove(topic);
+        updateTimed(topic, store);
+        return result;
+    }
+
+    private TopicStore create(String topic) {
+        long epoch = Math.max(wallMillis, droppedEpoch + 1);
+        return new TopicStore(topic, epoch, droppedEpoch == 0 ? Version.ABSENT : new Version(epoch, 0, 0), feed(topic));
+    }
+
+    private Consumer<List<Change>> feed(String topic) {
+        return changes -> effects.published().add(new Published(topic, changes));
+    }
+
+    private void updateTimed(String topic, TopicStore store) {
+        if (store.isTimed() || store.nextDueMillis() != Long.MAX_VALUE) {
+            timed.put(topic, store);
+        } else {
+            timed.remove(topic);
+        }
+    }
+
+    // --- queries ----------------------------------------------------------------------------------------------------
+
+    /** Returns the index of the last entry that changed the state. */
+    long index() {
+        return index;
+    }
+
+    long logMillis() {
+        return logMillis;
+    }
+
+    int size() {
+        return stores.size();
+    }
+
+    /** Reads a topic at a log time. Returns nothing if a lease is due, which requires a {@link Command.Read}. */
+    synchronized Optional<Page> peek(String topic, Selection selection, long now) {
+        TopicStore store = stores.get(topic);
+        return Optional.ofNullable(store == null ? ABSENT : store.peek(selection, Math.max(now, logMillis)));
+    }
+
+    synchronized History history(String topic, Version after, int limit) {
+        TopicStore store = stores.get(topic);
+        if (store != null) {
+            return store.history(after, limit);
+        }
+        return after.isAbsent()
+                ? new History.Changes(List.of(), Version.ABSENT)
+                : new History.Gone(Version.ABSENT, Version.ABSENT);
+    }
+
+    /** Returns all entries of a topic that are not overdue at the last logged time. */
+    synchronized Page entries(String topic) {
+        TopicStore store = stores.get(topic);
+        if (store == null) {
+            return ABSENT;
+        }
+        List<Entry> entries = store.image().entries().stream()
+                .filter(item -> item.deadlineMillis() > logMillis)
+                .map(Topics::toEntry)
+                .toList();
+        return new Page(store.head(), entries, false);
+    }
+
+    private static Entry toEntry(TopicImage.Item item) {
+        Change written = item.written();
+        LeaseRule.Set lease = item.lease();
+        return new Entry(
+                written.key(), requireNonNull(written.payload()), written.version(), lease == null ? null : lease.id());
+    }
+
+    /** Returns the sweep that the leader should propose at a log time, if any. */
+    synchronized Optional<Command.Sweep> dueSweep(long now) {
+        List<String> due = new ArrayList<>();
+        boolean leases = false;
+        for (Map.Entry<String, TopicStore> topic : timed.entrySet()) {
+            long deadline = topic.getValue().nextDueMillis();
+            leases |= deadline != Long.MAX_VALUE;
+            if (deadline <= now || needsIdleSweep(topic.getKey(), topic.getValue(), now)) {
+                due.add(topic.getKey());
+            }
+            if (due.size() == MAX_TOPICS_PER_SWEEP) {
+                break;
+            }
+        }
+        boolean tick = !timed.isEmpty() && now - logMillis >= (leases ? LEASE_TICK_MILLIS : IDLE_TICK_MILLIS);
+        return tick || !due.isEmpty() ? Optional.of(new Command.Sweep(due)) : Optional.empty();
+    }
+
+    /** Returns the topics that a sweep has marked as idle. */
+    synchronized List<String> marked() {
+        return List.copyOf(idleSince.keySet());
+    }
+
+    synchronized Snapshot snapshot() {
+        List<TopicImage> images =
+                stores.values().stream().map(TopicStore::image).toList();
+        return new Snapshot(index, logMillis, droppedEpoch, new HashMap<>(idleSince), images);
+    }
+}
