@@ -34,6 +34,11 @@ public final class CloseAwaiter {
         return await(future, CloseAwaiter::block);
     }
 
+    /** Waits like {@link #await(CompletableFuture)}, but longer by the given time. */
+    public static boolean await(CompletableFuture<?> future, Duration extra) {
+        return await(future, (awaited, nanos) -> block(awaited, nanos + extra.toNanos()));
+    }
+
     /** Waits like {@link #await(CompletableFuture)}, but with the given strategy. */
     public static boolean await(CompletableFuture<?> future, WaitStrategy strategy) {
         boolean interrupted = false;

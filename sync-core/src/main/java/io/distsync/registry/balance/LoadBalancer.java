@@ -19,7 +19,8 @@ public interface LoadBalancer {
      * Returns the instance for the next call.
      *
      * @param key the routing key for consistent hashing; other strategies ignore it
-     * @return {@code null} if and only if there are no candidates
+     * @return {@code null} if no candidate can take the call. The strategies of this interface return {@code null} only
+     *     if there are no candidates
      */
     @Nullable
     ServiceInstance choose(Candidates candidates, @Nullable String key);

@@ -1,7 +1,7 @@
 package io.distsync.registry.balance;
 
-/** XXH64 of a string's UTF-16 code units, in little-endian byte order. */
-final class XxHash64 {
+/** XXH64 of a string's UTF-16 code units, in little-endian byte order. Internal: not for applications. */
+public final class XxHash64 {
 
     /*
      * Written from the specification (Collet, xxHash fast digest algorithm, "XXH64 algorithm description"). UTF-16
@@ -20,7 +20,7 @@ final class XxHash64 {
 
     private XxHash64() {}
 
-    static long hash(String text, long seed) {
+    public static long hash(String text, long seed) {
         int length = text.length();
         int whole = length - length % STRIPE;
         long hash = (whole == 0 ? seed + PRIME_5 : stripes(text, whole, seed)) + 2L * length;
