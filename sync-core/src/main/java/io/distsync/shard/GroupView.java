@@ -1,0 +1,106 @@
+package io.distsync.shard;
+
+import io.distsync.MapChange;
+import io.distsync.MapEntry;
+import io.distsync.MapListener;
+import io.distsync.MapReplica;
+import io.distsync.SyncMap;
+import io.distsync.Versioned;
+import io.distsync.concurrent.Mailbox;
+import io.distsync.lease.Callbacks;
+import io.distsync.version.Version;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+
+/** Keeps a {@link GroupState} current from the replica of the group's topic. It never writes. */
+final class GroupView implements ShardView {
+
+    /* Threads. The mailbox applies all changes. A snapshot replaces the state, so readers never see it half loaded. */
+
+    private final ShardContext context;
+    private final String name;
+    private final SyncMap<Stored> map;
+    private final MapReplica<Stored> replica;
+    private final Mailbox mailbox = Mailbox.direct(Callbacks::logFailure);
+    private volatile GroupState state = new GroupState();
+
+    GroupView(ShardContext context, String name, SyncMap<Stored> map) {
+        this.context = context;
+        this.name = name;
+        this.map = map;
+        this.replica = map.replica();
+    }
+
+    /** Subscribes until the view closes. The callback runs in the mailbox after each snapshot and each commit. */
+    void start(Runnable onChange) {
+        var unused = replica.onChange(new MapListener<>() {
+            @Override
+            public void onSnapshot(List<MapEntry<Stored>> entries, Version head) {
+                mailbox.post(() -> {
+                    state = GroupState.of(entries, head);
+                    onChange.run();
+                });
+            }
+
+            @Override
+            public void onChanges(List<MapChange<Stored>> changes) {
+                mailbox.post(() -> {
+                    changes.forEach(GroupView.this::apply);
+                    onChange.run();
+                });
+            }
+        });
+    }
+
+    private void apply(MapChange<Stored> change) {
+        Versioned<Stored> entry = change.versioned();
+        state.apply(change.key(), entry.present() ? entry.value() : null, entry.version());
+    }
+
+    String name() {
+        return name;
+    }
+
+    SyncMap<Stored> map() {
+        return map;
+    }
+
+    Mailbox mailbox() {
+        return mailbox;
+    }
+
+    GroupState state() {
+        return state;
+    }
+
+    @Override
+    public Optional<ShardOwner> owner(String key) {
+        return state.owner(Objects.requireNonNull(key, "key"));
+    }
+
+    @Override
+    public List<ShardOwner> owners() {
+        GroupState known = state;
+        return known.owners(known.assignment().count());
+    }
+
+    @Override
+    public ShardStatus status() {
+        return status(ShardStatus.Role.OBSERVER, 0);
+    }
+
+    ShardStatus status(ShardStatus.Role role, int owned) {
+        GroupState known = state;
+        int count = known.assignment().count();
+        int unowned = count - known.owners(count).size();
+        return new ShardStatus(name, role, count, known.members().size(), owned, unowned, replica.status());
+    }
+
+    /** Waits for a running delivery, so the mailbox must not call this method. */
+    @Override
+    public void close() {
+        map.close();
+        context.onClosed().accept(this);
+    }
+}

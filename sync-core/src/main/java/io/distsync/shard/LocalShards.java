@@ -1,0 +1,179 @@
+package io.distsync.shard;
+
+import io.distsync.concurrent.Backoff;
+import io.distsync.concurrent.Mailbox;
+import io.distsync.concurrent.Timers;
+import io.distsync.lease.LeasedEntry;
+import io.distsync.log.LogEvent;
+import io.distsync.log.Text;
+import io.distsync.shard.OwnershipRule.Claim;
+import io.distsync.time.Scheduler;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The shards of one member, each from its confirmed claim until its work has ended or its stop has timed out. A shard
+ * is revoked before it leaves this set, and only then does {@link OwnershipRule} release it.
+ */
+final class LocalShards {
+
+    /* Threads. The group's mailbox makes all changes. Any thread may call get() and active(). */
+
+    private static final Logger log = LoggerFactory.getLogger(LocalShards.class);
+    private static final Backoff RESTART_BACKOFF = new Backoff(Duration.ofMillis(200), Duration.ofMinutes(1));
+    private static final Duration FAILURE_MEMORY = RESTART_BACKOFF.max().multipliedBy(2);
+
+    private final LocalShard.Host host;
+    private final Mailbox mailbox;
+    private final Timers timers;
+    private final Duration stopTimeout;
+    private final Runnable onChange;
+
+    private final Map<Integer, LocalShard> shards = new ConcurrentHashMap<>();
+    private final Map<LocalShard, Scheduler.Cancellable> deadlines = new HashMap<>();
+    private final Map<Integer, Failure> lastFailures = new HashMap<>();
+    private final Set<Integer> backingOff = new HashSet<>();
+
+    private record Failure(int retry, long atNanos) {}
+
+    LocalShards(ShardContext context, GroupView view, GroupSettings settings, Runnable onChange) {
+        this.mailbox = view.mailbox();
+        this.timers = new Timers(mailbox, context.scheduler());
+        this.stopTimeout = settings.options().stopTimeout();
+        this.onChange = onChange;
+        this.host = new LocalShard.Host(
+                context,
+                view.name(),
+                settings.member().count(),
+                settings.fences(),
+                settings.listener(),
+                shard -> mailbox.post(() -> fail(shard)),
+                shard -> mailbox.post(() -> remove(shard)));
+    }
+
+    @Nullable
+    LocalShard get(int index) {
+        return shards.get(index);
+    }
+
+    List<LocalShard> active() {
+        return shards.values().stream()
+                .filter(Shard::isActive)
+                .sorted(Comparator.comparingInt(Shard::index))
+                .toList();
+    }
+
+    boolean isEmpty() {
+        return shards.isEmpty();
+    }
+
+    Map<Integer, Claim> claims() {
+        return shards.values().stream().collect(Collectors.toMap(Shard::index, LocalShard::claim));
+    }
+
+    Set<Integer> backingOff() {
+        return Collections.unmodifiableSet(backingOff);
+    }
+
+    /** Raises the fences of newly claimed shards, and then starts the shards. */
+    void start(Map<Integer, Claim> claims, LeasedEntry<Stored> lease) {
+        List<LocalShard> batch = claims.entrySet().stream()
+                .map(claim -> new LocalShard(host, claim.getKey(), claim.getValue(), lease))
+                .toList();
+        batch.forEach(shard -> shards.put(shard.index(), shard));
+        var unused = host.fences()
+                .raise(batch)
+                .whenComplete((done, failure) -> mailbox.post(() -> onFenced(batch, failure)));
+    }
+
+    private void onFenced(List<LocalShard> batch, @Nullable Throwable failure) {
+        if (failure == null) {
+            batch.forEach(LocalShard::start);
+        } else if (batch.stream().anyMatch(Shard::isValid)) {
+            LogEvent.SHARDS_FENCE_FAILED
+                    .on(log)
+                    .setCause(failure)
+                    .log(
+                            "Shard group '{}': cannot raise the fences of {} shards; retrying",
+                            host.group(),
+                            batch.size());
+            batch.forEach(this::fail);
+        }
+    }
+
+    void stopAll(StopReason reason) {
+        shards.values().forEach(shard -> beginStop(shard, reason));
+    }
+
+    void stop(int index, StopReason reason) {
+        beginStop(Objects.requireNonNull(shards.get(index)), reason);
+    }
+
+    /** Revokes all shards without waiting for their work. */
+    void abandon() {
+        stopAll(StopReason.LOST);
+        timers.cancelAll();
+    }
+
+    private boolean beginStop(LocalShard shard, StopReason reason) {
+        if (reason == StopReason.LOST) {
+            shard.revoke();
+        }
+        boolean begun = shard.stop(reason, stopTimeout);
+        if (begun) {
+            deadlines.put(shard, timers.schedule(stopTimeout, () -> onStopTimeout(shard)));
+        }
+        return begun;
+    }
+
+    private void fail(LocalShard shard) {
+        if (beginStop(shard, StopReason.FAILED)) {
+            backingOff.add(shard.index());
+            timers.schedule(RESTART_BACKOFF.delay(nextRetry(shard.index())), () -> {
+                backingOff.remove(shard.index());
+                onChange.run();
+            });
+        }
+    }
+
+    private int nextRetry(int index) {
+        long now = host.context().time().nanos();
+        Failure last = lastFailures.get(index);
+        int retry = last == null || now - last.atNanos() > FAILURE_MEMORY.toNanos() ? 0 : last.retry() + 1;
+        lastFailures.put(index, new Failure(retry, now));
+        return retry;
+    }
+
+    private void onStopTimeout(LocalShard shard) {
+        LogEvent.SHARDS_STOP_TIMED_OUT
+                .on(log)
+                .log(
+                        "Shard group '{}': shard {} did not stop within {}; releasing it",
+                        host.group(),
+                        shard.index(),
+                        Text.of(stopTimeout));
+        remove(shard);
+    }
+
+    private void remove(LocalShard shard) {
+        Scheduler.Cancellable deadline = deadlines.remove(shard);
+        if (deadline != null) {
+            deadline.cancel();
+            shard.revoke();
+            shards.remove(shard.index());
+            onChange.run();
+        }
+    }
+}

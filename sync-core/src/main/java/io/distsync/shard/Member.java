@@ -1,0 +1,41 @@
+package io.distsync.shard;
+
+import java.util.Objects;
+
+/**
+ * The stored description of a member.
+ *
+ * @param count the number of shards with which the member joined; all its claims refer to this number
+ * @param weight 0 while the member hands over its shards
+ */
+record Member(String name, int count, int weight, int maxShards) {
+
+    Member {
+        Objects.requireNonNull(name, "name");
+        checkCount("count", count);
+        checkWeight(weight);
+        checkCount("maxShards", maxShards);
+    }
+
+    Member withWeight(int value) {
+        return new Member(name, count, value, maxShards);
+    }
+
+    boolean requestsShards() {
+        return weight > 0;
+    }
+
+    static void checkCount(String setting, int count) {
+        checkRange(setting, count, 1, SyncShards.MAX_SHARDS);
+    }
+
+    static void checkWeight(int weight) {
+        checkRange("weight", weight, 0, ShardOptions.MAX_WEIGHT);
+    }
+
+    private static void checkRange(String setting, int value, int min, int max) {
+        if (value < min || value > max) {
+            throw new IllegalArgumentException(setting + " must be from " + min + " to " + max + ", but is " + value);
+        }
+    }
+}

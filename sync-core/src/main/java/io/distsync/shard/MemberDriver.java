@@ -1,0 +1,248 @@
+package io.distsync.shard;
+
+import io.distsync.concurrent.Mailbox;
+import io.distsync.concurrent.Timers;
+import io.distsync.lease.FencingToken;
+import io.distsync.lease.LeasedEntry;
+import io.distsync.lease.LossReason;
+import io.distsync.log.LogEvent;
+import io.distsync.shard.GroupState.ShardEntry;
+import io.distsync.shard.OwnershipRule.Claim;
+import io.distsync.shard.OwnershipRule.Plan;
+import io.distsync.shard.OwnershipRule.Self;
+import io.distsync.shard.ShardStatus.Role;
+import io.distsync.version.Version;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Drives one member. After each event, it consults the rules and sends at most one commit. */
+final class MemberDriver {
+
+    /*
+     * Threads. Replies, changes, timers and the application's calls become tasks of the group's mailbox, which guards
+     * the mutable fields. No task blocks or calls the application, so a blocked listener cannot delay a release.
+     */
+
+    private static final Logger log = LoggerFactory.getLogger(MemberDriver.class);
+    private static final Duration LEAVE_TIMEOUT = Duration.ofSeconds(5);
+
+    private final ShardContext context;
+    private final GroupView view;
+    private final Mailbox mailbox;
+    private final Timers proposalTimer;
+    private final Timers leaveTimer;
+    private final GroupWriter writer;
+    private final Membership membership;
+    private final LocalShards shards;
+    private final ProposalSchedule proposals;
+    private final Runnable onTerminated;
+
+    private volatile Member member;
+    private Phase phase = Phase.RUNNING;
+    private boolean stepRequested;
+    private boolean mismatchLogged;
+
+    private enum Phase {
+        RUNNING,
+        STOPPING_SHARDS,
+        LEAVING,
+        TERMINATED
+    }
+
+    MemberDriver(ShardContext context, GroupView view, GroupSettings settings, Runnable onTerminated) {
+        this.context = context;
+        this.view = view;
+        this.onTerminated = onTerminated;
+        member = settings.member();
+        mailbox = view.mailbox();
+        proposalTimer = new Timers(mailbox, context.scheduler());
+        leaveTimer = new Timers(mailbox, context.scheduler());
+        var entries = new LeasedEntry.Context<>(view.map(), context.keeper(), mailbox::post);
+        writer = new GroupWriter(view, entries, context.scheduler(), this::requestStep, this::terminate);
+        membership = new Membership(entries, writer, settings.options().lease(), this::onLeaseLost);
+        shards = new LocalShards(context, view, settings, this::requestStep);
+        proposals = new ProposalSchedule(settings.options());
+    }
+
+    void start() {
+        view.start(this::requestStep);
+        mailbox.post(this::requestStep);
+    }
+
+    LocalShards shards() {
+        return shards;
+    }
+
+    Role role() {
+        if (!member.requestsShards()) {
+            return Role.OBSERVER;
+        }
+        int count = view.state().assignment().count();
+        if (!membership.isValid() || count == 0) {
+            return Role.JOINING;
+        }
+        return count == member.count() ? Role.MEMBER : Role.COUNT_MISMATCH;
+    }
+
+    void setWeight(int weight) {
+        mailbox.post(() -> {
+            if (phase == Phase.RUNNING) {
+                applyWeight(weight, StopReason.REASSIGNED);
+            }
+        });
+    }
+
+    /** Stops the shards, removes the member and terminates. */
+    void leave() {
+        mailbox.post(() -> {
+            if (phase == Phase.RUNNING) {
+                phase = Phase.STOPPING_SHARDS;
+                applyWeight(0, StopReason.CLOSED);
+            }
+        });
+    }
+
+    /** Terminates without waiting for the shards or the store. */
+    void abandon() {
+        mailbox.post(this::terminate);
+    }
+
+    private void applyWeight(int weight, StopReason reason) {
+        member = member.withWeight(weight);
+        if (!member.requestsShards()) {
+            shards.stopAll(reason);
+        }
+        requestStep();
+    }
+
+    private void onLeaseLost(LossReason reason) {
+        LogEvent.SHARDS_LEASE_LOST
+                .on(log)
+                .log("Shard group '{}': this member lost its lease and its shards: {}", view.name(), reason);
+        shards.stopAll(StopReason.LOST);
+        requestStep();
+    }
+
+    /** Queues one step behind the pending events, so that a burst of events shares a commit. */
+    private void requestStep() {
+        if (!stepRequested) {
+            stepRequested = true;
+            mailbox.post(this::step);
+        }
+    }
+
+    private void step() {
+        stepRequested = false;
+        if (phase == Phase.STOPPING_SHARDS && shards.isEmpty()) {
+            phase = Phase.LEAVING;
+            leaveTimer.schedule(LEAVE_TIMEOUT, this::terminate);
+        }
+        if (phase == Phase.TERMINATED || writer.isBusy()) {
+            return;
+        }
+        if (!member.requestsShards() && shards.isEmpty()) {
+            membership.end();
+        }
+        if (membership.hasFormerEntry()) {
+            membership.removeFormerEntry();
+        } else if (membership.isJoined()) {
+            follow(view.state());
+        } else if (member.requestsShards()) {
+            membership.join(member);
+        } else if (phase == Phase.LEAVING) {
+            terminate();
+        }
+    }
+
+    private void follow(GroupState state) {
+        Member stored = state.members().get(membership.id());
+        if (writer.isViewBehind()) {
+            writer.scheduleRewindCheck();
+        } else if (stored == null) {
+            membership.lease().lose(LossReason.GONE);
+        } else if (!stored.equals(member)) {
+            writer.commit(GroupCommits.update(membership.id(), member));
+        } else if (membership.isValid()) {
+            logMismatch(state);
+            Self self = new Self(membership.id(), member, shards.claims(), shards.backingOff());
+            perform(OwnershipRule.next(self, state), state);
+        }
+    }
+
+    private void perform(Plan plan, GroupState state) {
+        plan.stop().forEach(shards::stop);
+        proposalTimer.cancelAll();
+        Duration untilProposal =
+                proposals.remaining(state, membership.id(), context.time().nanos());
+        if (Duration.ZERO.equals(untilProposal)) {
+            assign(Objects.requireNonNull(state.proposal()).assignment(), state);
+        } else if (!plan.release().isEmpty()) {
+            writer.commit(GroupCommits.release(plan.release()));
+        } else if (!plan.claim().isEmpty()) {
+            claim(plan.claim(), state);
+        } else if (untilProposal != null) {
+            proposalTimer.schedule(untilProposal, this::requestStep);
+        }
+    }
+
+    private void assign(Assignment next, GroupState state) {
+        writer.commit(GroupCommits.assign(next, state), List.of(), committed -> logAssignment(next));
+    }
+
+    private void claim(List<ShardEntry> entries, GroupState state) {
+        LeasedEntry<Stored> lease = membership.lease();
+        FencingToken generation = state.generation();
+        writer.commit(GroupCommits.claim(membership.id(), entries, state.assignmentVersion()), List.of(), committed -> {
+            if (lease.isValid() && member.requestsShards()) {
+                Map<Integer, Claim> claims = new TreeMap<>();
+                for (int i = 0; i < entries.size(); i++) {
+                    Version version = committed.written().get(i).versioned().version();
+                    claims.put(entries.get(i).shard(), new Claim(version, generation));
+                }
+                shards.start(claims, lease);
+            }
+        });
+    }
+
+    private void logAssignment(Assignment assignment) {
+        LogEvent.SHARDS_ASSIGNED
+                .on(log)
+                .log(
+                        "Shard group '{}': divided {} shards among {} members",
+                        view.name(),
+                        assignment.count(),
+                        assignment.shards().size());
+    }
+
+    private void logMismatch(GroupState state) {
+        boolean mismatch = role() == Role.COUNT_MISMATCH;
+        if (mismatch && !mismatchLogged) {
+            LogEvent.SHARDS_COUNT_DIFFERS
+                    .on(log)
+                    .log(
+                            "Shard group '{}' has {} shards; this member owns none until most members use {}",
+                            view.name(),
+                            state.assignment().count(),
+                            member.count());
+        }
+        mismatchLogged = mismatch;
+    }
+
+    private void terminate() {
+        if (phase != Phase.TERMINATED) {
+            phase = Phase.TERMINATED;
+            member = member.withWeight(0);
+            writer.stop();
+            membership.end();
+            shards.abandon();
+            proposalTimer.cancelAll();
+            leaveTimer.cancelAll();
+            context.callbacks().submit(onTerminated);
+        }
+    }
+}

@@ -1,0 +1,90 @@
+package io.distsync.shard;
+
+import io.distsync.lease.LeasedEntry;
+import io.distsync.lease.LossReason;
+import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+import java.util.UUID;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The leased entry of a member. The member takes a new id whenever its lease ends, so the claims under an earlier id
+ * never become valid again.
+ */
+final class Membership {
+
+    /* Threads. The group's mailbox calls all methods and the loss callback. Any thread may call isValid(). */
+
+    private final LeasedEntry.Context<Stored> entries;
+    private final GroupWriter writer;
+    private final Duration ttl;
+    private final Consumer<LossReason> onLost;
+
+    private volatile @Nullable LeasedEntry<Stored> entry;
+    private String id = "";
+
+    /** An id whose lease has ended locally, but whose entry may still exist. */
+    private @Nullable String formerId;
+
+    Membership(LeasedEntry.Context<Stored> entries, GroupWriter writer, Duration ttl, Consumer<LossReason> onLost) {
+        this.entries = entries;
+        this.writer = writer;
+        this.ttl = ttl;
+        this.onLost = onLost;
+    }
+
+    String id() {
+        return id;
+    }
+
+    LeasedEntry<Stored> lease() {
+        return Objects.requireNonNull(entry);
+    }
+
+    boolean isValid() {
+        LeasedEntry<Stored> current = entry;
+        return current != null && current.isValid();
+    }
+
+    /** Returns whether the store has confirmed the entry of the current id. */
+    boolean isJoined() {
+        return entry != null && !lease().version().isAbsent();
+    }
+
+    /** Writes the entry. A retry uses the same id, because the failed commit may have been applied. */
+    void join(Member member) {
+        if (entry == null) {
+            String newId = UUID.randomUUID().toString();
+            id = newId;
+            entry = entries.entry(Stored.memberKey(newId), ttl, reason -> onLeaseLost(newId, reason));
+        }
+        writer.commit(commit -> {}, List.of(lease().put(Stored.ofMember(member))), committed -> {});
+    }
+
+    private void onLeaseLost(String lostId, LossReason reason) {
+        if (entry != null && id.equals(lostId)) {
+            end();
+            onLost.accept(reason);
+        }
+    }
+
+    /** Ends the lease locally, which invalidates all its shards. */
+    void end() {
+        if (entry != null) {
+            lease().release();
+            entry = null;
+            formerId = id;
+        }
+    }
+
+    boolean hasFormerEntry() {
+        return formerId != null;
+    }
+
+    /** Deletes the entry of the ended lease, so that the other members need not wait for its expiry. */
+    void removeFormerEntry() {
+        writer.commit(GroupCommits.remove(Objects.requireNonNull(formerId)), List.of(), committed -> formerId = null);
+    }
+}

@@ -1,0 +1,44 @@
+package io.distsync.shard;
+
+import io.distsync.lease.FencingToken;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The value of an entry in the topic of a group. The key determines which components are present.
+ *
+ * @param member the value of {@code member/ID}, the only kind of entry that has a lease
+ * @param claimant the value of {@code shard/N}: a member id. The claim counts only while that member exists
+ * @param assignment the value of {@code assignment}
+ * @param generation the version of the assignment that introduced the current number of shards, or {@code null} in
+ *     that assignment itself
+ */
+record Stored(
+        @Nullable Member member,
+        @Nullable String claimant,
+        @Nullable Assignment assignment,
+        @Nullable FencingToken generation) {
+
+    static final String ASSIGNMENT_KEY = "assignment";
+    static final String MEMBER_PREFIX = "member/";
+    static final String SHARD_PREFIX = "shard/";
+
+    static Stored ofMember(Member member) {
+        return new Stored(member, null, null, null);
+    }
+
+    static Stored ofClaim(String memberId) {
+        return new Stored(null, memberId, null, null);
+    }
+
+    static Stored ofAssignment(Assignment assignment, @Nullable FencingToken generation) {
+        return new Stored(null, null, assignment, generation);
+    }
+
+    static String memberKey(String memberId) {
+        return MEMBER_PREFIX + memberId;
+    }
+
+    static String shardKey(int shard) {
+        return SHARD_PREFIX + shard;
+    }
+}

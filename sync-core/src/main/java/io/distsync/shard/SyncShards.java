@@ -1,0 +1,233 @@
+package io.distsync.shard;
+
+import io.distsync.SyncMap;
+import io.distsync.SyncService;
+import io.distsync.Topic;
+import io.distsync.error.ServiceClosedException;
+import io.distsync.lease.Callbacks;
+import io.distsync.lease.LeaseKeeper;
+import io.distsync.log.Text;
+import io.distsync.registry.balance.XxHash64;
+import io.distsync.time.Scheduler;
+import io.distsync.time.TimeSource;
+import io.distsync.version.TopicName;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.UUID;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Divides work among processes. A group has a fixed number of shards, each key belongs to one shard, and each shard
+ * belongs to at most one member. Thread-safe.
+ *
+ * <pre>{@code
+ * ShardGroup tenants = shards.join("tenants", 64, listener);
+ * }</pre>
+ *
+ * <p><b>Guarantees.</b> At most one member has a {@linkplain Shard#isValid valid} shard for a key. The next owner starts
+ * after the previous owner has stopped, exceeded its stop timeout or lost its lease. Neither guarantee holds if the
+ * store loses data or its clock jumps. A paused process can also resume its work after it has lost a shard, so writes
+ * must use {@link Shard#fence} or {@link Shard#token()}.
+ *
+ * <p>A name is any non-empty string. Every member receives every change of its group, so a group should have at most a
+ * few hundred members. The store removes a group that has had no members or observers for an hour.
+ */
+public final class SyncShards implements AutoCloseable {
+
+    /*
+     * Threads. The scheduler runs timers, and listeners run on callback threads. Both start with the first member. The
+     * monitor orders the opening of groups with close().
+     */
+
+    /** The maximum number of shards in a group. */
+    public static final int MAX_SHARDS = 10_000;
+
+    private static final Duration IDLE_EXPIRY = Duration.ofHours(1);
+
+    private final SyncService service;
+    private final String prefix;
+    private final Supplier<String> owner;
+    private final ShardOptions defaults;
+    private final ShardContext context;
+    private final Set<ShardView> views = ConcurrentHashMap.newKeySet();
+    private boolean closed;
+
+    private SyncShards(Builder builder) {
+        service = builder.service;
+        prefix = builder.prefix;
+        owner = builder.owner;
+        defaults = builder.defaults;
+        Scheduler scheduler = Scheduler.givenOrThreaded(builder.scheduler, "distsync-shards");
+        CallbackQueue callbacks = new CallbackQueue(new Callbacks("distsync-shards-callback"), scheduler);
+        context = new ShardContext(
+                builder.time, scheduler, new LeaseKeeper(builder.time, scheduler), callbacks, views::remove);
+    }
+
+    /** Creates shards with default settings. The caller closes the shards first and then the service. */
+    public static SyncShards using(SyncService service) {
+        return builder(service).build();
+    }
+
+    /** Returns a builder for shards that use the service. */
+    public static Builder builder(SyncService service) {
+        return new Builder(Objects.requireNonNull(service, "service"));
+    }
+
+    /**
+     * Returns the shard of a key: the unsigned XXH64 hash of its UTF-16LE code units, with the seed 0, modulo the count.
+     * The result is the same on every JVM and in every release, so an application may store it.
+     *
+     * @throws IllegalArgumentException if the count is not from 1 to {@value #MAX_SHARDS}
+     */
+    public static int shardOf(String key, int count) {
+        Member.checkCount("count", count);
+        return (int) Long.remainderUnsigned(XxHash64.hash(Objects.requireNonNull(key, "key"), 0), count);
+    }
+
+    /** Joins with the default options and without a listener, for work that runs as {@linkplain ShardGroup.Task tasks}. */
+    public ShardGroup join(String name, int count) {
+        return join(name, count, new ShardListener() {});
+    }
+
+    /** Calls {@link #join(String, int, ShardOptions, ShardListener)} with the default options. */
+    public ShardGroup join(String name, int count, ShardListener listener) {
+        return join(name, count, defaults, listener);
+    }
+
+    /**
+     * Adds a member to a group until the result is closed. Returns immediately, and retries in the background while the
+     * store is unavailable.
+     *
+     * @param count the number of shards. The group uses the number that most members have; other members own nothing
+     * @throws IllegalArgumentException if the name is empty or the count is not from 1 to {@value #MAX_SHARDS}
+     * @throws ServiceClosedException if the shards or the service are closed
+     */
+    public synchronized ShardGroup join(String name, int count, ShardOptions options, ShardListener listener) {
+        Objects.requireNonNull(options, "options");
+        Objects.requireNonNull(listener, "listener");
+        Member member = new Member(owner.get(), count, options.weight(), options.maxShards());
+        Topic<Stored> topic = topic(name);
+        Fences fences = new Fences(
+                topic.name(),
+                options.fencedTopics().stream().<SyncMap<?>>map(service::map).toList());
+        GroupView view = new GroupView(context, name, service.map(topic));
+        DefaultShardGroup group =
+                new DefaultShardGroup(context, view, new GroupSettings(member, options, fences, listener));
+        views.add(group);
+        group.start();
+        return group;
+    }
+
+    /**
+     * Opens a view of the owners, which has no entry and no lease. Returns immediately.
+     *
+     * @throws IllegalArgumentException if the name is empty
+     * @throws ServiceClosedException if the shards or the service are closed
+     */
+    public synchronized ShardView observe(String name) {
+        GroupView view = new GroupView(context, name, service.map(topic(name)));
+        view.start(() -> {});
+        views.add(view);
+        return view;
+    }
+
+    private Topic<Stored> topic(String name) {
+        if (closed) {
+            throw new ServiceClosedException(
+                    "the shards are closed; '" + Text.quote(name) + "' was not joined or observed");
+        }
+        return Topic.of(TopicName.of(prefix, name), Stored.class).withIdleExpiry(IDLE_EXPIRY);
+    }
+
+    /** Returns the status of each open group and view, sorted by name. Performs no I/O. */
+    public List<ShardStatus> status() {
+        return views.stream()
+                .map(ShardView::status)
+                .sorted(Comparator.comparing(ShardStatus::group))
+                .toList();
+    }
+
+    /** Closes all views, and all groups in parallel; see {@link ShardGroup#close()}. */
+    @Override
+    public void close() {
+        synchronized (this) {
+            closed = true;
+        }
+        if (LocalShard.isInShardWork()) {
+            context.callbacks().submit(this::close);
+            return;
+        }
+        for (ShardView view : views) {
+            if (view instanceof DefaultShardGroup group) {
+                group.leave();
+            }
+        }
+        views.forEach(ShardView::close);
+        context.keeper().close();
+        context.scheduler().close();
+        context.callbacks().close();
+    }
+
+    /** A builder for {@link SyncShards}. */
+    public static final class Builder {
+
+        private final SyncService service;
+        private String prefix = "shards:";
+        private Supplier<String> owner = () -> UUID.randomUUID().toString();
+        private ShardOptions defaults = ShardOptions.defaults();
+        private TimeSource time = TimeSource.system();
+        private @Nullable Scheduler scheduler;
+
+        private Builder(SyncService service) {
+            this.service = service;
+        }
+
+        /** Sets the prefix of the topic names. The default is {@code shards:}. */
+        public Builder prefix(String value) {
+            prefix = Objects.requireNonNull(value, "prefix");
+            return this;
+        }
+
+        /**
+         * Sets the name under which other nodes see this process. {@link ShardView#loadBalancer()} needs the id of its
+         * instance in the registry. The default is random. Ownership does not depend on the name.
+         */
+        public Builder owner(String value) {
+            Objects.requireNonNull(value, "owner");
+            return owner(() -> value);
+        }
+
+        /** Sets a name that is known only later, such as an address. Each {@code join} calls the supplier once. */
+        public Builder owner(Supplier<String> value) {
+            owner = Objects.requireNonNull(value, "owner");
+            return this;
+        }
+
+        /** Sets the options for members that join without options. */
+        public Builder defaults(ShardOptions value) {
+            defaults = Objects.requireNonNull(value, "defaults");
+            return this;
+        }
+
+        /** Sets the clock that measures leases and delays. */
+        public Builder time(TimeSource value) {
+            time = Objects.requireNonNull(value, "time");
+            return this;
+        }
+
+        /** Sets the scheduler for timers, which the caller must close. The default is a dedicated thread. */
+        public Builder scheduler(Scheduler value) {
+            scheduler = Objects.requireNonNull(value, "scheduler");
+            return this;
+        }
+
+        public SyncShards build() {
+            return new SyncShards(this);
+        }
+    }
+}
