@@ -1,5 +1,6 @@
 package io.distsync;
 
+import io.distsync.backend.CacheStore;
 import io.distsync.backend.SyncBackend;
 import io.distsync.backend.TopicOptions;
 import io.distsync.backend.local.LocalSyncBackend;
@@ -42,12 +43,14 @@ import org.jspecify.annotations.Nullable;
 public final class SyncService implements AutoCloseable {
 
     private final ServiceContext context;
+    private final Codec codec;
     private final boolean ownsBackend;
     private final TopicRuntimes runtimes = new TopicRuntimes();
     private final ConcurrentHashMap<Class<?>, TopicRuntime<?>> byClass = new ConcurrentHashMap<>();
     private volatile boolean closed;
 
-    private SyncService(ServiceContext context, boolean ownsBackend) {
+    private SyncService(ServiceContext context, Codec codec, boolean ownsBackend) {
+        this.codec = codec;
         this.context = context;
         this.ownsBackend = ownsBackend;
     }
@@ -238,6 +241,19 @@ public final class SyncService implements AutoCloseable {
         return context.settings().timeout();
     }
 
+    /** Returns the codec that converts values to bytes. See {@link Builder#codec}. */
+    public Codec codec() {
+        return codec;
+    }
+
+    /**
+     * Creates the backend's store for near caches, or else one that sends invalidations through a topic. The caller closes
+     * it. Applications use {@code SyncCaches} instead.
+     */
+    public CacheStore openCacheStore() {
+        return context.backend().openCacheStore().orElseGet(() -> new TopicCacheStore(runtime(TopicCacheStore.TOPIC)));
+    }
+
     /** Returns whether {@link #close()} was called. */
     public boolean isClosed() {
         return closed;
@@ -407,16 +423,18 @@ public final class SyncService implements AutoCloseable {
         }
 
         public SyncService build() {
+            Codec chosen = codec == null ? Codec.json() : codec;
             return new SyncService(
                     ServiceContext.create(
                             name,
                             backend,
-                            codec == null ? Codec.json() : codec,
+                            chosen,
                             metrics,
                             tracing,
                             time,
                             new ServiceContext.Settings(
                                     timeout, shutdownGrace, maxConflicts, listenerBuffer, retention, strictTypes)),
+                    chosen,
                     ownsBackend);
         }
 

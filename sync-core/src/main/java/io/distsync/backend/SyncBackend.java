@@ -3,6 +3,7 @@ package io.distsync.backend;
 import io.distsync.version.Version;
 import java.util.Collection;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
@@ -71,6 +72,14 @@ public interface SyncBackend extends AutoCloseable {
     @Deprecated
     default @Nullable Version foresee(Version head, Commit commit, int mutation) {
         return null;
+    }
+
+    /**
+     * Creates a shared level for near caches, which the caller closes. Without one, caches keep values in memory only and
+     * send invalidations through a topic. A backend that wraps another one must forward this method.
+     */
+    default Optional<CacheStore> openCacheStore() {
+        return Optional.empty();
     }
 
     /** Returns the limits and the connection status of the store. Must not block. */

@@ -1,6 +1,7 @@
 package io.distsync.backend.kafka;
 
 import io.distsync.backend.BackendInfo;
+import io.distsync.backend.CacheStore;
 import io.distsync.backend.Change;
 import io.distsync.backend.ChangeListener;
 import io.distsync.backend.Commit;
@@ -25,6 +26,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -96,6 +98,12 @@ public final class KafkaSyncBackend implements SyncBackend {
     @Override
     public CompletionStage<Page> read(String topic, Selection selection) {
         return store.read(topic, selection);
+    }
+
+    /** Returns a store in the Redis of this backend. Caches do not use Kafka. */
+    @Override
+    public Optional<CacheStore> openCacheStore() {
+        return store.openCacheStore();
     }
 
     @Override

@@ -104,6 +104,18 @@ final class Failures {
                         "no valid reply from Redis for topic '" + topic + "': " + cause.getMessage(), cause);
     }
 
+    /** Translates the failure of a cache request. */
+    static RuntimeException ofCache(String cache, Throwable failure) {
+        Throwable cause = unwrap(failure);
+        if (cause instanceof SyncException known) {
+            return known;
+        }
+        String message = "a request to Redis for cache '" + cache + "' failed: " + cause.getMessage();
+        return isServerCondition(cause) || (isErrorReply(cause) && TRANSIENT.contains(code(cause)))
+                ? new BackendUnavailableException(message, cause)
+                : new OutcomeUnknownException(message, cause);
+    }
+
     /** Returns the message of the root cause. Lettuce wraps it in exceptions that name only the failed connection. */
     static String reason(Throwable failure) {
         Throwable cause = failure;

@@ -26,7 +26,7 @@ final class Names {
     Names(String prefix, boolean cluster, int database, boolean broadcast) {
         this.prefix = prefix;
         this.broadcast = broadcast;
-        this.channel = prefix + "watch:" + (database == 0 ? "" : database + ":");
+        this.channel = channelPrefix(prefix, database);
         this.tags = cluster ? tags() : null;
     }
 
@@ -179,8 +179,8 @@ final class Names {
     }
 
     /** Returns the part of a channel name that precedes the hash tag. */
-    String channelPrefix() {
-        return channel;
+    static String channelPrefix(String prefix, int database) {
+        return prefix + "watch:" + (database == 0 ? "" : database + ":");
     }
 
     String topicOf(String channelOfTopic) {

@@ -1,6 +1,7 @@
 package io.distsync.backend.redis;
 
 import io.distsync.backend.BackendInfo;
+import io.distsync.backend.CacheStore;
 import io.distsync.backend.ChangeListener;
 import io.distsync.backend.Commit;
 import io.distsync.backend.CommitResult;
@@ -26,12 +27,17 @@ import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -78,6 +84,8 @@ public final class RedisSyncBackend implements SyncBackend {
     private final @Nullable Outbox outbox;
     private final DueSlots dueSlots;
     private final Runnable closeClient;
+    private final Supplier<CacheStore> cacheStoreFactory;
+    private final Set<CacheStore> cacheStores = ConcurrentHashMap.newKeySet();
     private volatile boolean closed;
 
     private RedisSyncBackend(Builder builder) {
@@ -89,7 +97,8 @@ public final class RedisSyncBackend implements SyncBackend {
         closeClient = builder.closeClient;
         ServerSettings settings = builder.serverSettings(driver);
         feeds = new Feeds(names, builder.broadcaster, scheduler);
-        topology = topology(builder, driver, settings);
+        topology = topology(builder, driver, settings, scheduler, feeds, feeds::resubscribe);
+        cacheStoreFactory = builder.cacheStores(topology, settings, scheduler, cacheStores::remove);
         feeds.setTopology(topology);
         TopicRouter router = new TopicRouter(topology, names, () -> closed);
         scripts = new TopicScripts(router, names);
@@ -99,28 +108,41 @@ public final class RedisSyncBackend implements SyncBackend {
         dueSlots = new DueSlots(topology, names, builder.sweep);
         Sweeper sweeper = new Sweeper(topology, names, feeds, dueSlots, builder.sweep, settings, outbox, scheduler);
         topology.start();
-        sweeper.start();
+        if (builder.sweeps) {
+            sweeper.start();
+        }
     }
 
-    private Topology topology(Builder builder, RedisClient driver, ServerSettings settings) {
+    private static Topology topology(
+            Builder builder,
+            RedisClient driver,
+            ServerSettings settings,
+            Scheduler scheduler,
+            Server.Listener listener,
+            Runnable onSlotMap) {
         RedisClusterClient cluster = builder.cluster;
         boolean clustered = settings.clustered();
         boolean broadcast = builder.broadcaster != null;
-        String channels = names.channelPrefix();
+        String channels = Names.channelPrefix(builder.prefix, builder.uri.getDatabase());
         Scripts texts = new Scripts(builder.prefix, channels, clustered, broadcast, builder.rewriteScripts);
         ServerCheck check = new ServerCheck(builder.prefix, channels, clustered, broadcast, builder.replicas > 0);
+        CompletableFuture<Topology> topology = new CompletableFuture<>(); // complete before any server starts
         Function<RedisURI, Server> servers = uri -> {
             SessionFactory sessions = new SessionFactory(new Connector(driver, uri, check), texts, settings);
-            return new Server(sessions, settings, scheduler, builder.time, feeds, this::refreshTopology);
+            return new Server(
+                    sessions,
+                    settings,
+                    scheduler,
+                    builder.time,
+                    listener,
+                    () -> topology.join().refreshSoon());
         };
         RedisURI address = DriverSettings.address(builder.uri, settings.connectTimeout());
-        return cluster == null
-                ? new Standalone(servers.apply(address))
-                : new Cluster(cluster, address, servers, feeds::resubscribe, scheduler, builder.time);
-    }
-
-    private void refreshTopology() {
-        topology.refreshSoon();
+        topology.complete(
+                cluster == null
+                        ? new Standalone(servers.apply(address))
+                        : new Cluster(cluster, address, servers, onSlotMap, scheduler, builder.time));
+        return topology.join();
     }
 
     /**
@@ -268,6 +290,17 @@ public final class RedisSyncBackend implements SyncBackend {
         return renewals.renew(leases);
     }
 
+    /** Returns a store on the servers of this backend. It opens one more connection to each server. */
+    @Override
+    public Optional<CacheStore> openCacheStore() {
+        CacheStore store = cacheStoreFactory.get();
+        cacheStores.add(store);
+        if (closed) {
+            throw Failures.backendClosed();
+        }
+        return Optional.of(store);
+    }
+
     @Override
     public BackendInfo info() {
         return new BackendInfo("redis", true, maxPayloadBytes, topology.unreachableSince(), topology.details());
@@ -279,6 +312,7 @@ public final class RedisSyncBackend implements SyncBackend {
             return;
         }
         closed = true;
+        cacheStores.forEach(CacheStore::close);
         feeds.close();
         CompletableFuture<Void> closing = topology.close();
         scheduler.close();
@@ -287,7 +321,7 @@ public final class RedisSyncBackend implements SyncBackend {
     }
 
     /** Waits up to a second for the connections to close. The driver closes the rest at shutdown, but logs warnings. */
-    private static void awaitBriefly(CompletableFuture<Void> closing) {
+    static void awaitBriefly(CompletableFuture<Void> closing) {
         try {
             closing.get(1, TimeUnit.SECONDS);
         } catch (InterruptedException e) {
@@ -308,6 +342,7 @@ public final class RedisSyncBackend implements SyncBackend {
         private Duration heartbeat = Duration.ofSeconds(1);
         private @Nullable Duration connectTimeout;
         private Duration sweep = Duration.ofMillis(500);
+        private boolean sweeps = true;
         private int replicas;
         private Duration replicaTimeout = Duration.ofMillis(500);
         private int maxPayloadBytes = Limits.DEFAULT_MAX_PAYLOAD_BYTES;
@@ -384,6 +419,12 @@ public final class RedisSyncBackend implements SyncBackend {
             return this;
         }
 
+        /** Disables sweeps and periodic head checks. Use it only for a short-lived backend that only reads. */
+        public Builder withoutSweeps() {
+            sweeps = false;
+            return this;
+        }
+
         /** Sets the maximum total payload size of a commit. The default is {@link Limits#DEFAULT_MAX_PAYLOAD_BYTES}. */
         public Builder maxPayloadBytes(int value) {
             if (value < 1) {
@@ -442,6 +483,33 @@ public final class RedisSyncBackend implements SyncBackend {
             return new RedisSyncBackend(this);
         }
 
+        /**
+         * Creates a store for caches alone, so that they cannot fill the Redis that holds the state. The server may use
+         * any eviction policy. The store connects when the first cache opens.
+         */
+        public CacheStore buildCacheStore() {
+            RedisClient driver = DriverSettings.suitableClient(client, connectTimeout);
+            ServerSettings settings = serverSettings(driver).forCachesOnly();
+            Scheduler timers = Scheduler.givenOrThreaded(scheduler, "distsync-redis-caches");
+            Topology servers = topology(this, driver, settings, timers, new Server.Listener() {}, () -> {});
+            Consumer<CacheStore> disconnect = store -> {
+                awaitBriefly(servers.close());
+                timers.close();
+                closeClient.run();
+            };
+            return cacheStores(servers, settings, timers, disconnect).get();
+        }
+
+        /** Returns a factory that later changes of this builder do not affect. */
+        private Supplier<CacheStore> cacheStores(
+                Topology servers, ServerSettings settings, Scheduler timers, Consumer<CacheStore> onClose) {
+            String keyPrefix = prefix;
+            int database = uri.getDatabase();
+            TimeSource clock = time;
+            return () ->
+                    new RedisCacheStore(servers, new CacheNames(keyPrefix, database), settings, timers, clock, onClose);
+        }
+
         private ServerSettings serverSettings(RedisClient driver) {
             Duration socket = driver.getOptions().getSocketOptions().getConnectTimeout();
             return new ServerSettings(
@@ -449,7 +517,8 @@ public final class RedisSyncBackend implements SyncBackend {
                     socket.plus(DriverSettings.HANDSHAKE_TIMEOUT),
                     replicas,
                     replicaTimeout,
-                    cluster != null);
+                    cluster != null,
+                    true);
         }
 
         private static Duration requireInRange(Duration value, String name, Duration min, Duration max) {

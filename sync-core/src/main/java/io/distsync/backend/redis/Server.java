@@ -5,6 +5,7 @@ import io.distsync.error.RejectedException;
 import io.distsync.time.Scheduler;
 import io.distsync.time.TimeSource;
 import io.lettuce.core.api.async.RedisAsyncCommands;
+import io.lettuce.core.pubsub.StatefulRedisPubSubConnection;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -23,25 +24,31 @@ final class Server {
     interface Listener {
 
         /** Reports that the server accepts subscriptions. Earlier messages may have been missed. */
-        void connected(Server server);
+        default void connected(Server server) {}
 
         /** Reports that no message arrives until the next call of {@link #connected}. */
-        void disconnected(Server server);
+        default void disconnected(Server server) {}
 
         /** Reports that the server confirmed a subscription. */
-        void subscribed(Server server, String channel);
+        default void subscribed(Server server, String channel) {}
 
         /** Reports that the server ended a subscription, with or without a request. */
-        void unsubscribed(Server server, String channel);
+        default void unsubscribed(Server server, String channel) {}
 
         /** Delivers a message on a driver thread, in the order of publication. */
-        void message(String channel, byte[] content);
+        default void message(String channel, byte[] content) {}
     }
 
     private final Listener listener;
     private final SessionManager sessions;
     private final ScriptRunner scripts;
     private final ChannelSubscriptions channels;
+    private final SessionFactory factory;
+    private final boolean clustered;
+    /** Created by the first cache request of a session. Racing threads create equal scripts. */
+    private volatile @Nullable LoadedCacheScripts cacheScripts;
+
+    private record LoadedCacheScripts(Session session, CacheScripts scripts) {}
 
     Server(
             SessionFactory factory,
@@ -51,6 +58,8 @@ final class Server {
             Listener listener,
             Runnable refreshTopology) {
         this.listener = listener;
+        this.factory = factory;
+        clustered = settings.clustered();
         sessions = new SessionManager(factory, settings, scheduler, time, new SessionEvents(), refreshTopology);
         scripts = new ScriptRunner(factory.serverName(), sessions, settings);
         channels = new ChannelSubscriptions(sessions, settings.clustered());
@@ -87,12 +96,43 @@ final class Server {
 
     /** Runs plain commands. They must be safe to lose and to retry. */
     <R> CompletionStage<R> call(Function<RedisAsyncCommands<byte[], byte[]>, CompletionStage<R>> commands) {
-        return sessions.withSession(session -> commands.apply(session.commands())
-                .whenComplete((reply, failure) -> {
-                    if (failure != null) {
-                        sessions.onCommandFailure(session, Failures.unwrap(failure));
-                    }
-                }));
+        return onSession(session -> commands.apply(session.commands()));
+    }
+
+    /** Runs a script of the caches. Fails immediately without a session. */
+    <R> CompletionStage<R> runCacheScript(Function<CacheScripts, CompletionStage<R>> request) {
+        return isConnected()
+                ? onSession(session -> request.apply(cacheScripts(session)))
+                : CompletableFuture.failedFuture(sessions.unavailable());
+    }
+
+    @SuppressWarnings("ReferenceEquality") // each incarnation has its own session object
+    private CacheScripts cacheScripts(Session session) {
+        LoadedCacheScripts loaded = cacheScripts;
+        if (loaded == null || loaded.session() != session) {
+            loaded = new LoadedCacheScripts(
+                    session, new CacheScripts(session.commands(), session.info().incarnation(), clustered));
+            cacheScripts = loaded;
+        }
+        return loaded.scripts();
+    }
+
+    private <R> CompletionStage<R> onSession(Function<Session, CompletionStage<R>> request) {
+        return sessions.withSession(session -> request.apply(session).whenComplete((reply, failure) -> {
+            if (failure != null) {
+                sessions.onCommandFailure(session, Failures.unwrap(failure));
+            }
+        }));
+    }
+
+    @Nullable
+    Session session() {
+        return sessions.current();
+    }
+
+    /** Opens a connection that belongs to no session. The caller closes it. */
+    CompletionStage<StatefulRedisPubSubConnection<byte[], byte[]>> openChannelConnection() {
+        return factory.connector().channels();
     }
 
     void subscribe(List<byte[]> channelNames) {

@@ -9,14 +9,24 @@ import java.time.Duration;
  * @param connectTimeout the limit for a whole connection attempt, including the handshake
  * @param replicas the number of Redis replicas that must confirm a commit, or 0
  * @param clustered whether the servers belong to a Redis Cluster
+ * @param holdsState whether the servers hold topics, and not only caches
  */
 record ServerSettings(
-        Duration heartbeat, Duration connectTimeout, int replicas, Duration replicaTimeout, boolean clustered) {
+        Duration heartbeat,
+        Duration connectTimeout,
+        int replicas,
+        Duration replicaTimeout,
+        boolean clustered,
+        boolean holdsState) {
 
     /** The number of missed heartbeats that ends a session. A single miss may only mean that this process is slow. */
     static final int MAX_MISSED_HEARTBEATS = 2;
 
     static final Backoff RECONNECT_BACKOFF = new Backoff(Duration.ofMillis(20), Duration.ofSeconds(2));
+
+    ServerSettings forCachesOnly() {
+        return new ServerSettings(heartbeat, connectTimeout, 0, replicaTimeout, clustered, false);
+    }
 
     /** Returns the time within which heartbeats detect a silent connection. */
     Duration detectionTime() {

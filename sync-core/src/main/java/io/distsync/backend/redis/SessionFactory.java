@@ -36,6 +36,10 @@ final class SessionFactory {
         this.settings = settings;
     }
 
+    Connector connector() {
+        return connector;
+    }
+
     String serverName() {
         return connector.name();
     }

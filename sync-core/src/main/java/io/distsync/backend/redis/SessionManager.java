@@ -226,7 +226,7 @@ final class SessionManager implements Heartbeat.Listener {
 
     private void logConnected(ServerInfo info) {
         LogEvent.STORE_CONNECTED.on(log).log("Connected to Redis at {}, {}", name, info);
-        if (info.evictsState()) {
+        if (settings.holdsState() && info.evictsState()) {
             LogEvent.STORE_EVICTS
                     .on(log)
                     .log(

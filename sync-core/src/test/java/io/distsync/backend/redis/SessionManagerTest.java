@@ -25,7 +25,7 @@ class SessionManagerTest extends RedisTestCase {
 
     @BeforeEach
     void create() {
-        ServerSettings settings = new ServerSettings(BOUND, BOUND, 0, BOUND, false);
+        ServerSettings settings = new ServerSettings(BOUND, BOUND, 0, BOUND, false, true);
         ServerCheck check = new ServerCheck("", "watch:", false, false, false);
         Scripts scripts = new Scripts("", "watch:", false, false, UnaryOperator.identity());
         Connector connector = new Connector(driver, RedisURI.create(server.uri()), check);

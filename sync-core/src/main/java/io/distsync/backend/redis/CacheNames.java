@@ -1,0 +1,71 @@
+package io.distsync.backend.redis;
+
+import static java.nio.charset.StandardCharsets.US_ASCII;
+
+import io.distsync.backend.CacheStore.Key;
+import io.lettuce.core.cluster.SlotHash;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The Redis keys of caches. A stripe is {@code PREFIXcache:{TAG}}, and its entries append {@code :CACHE#ID}. Redis uses
+ * only the first hash tag of a key, so braces in an id have no effect.
+ */
+final class CacheNames {
+
+    /** Part of the stored format. Each stripe has a slot in its own 256th of the slot range. */
+    static final int STRIPES = 256;
+
+    private final String[] names = new String[STRIPES];
+    private final int[] slots = new int[STRIPES];
+    private final Map<String, Integer> stripesByName = new HashMap<>();
+
+    /** @param database the database number; names include it, because all databases share the channels */
+    CacheNames(String prefix, int database) {
+        for (int i = 0; stripesByName.size() < STRIPES; i++) {
+            String tag = Integer.toString(i, Character.MAX_RADIX);
+            int slot = SlotHash.getSlot(tag);
+            int stripe = slot / (SlotHash.SLOT_COUNT / STRIPES);
+            if (names[stripe] == null) {
+                names[stripe] = prefix + "cache:" + (database == 0 ? "" : database + ":") + "{" + tag + "}";
+                slots[stripe] = slot;
+                stripesByName.put(names[stripe], stripe);
+            }
+        }
+    }
+
+    int slot(int stripe) {
+        return slots[stripe];
+    }
+
+    /** Returns the key of a stripe, which is also its channel. */
+    byte[] stripe(int stripe) {
+        return names[stripe].getBytes(US_ASCII);
+    }
+
+    int stripeOf(String channel) {
+        return Objects.requireNonNull(stripesByName.get(channel), channel);
+    }
+
+    /** Returns the keys of a script: the common stripe, followed by the entries. */
+    byte[][] keys(List<Key> entries) {
+        byte[][] keys = new byte[entries.size() + 1][];
+        keys[0] = stripe(entries.get(0).stripe());
+        for (int i = 0; i < entries.size(); i++) {
+            Key entry = entries.get(i);
+            keys[i + 1] = (names[entry.stripe()] + ":" + entry.cache() + "#" + entry.id()).getBytes(US_ASCII);
+        }
+        return keys;
+    }
+
+    /** Parses the key of an entry, or returns {@code null} if it is malformed. */
+    @Nullable
+    Key parse(int stripe, String key) {
+        int start = names[stripe].length() + 1;
+        int separator = key.indexOf('#', start);
+        return separator < 0 ? null : new Key(key.substring(start, separator), stripe, key.substring(separator + 1));
+    }
+}

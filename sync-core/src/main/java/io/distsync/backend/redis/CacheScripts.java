@@ -1,0 +1,108 @@
+package io.distsync.backend.redis;
+
+import static java.nio.charset.StandardCharsets.US_ASCII;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.distsync.backend.CacheStore.Reply;
+import io.distsync.backend.redis.Scripts.Script;
+import io.lettuce.core.RedisNoScriptException;
+import io.lettuce.core.ScriptOutputType;
+import io.lettuce.core.api.async.RedisAsyncCommands;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import org.jspecify.annotations.Nullable;
+
+/** Runs the two scripts of caches on one connection. Their texts contain the incarnation of the server. */
+final class CacheScripts {
+
+    /** The length of the header of an entry or message. Its last eight bytes are the position. */
+    static final int HEADER_BYTES = 13;
+
+    private static final String GENERAL = Scripts.load("cache.lua");
+    private static final String WRITE = Scripts.load("cache-write.lua");
+
+    private final RedisAsyncCommands<byte[], byte[]> commands;
+    private final Script general;
+    private final Script write;
+
+    /** Sends the scripts to the server, ahead of all calls. */
+    CacheScripts(RedisAsyncCommands<byte[], byte[]> commands, String incarnation, boolean sharded) {
+        this.commands = commands;
+        general = resolve(GENERAL, incarnation, sharded);
+        write = resolve(WRITE, incarnation, sharded);
+        for (Script script : List.of(general, write)) {
+            var unused = commands.eval(script.text(), ScriptOutputType.INTEGER, new byte[0][]);
+        }
+    }
+
+    private static Script resolve(String source, String incarnation, boolean sharded) {
+        int fingerprint = ByteBuffer.wrap(Sha1.of(incarnation.getBytes(UTF_8))).getInt() >>> 1;
+        String text = source.replace("@incarnation@", Integer.toString(fingerprint))
+                .replace("@publish@", sharded ? "SPUBLISH" : "PUBLISH");
+        return new Script(text, HexFormat.of().formatHex(Sha1.of(text.getBytes(UTF_8))));
+    }
+
+    /** Runs {@code cache.lua}. */
+    CompletionStage<Reply> run(byte[][] keys, @Nullable Object... arguments) {
+        return this.<List<?>>call(general, ScriptOutputType.MULTI, keys, encode(arguments))
+                .thenApply(CacheScripts::parse);
+    }
+
+    /** Runs {@code cache.lua} by its text, so that no retry can move the call behind later ones. */
+    CompletionStage<List<?>> runInOrder(byte[][] keys, Object... arguments) {
+        return commands.eval(general.text(), ScriptOutputType.MULTI, keys, encode(arguments));
+    }
+
+    /** Runs {@code cache-write.lua}. */
+    CompletionStage<Reply> write(byte[][] keys, Object... arguments) {
+        return this.<Long>call(write, ScriptOutputType.INTEGER, keys, encode(arguments))
+                .thenApply(position -> new Reply(Math.abs(position), position > 0));
+    }
+
+    private <R> CompletionStage<R> call(Script script, ScriptOutputType type, byte[][] keys, byte[][] arguments) {
+        return commands.<R>evalsha(script.digest(), type, keys, arguments)
+                .exceptionallyCompose(failure -> Failures.unwrap(failure) instanceof RedisNoScriptException
+                        ? commands.<R>eval(script.text(), type, keys, arguments)
+                        : CompletableFuture.<R>failedFuture(failure));
+    }
+
+    /** Encodes the arguments up to the first null. */
+    private static byte[][] encode(@Nullable Object[] arguments) {
+        byte[][] encoded = new byte[arguments.length][];
+        for (int i = 0; i < arguments.length; i++) {
+            Object argument = arguments[i];
+            if (argument == null) {
+                return Arrays.copyOf(encoded, i);
+            }
+            encoded[i] =
+                    argument instanceof byte[] bytes ? bytes : text(argument).getBytes(US_ASCII);
+        }
+        return encoded;
+    }
+
+    private static String text(Object argument) {
+        if (argument instanceof Boolean flag) {
+            return flag ? "1" : "0";
+        }
+        return argument instanceof Duration time ? Long.toString(time.toMillis()) : argument.toString();
+    }
+
+    private static Reply parse(List<?> reply) {
+        return new Reply(
+                number(reply, 0),
+                number(reply, 1) == 1,
+                number(reply, 2),
+                number(reply, 3) == 1,
+                Duration.ofMillis(number(reply, 4)),
+                reply.size() > 5 ? (byte[]) reply.get(5) : null);
+    }
+
+    private static long number(List<?> reply, int index) {
+        return index < reply.size() ? (Long) reply.get(index) : 0;
+    }
+}

@@ -1,0 +1,189 @@
+package io.distsync.backend.redis;
+
+import io.distsync.backend.CacheStore;
+import io.distsync.time.Scheduler;
+import io.distsync.time.TimeSource;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLongArray;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Keeps cache entries in Redis, as plain keys with a time to live. Commands use the sessions of a {@link Topology}, and
+ * invalidations arrive through a {@link CacheFeed}.
+ *
+ * <p>A put without a reply may still be in the network, and could overwrite a newer value much later. Each put is
+ * therefore valid only within a window of positions. After a failed put, the next request of this node moves the stripe
+ * past that window.
+ */
+final class RedisCacheStore implements CacheStore {
+
+    /* Threads. Callers send requests, and driver threads complete them. All state is atomic. */
+
+    private static final int PUT_WINDOW = 4_096;
+
+    private final Topology topology;
+    private final CacheNames names;
+    private final ServerSettings settings;
+    private final Scheduler scheduler;
+    private final TimeSource time;
+    private final Consumer<CacheStore> onClose;
+    /** A recent position of each stripe. */
+    private final AtomicLongArray positions = new AtomicLongArray(CacheNames.STRIPES);
+    /** The failed puts of each stripe, and the number of them whose window has certainly passed. */
+    private final AtomicLongArray failedPuts = new AtomicLongArray(CacheNames.STRIPES);
+
+    private final AtomicLongArray fencedPuts = new AtomicLongArray(CacheNames.STRIPES);
+    private final AtomicBoolean closed = new AtomicBoolean();
+    private volatile @Nullable CacheFeed feed;
+
+    RedisCacheStore(
+            Topology topology,
+            CacheNames names,
+            ServerSettings settings,
+            Scheduler scheduler,
+            TimeSource time,
+            Consumer<CacheStore> onClose) {
+        this.topology = topology;
+        this.names = names;
+        this.settings = settings;
+        this.scheduler = scheduler;
+        this.time = time;
+        this.onClose = onClose;
+    }
+
+    @Override
+    public int stripes() {
+        return CacheNames.STRIPES;
+    }
+
+    @Override
+    public boolean holdsValues() {
+        return true;
+    }
+
+    @Override
+    public synchronized void start(Listener listener) {
+        if (feed != null || closed.get()) {
+            throw new IllegalStateException("the cache store is already in use or closed");
+        }
+        if (!settings.holdsState()) {
+            topology.start(); // otherwise the backend has started it
+        }
+        CacheFeed started = new CacheFeed(
+                topology, names, settings, scheduler, time, new StripeTracker(names, listener, positions));
+        feed = started;
+        started.start();
+    }
+
+    @Override
+    public CompletionStage<Reply> read(Key key, @Nullable Claim claim) {
+        return claim == null
+                ? run(key, "read", key.cache())
+                : run(
+                        key,
+                        "claim",
+                        key.cache(),
+                        claim.token(),
+                        claim.lifetime(),
+                        claim.hold(),
+                        claim.exclusive(),
+                        claim.refreshWindow());
+    }
+
+    @Override
+    public CompletionStage<Reply> hold(Key key, long token, Duration hold) {
+        return run(key, "hold", key.cache(), token, hold);
+    }
+
+    @Override
+    public CompletionStage<Reply> fill(Key key, Fill fill) {
+        return run(
+                key,
+                "fill",
+                key.cache(),
+                fill.token(),
+                fill.exclusive(),
+                fill.timeToLive(),
+                fill.broadcast(),
+                fill.value());
+    }
+
+    @Override
+    public CompletionStage<Reply> put(Key key, byte[] value, Duration timeToLive) {
+        long lastValid = positions.get(key.stripe()) + PUT_WINDOW;
+        return put(key, value, timeToLive, lastValid)
+                .thenCompose(reply -> reply.position() > lastValid
+                        ? put(key, value, timeToLive, reply.position() + PUT_WINDOW)
+                        : CompletableFuture.completedFuture(reply));
+    }
+
+    private CompletionStage<Reply> put(Key key, byte[] value, Duration timeToLive, long lastValid) {
+        return send(
+                key,
+                scripts -> scripts.write(names.keys(List.of(key)), timeToLive, value, lastValid)
+                        .whenComplete((reply, failure) -> {
+                            if (failure != null && !Failures.isErrorReply(Failures.unwrap(failure))) {
+                                failedPuts.incrementAndGet(key.stripe());
+                            }
+                        }));
+    }
+
+    @Override
+    public CompletionStage<Reply> evict(List<Key> keys, Duration settlingTime) {
+        return send(keys.get(0), scripts -> scripts.write(names.keys(keys), settlingTime));
+    }
+
+    @Override
+    public CompletionStage<Reply> clear(String cache, int stripe, Duration settlingTime) {
+        return run(new Key(cache, stripe, ""), "clear", cache, settlingTime);
+    }
+
+    private CompletionStage<Reply> run(Key key, @Nullable Object... arguments) {
+        return send(key, scripts -> scripts.run(names.keys(List.of(key)), arguments));
+    }
+
+    /** Sends a request without waiting for a connection, because a cache can do without the store. */
+    private CompletionStage<Reply> send(Key key, Function<CacheScripts, CompletionStage<Reply>> request) {
+        int slot = names.slot(key.stripe());
+        Server server = topology.at(slot);
+        if (server == null || closed.get()) {
+            return CompletableFuture.failedFuture(closed.get() ? Failures.backendClosed() : topology.unavailable(slot));
+        }
+        return server.runCacheScript(scripts -> fenced(key.stripe(), scripts, request))
+                .handle((reply, failure) -> {
+                    if (failure != null) {
+                        throw Failures.ofCache(key.cache(), failure);
+                    }
+                    positions.lazySet(key.stripe(), reply.position());
+                    return reply;
+                });
+    }
+
+    private CompletionStage<Reply> fenced(
+            int stripe, CacheScripts scripts, Function<CacheScripts, CompletionStage<Reply>> request) {
+        long failed = failedPuts.get(stripe);
+        if (failed == fencedPuts.get(stripe)) {
+            return request.apply(scripts);
+        }
+        return scripts.runInOrder(new byte[][] {names.stripe(stripe)}, "skip", "", PUT_WINDOW)
+                .thenRun(() -> fencedPuts.accumulateAndGet(stripe, failed, Math::max))
+                .thenCombine(request.apply(scripts), (skipped, reply) -> reply);
+    }
+
+    @Override
+    public synchronized void close() {
+        if (closed.compareAndSet(false, true)) {
+            CacheFeed started = feed;
+            if (started != null) {
+                RedisSyncBackend.awaitBriefly(started.close());
+            }
+            onClose.accept(this);
+        }
+    }
+}

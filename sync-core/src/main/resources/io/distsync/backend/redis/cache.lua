@@ -1,0 +1,140 @@
+-- The operations of a cache, except put and evict (ADR 0025). Times are in milliseconds.
+-- KEYS: the stripe, the entry. ARGV: the operation, the name of the cache, the arguments of the operation.
+-- Returns {position, granted, token, settling, time to live, value}, or the beginning of that list.
+--
+-- A stripe is a hash without a time to live. Its key is also the name of its channel.
+--   position   counts the writes. It starts at the time in microseconds, so a lost stripe repeats no position.
+--   floor      the first position
+--   #CACHE     the position of the last clear of a cache, and the end of its settling time
+--
+-- An entry is a string that starts with its kind, the incarnation of the server and the position of its write. It counts
+-- as absent if another incarnation wrote it, or if it precedes the floor or the last clear.
+--   V   a value, which lives as long as the key
+--   M   the marker of an eviction, which settles as long as the key lives
+--   L   a key that is loading or settling: its deadlines, its token and possibly a value
+--
+-- A message is such a header, followed by keys on separate lines.
+local stripe, key, operation = KEYS[1], KEYS[2], ARGV[1]
+if not stripe then return 0 end
+
+local HEADER, HEADER_SIZE = '>c1I4d', 13
+local LOAD, LOAD_SIZE = '>dddddB', 41
+local INCARNATION = @incarnation@
+
+-- A full server accepts a deletion, and after it every other command of the script.
+local function ignoreMemoryLimit()
+  redis.call('HDEL', stripe, '')
+end
+
+local time = redis.call('TIME')
+local now = time[1] * 1000 + math.floor(time[2] / 1000)
+local fields = redis.call('HMGET', stripe, 'position', 'floor', '#' .. ARGV[2])
+if not fields[1] or not fields[2] then
+  local first = time[1] .. string.format('%06d', time[2])
+  ignoreMemoryLimit()
+  redis.call('HSET', stripe, 'position', first, 'floor', first)
+  fields = {first, first}
+end
+local position, floor, clearSettlesAt = tonumber(fields[1]), tonumber(fields[2]), 0
+if fields[3] then floor, clearSettlesAt = struct.unpack('>dd', fields[3]) end
+
+local function header(kind)
+  return struct.pack(HEADER, kind, INCARNATION, position)
+end
+
+local function broadcast()
+  ignoreMemoryLimit()
+  position = redis.call('HINCRBY', stripe, 'position', '1')
+  redis.call('@publish@', stripe, header('M') .. key)
+end
+
+if operation == 'position' then
+  return {position}
+elseif operation == 'skip' then -- the number of positions
+  ignoreMemoryLimit()
+  return {redis.call('HINCRBY', stripe, 'position', ARGV[3])}
+elseif operation == 'clear' then -- the settling time
+  broadcast()
+  redis.call('HSET', stripe, '#' .. ARGV[2], struct.pack('>dd', position, now + ARGV[3]))
+  return {position, 1}
+end
+
+local value
+local expiresAt, settlesAt, token, tokenEndsAt, heldUntil, doomed = 0, 0, 0, 0, 0, 0
+local stored = redis.pcall('GET', key)
+if type(stored) == 'string' and #stored >= HEADER_SIZE then
+  local kind, incarnation, written = struct.unpack(HEADER, stored)
+  if incarnation == INCARNATION and written >= floor and written <= position then
+    if kind == 'V' then
+      value, expiresAt = string.sub(stored, HEADER_SIZE + 1), now + redis.call('PTTL', key)
+    elseif kind == 'M' then
+      settlesAt = now + redis.call('PTTL', key)
+    elseif kind == 'L' and #stored >= HEADER_SIZE + LOAD_SIZE then
+      expiresAt, settlesAt, token, tokenEndsAt, heldUntil, doomed = struct.unpack(LOAD, stored, HEADER_SIZE + 1)
+      value = string.sub(stored, HEADER_SIZE + LOAD_SIZE + 1)
+    end
+  end
+end
+
+local function dropValue()
+  value, expiresAt = nil, 0
+end
+
+local function dropToken()
+  token, tokenEndsAt, heldUntil, doomed = 0, 0, 0, 0
+end
+
+if expiresAt <= now then dropValue() end
+if tokenEndsAt <= now then dropToken() end
+
+-- Returns false if the server is full.
+local function save()
+  local lifetime = math.max(expiresAt, settlesAt, tokenEndsAt) - now
+  if lifetime <= 0 then
+    redis.call('DEL', key)
+    return true
+  end
+  local record
+  if token == 0 and settlesAt <= now then
+    record = header('V') .. value
+  else
+    record = header('L') .. struct.pack(LOAD, expiresAt, settlesAt, token, tokenEndsAt, heldUntil, doomed) .. (value or '')
+  end
+  return not redis.pcall('PSETEX', key, string.format('%d', lifetime), record).err
+end
+
+local function reply(granted)
+  local settling = math.max(settlesAt, clearSettlesAt) > now
+  return {position, granted and 1 or 0, token, settling and 1 or 0, value and expiresAt - now or 0, value}
+end
+
+if operation == 'claim' then -- the new token, its lifetime, the hold, whether it is exclusive, the refresh window
+  if (value and expiresAt - now > tonumber(ARGV[7])) or heldUntil > now then return reply(false) end
+  local previous = token
+  if token == 0 or ARGV[6] == '1' then heldUntil = now + ARGV[5] end
+  if token == 0 then token = tonumber(ARGV[3]) end
+  tokenEndsAt = now + ARGV[4]
+  if not save() then token = previous end
+  return reply(true)
+elseif operation == 'hold' then -- the token, the hold
+  if token == tonumber(ARGV[3]) then
+    heldUntil = now + ARGV[4]
+    ignoreMemoryLimit()
+    save()
+  end
+  return {position}
+elseif operation == 'fill' then -- the token, whether it is exclusive, the time to live, whether to broadcast, the value if any
+  local own = token == tonumber(ARGV[3])
+  if own and doomed == 0 then
+    if value or ARGV[6] == '1' then broadcast() end
+    dropToken()
+    value, expiresAt = ARGV[7], ARGV[7] and now + ARGV[5] or 0
+    if not save() then redis.call('DEL', key) end
+    return {position, 1}
+  elseif own or (token ~= 0 and not value and ARGV[4] == '1') then
+    if own then dropToken() else doomed = 1 end
+    ignoreMemoryLimit()
+    save()
+  end
+end
+return reply(false)
