@@ -1,0 +1,151 @@
+package io.distsync.cache;
+
+import io.distsync.backend.CacheStore;
+import io.distsync.error.ServiceClosedException;
+import io.distsync.lease.Callbacks;
+import io.distsync.time.Scheduler;
+import io.distsync.time.TimeSource;
+import java.time.Duration;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+import java.util.concurrent.ForkJoinPool;
+import java.util.concurrent.ForkJoinWorkerThread;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/** The store, the clock and the threads that the caches of one node share. */
+final class CacheContext {
+
+    /*
+     * Threads. The scheduler advances the coarse clock and never runs application code. Workers run the steps of
+     * asynchronous calls; their pool adds a thread if a dependent action waits for a future. Blocking loaders that cannot
+     * use their caller's thread get one of their own.
+     */
+
+    /** The resolution of the clock that memory hits use. Reading the system clock would take longer than the hit. */
+    private static final Duration TICK = Duration.ofMillis(10);
+
+    /** More than the steps need, because the dependent actions of applications often block. They start on demand. */
+    private static final int WORKERS = 64;
+
+    private final CacheStore store;
+    private final TimeSource time;
+    private final long originNanos;
+    private final Scheduler scheduler;
+    private final ForkJoinPool workers;
+    private final Callbacks loaders = new Callbacks("distsync-caches-loader");
+    private final Set<CompletableFuture<Void>> delays = ConcurrentHashMap.newKeySet();
+    private volatile long coarseNanos;
+    private volatile boolean closed;
+
+    CacheContext(CacheStore store, TimeSource time, Scheduler scheduler) {
+        this.store = store;
+        this.time = time;
+        this.scheduler = scheduler;
+        originNanos = time.nanos();
+        ClassLoader classes = Thread.currentThread().getContextClassLoader();
+        int threads = Math.max(WORKERS, Runtime.getRuntime().availableProcessors());
+        workers = new ForkJoinPool(threads, pool -> worker(pool, classes), null, true);
+    }
+
+    void startClock() {
+        repeat(TICK, () -> coarseNanos = nanos());
+    }
+
+    private static ForkJoinWorkerThread worker(ForkJoinPool pool, @Nullable ClassLoader classes) {
+        ForkJoinWorkerThread thread = ForkJoinPool.defaultForkJoinWorkerThreadFactory.newThread(pool);
+        thread.setName("distsync-caches-worker");
+        thread.setContextClassLoader(classes);
+        return thread;
+    }
+
+    CacheStore store() {
+        return store;
+    }
+
+    /** Returns the time since the start, so results can be compared directly. */
+    long nanos() {
+        return time.nanos() - originNanos;
+    }
+
+    /** Returns {@link #nanos()} as of the last tick. */
+    long coarseNanos() {
+        return coarseNanos;
+    }
+
+    /** Runs a task that does not block. */
+    void execute(Runnable task) {
+        try {
+            workers.execute(task);
+        } catch (RejectedExecutionException closing) {
+            task.run();
+        }
+    }
+
+    void executeBlocking(Runnable task) {
+        loaders.run(task);
+    }
+
+    /** Runs an asynchronous operation with the calling thread as its executor, and returns its result. */
+    <T> T await(Function<Executor, CompletableFuture<T>> operation) {
+        CallerThread caller = new CallerThread(this::executeBlocking);
+        return caller.await(operation.apply(caller));
+    }
+
+    /** Returns a future whose dependent actions run on the executor, or on this thread if the stage is complete. */
+    static <T extends @Nullable Object> CompletableFuture<T> resumeOn(Executor executor, CompletableFuture<T> stage) {
+        return stage.isDone() ? stage : stage.whenCompleteAsync((result, failure) -> {}, executor);
+    }
+
+    Scheduler.Cancellable schedule(Duration delay, Runnable task) {
+        return scheduler.schedule(task, delay);
+    }
+
+    void repeat(Duration interval, Runnable task) {
+        schedule(interval, () -> {
+            if (!closed) {
+                repeat(interval, task);
+                task.run();
+            }
+        });
+    }
+
+    /** Returns a future that completes on the executor after the delay, or fails when the caches close. */
+    CompletableFuture<Void> delay(Duration delay, Executor executor) {
+        CompletableFuture<Void> elapsed = new CompletableFuture<>();
+        delays.add(elapsed);
+        schedule(delay, () -> {
+            delays.remove(elapsed);
+            elapsed.complete(null);
+        });
+        if (closed) {
+            elapsed.completeExceptionally(closedException());
+        }
+        return resumeOn(executor, elapsed);
+    }
+
+    void requireOpen() {
+        if (closed) {
+            throw closedException();
+        }
+    }
+
+    static ServiceClosedException closedException() {
+        return new ServiceClosedException("the caches are closed");
+    }
+
+    void rejectNewCalls() {
+        closed = true;
+        delays.forEach(delay -> delay.completeExceptionally(closedException()));
+    }
+
+    void close() {
+        store.close();
+        scheduler.close();
+        workers.shutdown();
+        loaders.close();
+    }
+}

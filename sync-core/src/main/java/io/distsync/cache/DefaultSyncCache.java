@@ -1,0 +1,354 @@
+package io.distsync.cache;
+
+import io.distsync.backend.CacheStore;
+import io.distsync.backend.CacheStore.Key;
+import io.distsync.backend.PayloadFormat;
+import io.distsync.cache.CacheLookup.Hit;
+import io.distsync.cache.Levels.Answer;
+import io.distsync.cache.Levels.Filled;
+import io.distsync.cache.Levels.Intent;
+import io.distsync.cache.Levels.Ticket;
+import io.distsync.error.BackendUnavailableException;
+import io.distsync.error.SyncException;
+import io.distsync.log.Text;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.LongAdder;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** Answers memory hits, validates all other calls, and passes them to {@link Levels} and {@link Loads}. */
+final class DefaultSyncCache<K, V> implements SyncCache<K, V> {
+
+    /*
+     * Threads. A blocking read runs its steps on the calling thread. A blocking write ignores interrupts, because the
+     * source has already changed and the store answers in bounded time. Futures never complete on an I/O thread.
+     */
+
+    private final String name;
+    private final String storedName;
+    private final CacheContext context;
+    private final Levels<V> levels;
+    private final Claims<V> claims;
+    private final Loads<V> loads;
+    private final EntryTable<V> table;
+    private final LongAdder memoryHits;
+    private final Set<CompletableFuture<Void>> writesInFlight = ConcurrentHashMap.newKeySet();
+
+    DefaultSyncCache(
+            String name, String storedName, PayloadFormat<V> format, CacheOptions options, CacheContext context) {
+        this.name = name;
+        this.storedName = storedName;
+        this.context = context;
+        levels = new Levels<>(storedName, format, options, context);
+        claims = new Claims<>(levels);
+        loads = new Loads<>(name, levels, claims);
+        table = levels.memory.table;
+        memoryHits = levels.counters.memoryHits;
+    }
+
+    @Override
+    public String name() {
+        return name;
+    }
+
+    @Override
+    public CacheOptions options() {
+        return levels.options;
+    }
+
+    @Override
+    public @Nullable V getIfPresent(K key) {
+        MemoryEntry<V> entry = fromMemory(key);
+        if (entry != null) {
+            return entry.value();
+        }
+        return fromStore(key, Intent.READ) instanceof Hit<V> hit ? hit.value() : null;
+    }
+
+    @Override
+    public @Nullable Hit<V> getEntry(K key) {
+        MemoryEntry<V> entry = fromMemory(key);
+        if (entry != null) {
+            return entry;
+        }
+        return fromStore(key, Intent.READ) instanceof Hit<V> hit ? hit : null;
+    }
+
+    @Override
+    public @Nullable V get(K key, Function<? super K, ? extends @Nullable V> loader) {
+        Objects.requireNonNull(loader, "loader");
+        MemoryEntry<V> entry = fromMemory(key);
+        if (entry == null) {
+            return loads.get(forRead(key), () -> CompletableFuture.completedFuture(loader.apply(key)))
+                    .value();
+        }
+        if (context.coarseNanos() >= entry.refreshAtNanos) {
+            loads.refresh(entry, () -> CompletableFuture.completedFuture(loader.apply(key)));
+        }
+        return entry.value();
+    }
+
+    @Override
+    public CompletableFuture<@Nullable V> getAsync(
+            K key, Function<? super K, ? extends CompletionStage<? extends @Nullable V>> loader) {
+        Objects.requireNonNull(loader, "loader");
+        MemoryEntry<V> entry = fromMemory(key);
+        if (entry == null) {
+            return async(() -> loads.getAsync(forRead(key), () -> loader.apply(key)))
+                    .<@Nullable V>thenApply(Hit::value);
+        }
+        if (context.coarseNanos() >= entry.refreshAtNanos) {
+            loads.refresh(entry, () -> loader.apply(key));
+        }
+        return CompletableFuture.<@Nullable V>completedFuture(entry.value());
+    }
+
+    @Override
+    public Map<K, V> getAll(
+            Collection<? extends K> keys, Function<? super Set<K>, ? extends Map<? extends K, ? extends V>> loader) {
+        Objects.requireNonNull(loader, "loader");
+        Map<K, @Nullable Hit<V>> hits = new LinkedHashMap<>();
+        Map<K, CacheKey> missing = new LinkedHashMap<>();
+        for (K key : keys) {
+            MemoryEntry<V> entry = fromMemory(key);
+            hits.put(key, entry);
+            if (entry == null) {
+                missing.put(key, forRead(key));
+            }
+        }
+        hits.putAll(new BulkLoad<K, V>(levels, claims, loader).run(missing));
+        Map<K, V> values = new LinkedHashMap<>();
+        hits.forEach((key, hit) -> {
+            if (hit != null && hit.value() != null) {
+                values.put(key, hit.value());
+            }
+        });
+        return Collections.unmodifiableMap(values);
+    }
+
+    @Override
+    public CacheLookup<V> lookup(K key) {
+        MemoryEntry<V> entry = fromMemory(key);
+        return entry != null ? entry : context.await(caller -> claim(key, caller));
+    }
+
+    @Override
+    public CompletableFuture<CacheLookup<V>> lookupAsync(K key) {
+        MemoryEntry<V> entry = fromMemory(key);
+        return entry != null ? CompletableFuture.completedFuture(entry) : async(() -> claim(key, context::execute));
+    }
+
+    @Override
+    public CacheLookup<V> lookupNow(K key) {
+        MemoryEntry<V> entry = fromMemory(key);
+        return entry != null ? entry : fromStore(key, Intent.MAY_FILL);
+    }
+
+    private @Nullable MemoryEntry<V> fromMemory(K key) {
+        MemoryEntry<V> entry = table.fresh(Objects.requireNonNull(key, "key"));
+        if (entry != null) {
+            memoryHits.increment();
+        }
+        return entry;
+    }
+
+    private CacheLookup<V> fromStore(K key, Intent intent) {
+        return toLookup(context.await(caller -> levels.read(forRead(key), intent, caller)));
+    }
+
+    private CompletableFuture<CacheLookup<V>> claim(K key, Executor executor) {
+        return claims.claim(forRead(key), Intent.LOOKUP, executor, () -> {}).thenApply(this::toLookup);
+    }
+
+    private CacheLookup<V> toLookup(Answer<V> answer) {
+        Hit<V> hit = answer.hit();
+        (hit == null ? levels.counters.misses : levels.counters.storeHits).increment();
+        return hit == null ? new TicketMiss(answer.ticket()) : hit;
+    }
+
+    @Override
+    public void put(K key, @Nullable V value) {
+        levels.put(encode(key), value).join();
+    }
+
+    @Override
+    public CompletableFuture<Void> putAsync(K key, @Nullable V value) {
+        return writeAsync(() -> levels.put(encode(key), value));
+    }
+
+    @Override
+    public @Nullable Hit<V> putIfAbsent(K key, @Nullable V value) {
+        CacheKey encoded = encode(key);
+        while (true) { // each repetition means that another write has succeeded
+            Answer<V> answer = context.await(caller -> levels.read(encoded, Intent.MAY_FILL, caller));
+            if (answer.hit() != null) {
+                return answer.hit();
+            }
+            Filled<V> filled = levels.insert(requireToken(answer.ticket()), value, context::execute)
+                    .join();
+            Throwable failure = filled.failure();
+            if (failure != null) {
+                throw CallerThread.unchecked(
+                        failure instanceof CompletionException wrapper ? wrapper : new CompletionException(failure));
+            }
+            if (filled.accepted()) {
+                return null;
+            }
+        }
+    }
+
+    private Ticket requireToken(Ticket ticket) {
+        if (ticket.token() != CacheStore.NO_TOKEN) {
+            return ticket;
+        }
+        Throwable failure = ticket.failure();
+        String store = "the store of cache " + Text.quote(name);
+        throw failure == null
+                ? new BackendUnavailableException(store + " is full")
+                : new BackendUnavailableException(store + " cannot be reached", failure);
+    }
+
+    @Override
+    public void evict(K key) {
+        startEviction(key).join();
+    }
+
+    @Override
+    public CompletableFuture<Void> evictAsync(K key) {
+        return writeAsync(() -> startEviction(key));
+    }
+
+    private CompletableFuture<Void> startEviction(K key) {
+        Key address = encode(key).address();
+        levels.counters.removals.increment();
+        return levels.invalidations.evict(List.of(address));
+    }
+
+    @Override
+    public void evictAll(Collection<? extends K> keys) {
+        List<Key> addresses = keys.stream().map(key -> encode(key).address()).toList();
+        levels.counters.removals.add(addresses.size());
+        levels.invalidations.evictAll(addresses).join();
+    }
+
+    @Override
+    public void clear() {
+        startClear().join();
+    }
+
+    @Override
+    public CompletableFuture<Void> clearAsync() {
+        return writeAsync(this::startClear);
+    }
+
+    private CompletableFuture<Void> startClear() {
+        context.requireOpen();
+        return levels.invalidations.clear();
+    }
+
+    @Override
+    public CacheMode mode() {
+        return levels.invalidations.pendingCount() > 0 ? CacheMode.LOCAL_ONLY : levels.memory.mode();
+    }
+
+    @Override
+    public CacheStatistics statistics() {
+        return levels.counters.snapshot(table.size(), levels.invalidations.pendingCount());
+    }
+
+    @Override
+    public String toString() {
+        return "SyncCache[" + Text.printable(name) + "]";
+    }
+
+    Levels<V> levels() {
+        return levels;
+    }
+
+    /** Waits for asynchronous writes, and makes a last attempt to deliver pending invalidations. */
+    CompletableFuture<Void> close() {
+        levels.memory.stripes.forEach(MemoryStripe::close);
+        table.sweep();
+        return CompletableFuture.allOf(writesInFlight.toArray(CompletableFuture[]::new))
+                .thenCompose(written -> levels.invalidations.deliverAll());
+    }
+
+    private CacheKey encode(K key) {
+        context.requireOpen();
+        CacheKey known = table.knownKey(Objects.requireNonNull(key, "key"));
+        if (known != null) {
+            return known;
+        }
+        Object mapped = levels.options.keyMapper().apply(key);
+        String id = KeyIds.of(Objects.requireNonNull(mapped, "the key mapper returned null"));
+        return new CacheKey(key, new Key(storedName, KeyIds.stripe(id, levels.memory.stripes.size()), id));
+    }
+
+    private CacheKey forRead(K key) {
+        CacheKey encoded = encode(key);
+        if (levels.options.feedLossPolicy() == FeedLossPolicy.FAIL
+                && levels.memory.stripe(encoded.address()).state() != CacheStore.State.CONNECTED) {
+            throw new BackendUnavailableException(
+                    "cache " + Text.quote(name) + " receives no invalidations, and its feed loss policy is FAIL");
+        }
+        return encoded;
+    }
+
+    private CompletableFuture<Void> writeAsync(Supplier<CompletableFuture<Void>> write) {
+        CompletableFuture<Void> written = async(write);
+        writesInFlight.add(written);
+        var unused = written.whenComplete((done, failure) -> writesInFlight.remove(written));
+        return CacheContext.resumeOn(context::execute, written);
+    }
+
+    /** Throws for invalid arguments, and reports all other failures through the future. */
+    private static <T> CompletableFuture<T> async(Supplier<CompletableFuture<T>> call) {
+        try {
+            return call.get();
+        } catch (SyncException e) {
+            return CompletableFuture.failedFuture(e);
+        }
+    }
+
+    private final class TicketMiss implements CacheLookup.Miss<V> {
+
+        private final Ticket ticket;
+
+        TicketMiss(Ticket ticket) {
+            this.ticket = ticket;
+        }
+
+        @Override
+        public boolean fill(@Nullable V value) {
+            return fillAsync(value).join();
+        }
+
+        @Override
+        public CompletableFuture<Boolean> fillAsync(@Nullable V value) {
+            return levels.fill(ticket, value, context::execute).thenApply(Filled::accepted);
+        }
+
+        @Override
+        public CompletableFuture<Void> putAsync(@Nullable V value) {
+            return writeAsync(() -> levels.fillOrPut(ticket, value));
+        }
+
+        @Override
+        public void abandon() {
+            levels.hold(ticket, Duration.ZERO);
+        }
+    }
+}

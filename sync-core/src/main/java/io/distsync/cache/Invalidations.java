@@ -1,0 +1,188 @@
+package io.distsync.cache;
+
+import io.distsync.backend.CacheStore;
+import io.distsync.backend.CacheStore.Key;
+import io.distsync.backend.CacheStore.Reply;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Sends the evictions and clears of one cache, and keeps those that fail until the store accepts them. A stripe with too
+ * many pending keys is cleared instead.
+ */
+final class Invalidations {
+
+    /*
+     * Threads. Any thread may call any method. Each pending invalidation is marked with a logical time. A delivery
+     * removes only earlier marks, so an invalidation that is added meanwhile stays pending.
+     */
+
+    private static final Logger log = LoggerFactory.getLogger(Invalidations.class);
+    private static final int MAX_PENDING_KEYS = 100_000;
+    private static final int KEYS_PER_MESSAGE = 32;
+    /** The id of a pending clear. No key has it. */
+    private static final String ALL = "";
+
+    private final String cache;
+    private final CacheStore store;
+    private final Duration settlingTime;
+    private final MemoryLevel<?> memory;
+    private final Counters counters;
+    private final List<ConcurrentHashMap<String, Long>> pending;
+    private final AtomicLong clock = new AtomicLong();
+    private final AtomicBoolean retrying = new AtomicBoolean();
+
+    Invalidations(String cache, CacheStore store, Duration settlingTime, MemoryLevel<?> memory, Counters counters) {
+        this.cache = cache;
+        this.store = store;
+        this.settlingTime = settlingTime;
+        this.memory = memory;
+        this.counters = counters;
+        pending = Stream.generate(ConcurrentHashMap<String, Long>::new)
+                .limit(store.stripes())
+                .toList();
+    }
+
+    /** Evicts keys of any stripes. The result never fails. */
+    CompletableFuture<Void> evictAll(List<Key> keys) {
+        return all(keys.stream().collect(Collectors.groupingBy(Key::stripe)).values().stream()
+                .map(ofStripe -> inBatches(ofStripe, this::evict)));
+    }
+
+    /** Evicts keys that fit into one message. The result never fails. */
+    CompletableFuture<Void> evict(List<Key> keys) {
+        keys.forEach(memory::discard);
+        return sendEviction(keys).exceptionally(failure -> {
+            countFailure(failure);
+            keys.forEach(this::evictLater);
+            keys.forEach(memory::discard);
+            return null;
+        });
+    }
+
+    /** Evicts a key on the other nodes of a store without values. The result never fails. */
+    CompletableFuture<Void> evictElsewhere(Key key) {
+        return store.evict(List.of(key), Duration.ZERO)
+                .toCompletableFuture()
+                .thenRun(() -> {})
+                .exceptionally(failure -> {
+                    countFailure(failure);
+                    evictLater(key);
+                    return null;
+                });
+    }
+
+    /** Clears the cache. The result never fails. */
+    CompletableFuture<Void> clear() {
+        return all(IntStream.range(0, pending.size()).mapToObj(stripe -> {
+            memory.discardAll(stripe);
+            return sendClear(stripe).exceptionally(failure -> {
+                countFailure(failure);
+                mark(stripe, ALL);
+                memory.discardAll(stripe);
+                return null;
+            });
+        }));
+    }
+
+    void evictLater(Key key) {
+        boolean hasRoom = pending.get(key.stripe()).size() < MAX_PENDING_KEYS / pending.size();
+        mark(key.stripe(), hasRoom ? key.id() : ALL);
+    }
+
+    void countFailure(Throwable failure) {
+        counters.storeFailures.increment();
+        log.debug("A request of cache '{}' failed", cache, failure);
+    }
+
+    long pendingCount() {
+        return pending.stream().mapToLong(Map::size).sum();
+    }
+
+    /** Sends a request after the pending invalidations of its key, so that it cannot find an outdated entry. */
+    CompletionStage<Reply> afterPending(Key key, Supplier<CompletionStage<Reply>> request) {
+        Map<String, Long> marks = pending.get(key.stripe());
+        if (marks.containsKey(ALL)) {
+            return deliverClear(key.stripe()).thenCompose(delivered -> request.get());
+        }
+        return marks.containsKey(key.id())
+                ? deliverKeys(List.of(key)).thenCompose(delivered -> request.get())
+                : request.get();
+    }
+
+    /** Starts a delivery unless one is in progress. */
+    void retry() {
+        if (retrying.compareAndSet(false, true)) {
+            var unused = deliverAll().whenComplete((done, failure) -> retrying.set(false));
+        }
+    }
+
+    CompletableFuture<Void> deliverAll() {
+        return all(IntStream.range(0, pending.size())
+                .filter(stripe -> !pending.get(stripe).isEmpty())
+                .mapToObj(this::deliver));
+    }
+
+    private CompletableFuture<Void> deliver(int stripe) {
+        List<String> ids = List.copyOf(pending.get(stripe).keySet());
+        return ids.contains(ALL)
+                ? deliverClear(stripe)
+                : inBatches(ids.stream().map(id -> new Key(cache, stripe, id)).toList(), this::deliverKeys);
+    }
+
+    private CompletableFuture<Void> deliverClear(int stripe) {
+        long sentAt = clock.get();
+        return sendClear(stripe).thenRun(() -> pending.get(stripe).values().removeIf(mark -> mark <= sentAt));
+    }
+
+    private CompletableFuture<Void> deliverKeys(List<Key> keys) {
+        long sentAt = clock.get();
+        return sendEviction(keys)
+                .thenRun(() -> keys.forEach(key -> pending.get(key.stripe())
+                        .computeIfPresent(key.id(), (id, mark) -> mark <= sentAt ? null : mark)));
+    }
+
+    private void mark(int stripe, String id) {
+        pending.get(stripe).merge(id, clock.incrementAndGet(), Math::max);
+    }
+
+    private CompletableFuture<Void> sendEviction(List<Key> keys) {
+        return store.evict(keys, settlingTime)
+                .thenAccept(reply -> keys.forEach(key -> memory.invalidate(key, reply.position())))
+                .toCompletableFuture();
+    }
+
+    private CompletableFuture<Void> sendClear(int stripe) {
+        return store.clear(cache, stripe, settlingTime)
+                .thenAccept(reply -> memory.clear(stripe, reply.position()))
+                .toCompletableFuture();
+    }
+
+    /** Sends one message at a time, and stops at the first failure. */
+    private static CompletableFuture<Void> inBatches(
+            List<Key> keys, Function<List<Key>, CompletableFuture<Void>> send) {
+        CompletableFuture<Void> sent = CompletableFuture.completedFuture(null);
+        for (int from = 0; from < keys.size(); from += KEYS_PER_MESSAGE) {
+            List<Key> batch = keys.subList(from, Math.min(keys.size(), from + KEYS_PER_MESSAGE));
+            sent = sent.thenCompose(previous -> send.apply(batch));
+        }
+        return sent;
+    }
+
+    private static CompletableFuture<Void> all(Stream<CompletableFuture<Void>> futures) {
+        return CompletableFuture.allOf(futures.toArray(CompletableFuture[]::new));
+    }
+}

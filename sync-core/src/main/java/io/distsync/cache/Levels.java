@@ -1,0 +1,362 @@
+package io.distsync.cache;
+
+import io.distsync.backend.CacheStore;
+import io.distsync.backend.CacheStore.Claim;
+import io.distsync.backend.CacheStore.Fill;
+import io.distsync.backend.CacheStore.Key;
+import io.distsync.backend.CacheStore.Reply;
+import io.distsync.backend.PayloadFormat;
+import io.distsync.cache.CacheLookup.Hit;
+import io.distsync.cache.MemoryEntry.Content;
+import io.distsync.cache.MemoryStripe.Stamp;
+import io.distsync.cache.MemoryStripe.Watch;
+import io.distsync.version.Limits;
+import io.distsync.version.TopicName;
+import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** Makes single requests to the store and applies their replies to memory. An outage is a result, not a failure. */
+final class Levels<V> {
+
+    /* Threads. This class has no mutable state. Values are decoded on the given executor, never on an I/O thread. */
+
+    /** Each granted claim restarts this time, so the token of a key in demand outlives any load. */
+    private static final Duration TOKEN_LIFETIME = Duration.ofMinutes(5);
+
+    private static final Duration ANY_TIME_TO_LIVE = Duration.ofMillis(Limits.MAX_INTEGER);
+
+    final CacheContext context;
+    final CacheOptions options;
+    final Counters counters = new Counters();
+    final MemoryLevel<V> memory;
+    final Invalidations invalidations;
+    private final CacheStore store;
+    private final ValueEncoding<V> encoding;
+    private final long refreshWindowNanos;
+
+    Levels(String cache, PayloadFormat<V> format, CacheOptions options, CacheContext context) {
+        this.context = context;
+        this.options = options;
+        store = context.store();
+        memory = new MemoryLevel<>(context, options, counters);
+        invalidations = new Invalidations(cache, store, options.settlingTime(), memory, counters);
+        encoding = new ValueEncoding<>(TopicName.given(cache), format, options.maxValueBytes(), counters);
+        refreshWindowNanos = CacheRules.refreshWindow(options).toNanos();
+    }
+
+    /** The purpose of a read, which determines its claim. */
+    enum Intent {
+        /** The caller will not load the key. */
+        READ,
+        /** The caller may fill the key, but others should not wait for it. */
+        MAY_FILL,
+        /** The application loads the key, and may never report back. */
+        LOOKUP,
+        /** The cache runs the loader. */
+        LOAD,
+        /** The cache runs the loader if the value is about to expire. */
+        REFRESH
+    }
+
+    /**
+     * The right to fill a key.
+     *
+     * @param granted whether the caller should load now, instead of waiting for another load
+     * @param failure the reason why the store did not answer
+     */
+    record Ticket(
+            CacheKey key,
+            Intent intent,
+            long token,
+            boolean granted,
+            boolean settling,
+            Stamp stamp,
+            long issuedAtNanos,
+            @Nullable Throwable failure) {}
+
+    /** The result of a read. The ticket is for a caller that received no value. */
+    record Answer<V>(@Nullable Hit<V> hit, Ticket ticket) {}
+
+    /**
+     * The result of a fill.
+     *
+     * @param current the value that the cache now has, or {@code null} if it has none or the store did not confirm it
+     */
+    record Filled<V>(
+            boolean accepted,
+            @Nullable Hit<V> current,
+            @Nullable Throwable failure) {}
+
+    CompletableFuture<Answer<V>> read(CacheKey key, Intent intent, Executor executor) {
+        Hit<V> unindexed = KeyIds.hasIdentityEquals(key.id()) ? memory.table.freshById(key.id()) : null;
+        if (unindexed != null) {
+            return CompletableFuture.completedFuture(
+                    new Answer<>(unindexed, ticket(key, intent, new Reply(0, false), null)));
+        }
+        Duration window = intent == Intent.REFRESH ? Duration.ofNanos(refreshWindowNanos) : Duration.ZERO;
+        return read(key, intent, window, executor);
+    }
+
+    private CompletableFuture<Answer<V>> read(CacheKey key, Intent intent, Duration window, Executor executor) {
+        Exchange exchange = new Exchange(key);
+        return exchange.query(() -> store.read(key.address(), claim(intent, window)), executor, (reply, failure) -> {
+                    if (reply == null) {
+                        return CompletableFuture.completedFuture(
+                                new Answer<V>(null, ticket(key, intent, new Reply(0, true), failure)));
+                    }
+                    Ticket ticket = ticket(key, intent, reply, null);
+                    boolean replaces = reply.granted() && !window.isZero();
+                    Hit<V> hit = replaces ? null : exchange.current(reply);
+                    boolean undecodable = hit == null && reply.value() != null;
+                    if (undecodable && intent != Intent.READ && window.isZero()) {
+                        return read(key, intent, ANY_TIME_TO_LIVE, executor);
+                    }
+                    if (hit != null) {
+                        hold(ticket, Duration.ZERO); // memory may have a value that the store lacks
+                    }
+                    return CompletableFuture.completedFuture(new Answer<>(hit, ticket));
+                })
+                .thenCompose(Function.identity());
+    }
+
+    private Ticket ticket(CacheKey key, Intent intent, Reply reply, @Nullable Throwable failure) {
+        if (failure == null && reply.granted() && reply.token() == CacheStore.NO_TOKEN) {
+            counters.storeFailures.increment();
+        }
+        return new Ticket(
+                key,
+                intent,
+                reply.token(),
+                reply.granted(),
+                reply.settling(),
+                memory.stripe(key.address()).stamp(key.id()),
+                context.nanos(),
+                failure);
+    }
+
+    private @Nullable Claim claim(Intent intent, Duration refreshWindow) {
+        if (intent == Intent.READ) {
+            return null;
+        }
+        return new Claim(
+                ThreadLocalRandom.current().nextLong(1, Limits.MAX_INTEGER),
+                TOKEN_LIFETIME.plus(options.hardTimeout()),
+                intent == Intent.MAY_FILL ? Duration.ZERO : options.loadWait(),
+                intent == Intent.LOAD || intent == Intent.REFRESH,
+                refreshWindow);
+    }
+
+    /** Makes other readers wait for the given time from now. A failure costs at most another load. */
+    void hold(Ticket ticket, Duration time) {
+        if (ticket.granted() && ticket.token() != CacheStore.NO_TOKEN && ticket.intent() != Intent.MAY_FILL) {
+            var unused = store.hold(ticket.key().address(), ticket.token(), time);
+        }
+    }
+
+    /** Stores a loaded value if the ticket is still valid. */
+    CompletableFuture<Filled<V>> fill(Ticket ticket, @Nullable V value, Executor executor) {
+        Duration timeToLive = ticket.settling() ? shortTimeToLive(value) : timeToLive(value);
+        CompletableFuture<Filled<V>> confirmed = ticket.token() == CacheStore.NO_TOKEN
+                ? CompletableFuture.completedFuture(new Filled<>(false, null, ticket.failure()))
+                : sendFill(ticket, value, timeToLive, executor);
+        return confirmed.thenApply(filled -> {
+            Key address = ticket.key().address();
+            if (filled.failure() != null && store.holdsValues()) {
+                invalidations.evictLater(address); // the store may have an older value than the caller has seen
+            }
+            boolean undecided = filled.failure() != null || ticket.token() == CacheStore.NO_TOKEN;
+            if (undecided && keepUnconfirmed(ticket, value, timeToLive)) {
+                return new Filled<>(true, null, filled.failure());
+            }
+            if (filled.current() == null && ticket.intent() == Intent.LOAD) {
+                memory.stripe(address).discard(address.id()); // so may memory
+            }
+            return filled;
+        });
+    }
+
+    /** Stores a value that no loader has read, so the settling time does not apply. */
+    CompletableFuture<Filled<V>> insert(Ticket ticket, @Nullable V value, Executor executor) {
+        return sendFill(ticket, value, timeToLive(value), executor);
+    }
+
+    private CompletableFuture<Filled<V>> sendFill(
+            Ticket ticket, @Nullable V value, Duration timeToLive, Executor executor) {
+        // Loads that no longer exclude each other must not reject each other, or none of them would ever be stored.
+        boolean exclusive = ticket.intent() == Intent.LOAD && mayHold(ticket);
+        return sendFill(
+                ticket,
+                value,
+                new Fill(ticket.token(), encode(value, timeToLive), timeToLive, exclusive, false),
+                executor);
+    }
+
+    private CompletableFuture<Filled<V>> sendFill(Ticket ticket, @Nullable V value, Fill fill, Executor executor) {
+        Exchange exchange = new Exchange(ticket.key());
+        return exchange.query(() -> store.fill(ticket.key().address(), fill), executor, (reply, failure) -> {
+            if (reply == null) {
+                return new Filled<>(false, null, failure);
+            }
+            if (!reply.granted()) {
+                counters.rejectedFills.increment();
+                return new Filled<>(false, exchange.current(reply), null);
+            }
+            counters.puts.increment();
+            exchange.keep(reply, value, fill.timeToLive(), ticket.settling());
+            return new Filled<>(true, new Found<>(value), null);
+        });
+    }
+
+    /** Returns whether a load may still keep other readers waiting. */
+    boolean mayHold(Ticket ticket) {
+        return context.nanos() - ticket.issuedAtNanos()
+                < CacheRules.maxHold(options).toNanos();
+    }
+
+    private boolean keepUnconfirmed(Ticket ticket, @Nullable V value, Duration timeToLive) {
+        long end = ticket.issuedAtNanos()
+                + CacheRules.min(timeToLive, options.maxStale()).toNanos();
+        return end > context.nanos()
+                && memory.stripe(ticket.key().address())
+                        .keepUnconfirmed(ticket.key(), ticket.stamp(), new Content<>(value, Long.MAX_VALUE, end, end));
+    }
+
+    /** Implements {@link CacheLookup.Miss#putAsync}. */
+    CompletableFuture<Void> fillOrPut(Ticket ticket, @Nullable V value) {
+        if (ticket.token() == CacheStore.NO_TOKEN) {
+            return put(ticket.key(), value, shortTimeToLive(value));
+        }
+        Duration timeToLive = ticket.settling() ? shortTimeToLive(value) : timeToLive(value);
+        Fill fill = new Fill(ticket.token(), encode(value, timeToLive), timeToLive, false, true);
+        return sendFill(ticket, value, fill, context::execute).thenCompose(filled -> {
+            Hit<V> current = filled.current();
+            if (current == null || !Objects.deepEquals(current.value(), value)) {
+                return put(ticket.key(), value, shortTimeToLive(value));
+            }
+            return store.holdsValues()
+                    ? CompletableFuture.completedFuture(null)
+                    : invalidations.evictElsewhere(ticket.key().address());
+        });
+    }
+
+    /** Overwrites a key. The result may complete on an I/O thread, and never fails. */
+    CompletableFuture<Void> put(CacheKey key, @Nullable V value) {
+        return put(key, value, timeToLive(value));
+    }
+
+    private CompletableFuture<Void> put(CacheKey key, @Nullable V value, Duration timeToLive) {
+        Key address = key.address();
+        byte[] encoded = encode(value, timeToLive);
+        counters.puts.increment();
+        memory.loads.remove(address);
+        memory.table.remove(key.id());
+        Exchange exchange = new Exchange(key);
+        CompletionStage<Reply> sent = encoded == null
+                ? store.evict(List.of(address), options.settlingTime())
+                : store.put(address, encoded, timeToLive);
+        return exchange.<Void>handle(sent.toCompletableFuture(), (reply, failure) -> {
+            if (reply == null) {
+                invalidations.evictLater(address);
+                memory.discard(address);
+            } else if (reply.granted() || encoded == null) {
+                exchange.keep(reply, value, timeToLive, false);
+            } else {
+                counters.storeFailures.increment();
+                memory.invalidate(address, reply.position());
+            }
+            return null;
+        });
+    }
+
+    private Duration timeToLive(@Nullable V value) {
+        return CacheRules.timeToLive(options, value, ThreadLocalRandom.current().nextDouble());
+    }
+
+    private Duration shortTimeToLive(@Nullable V value) {
+        return CacheRules.min(timeToLive(value), options.settlingTimeToLive());
+    }
+
+    private byte @Nullable [] encode(@Nullable V value, Duration timeToLive) {
+        return store.holdsValues() && !timeToLive.isZero() ? encoding.encode(value) : null;
+    }
+
+    /** Receives either a reply or the reason for its absence. */
+    private interface ReplyHandler<R extends @Nullable Object> {
+        R apply(@Nullable Reply reply, @Nullable Throwable failure);
+    }
+
+    /** One request, which watches its key from its creation until its reply is handled. */
+    private final class Exchange {
+
+        private final CacheKey key;
+        private final MemoryStripe<V> stripe;
+        private final Watch watch;
+        private final long sentAtNanos = context.nanos();
+
+        Exchange(CacheKey key) {
+            this.key = key;
+            stripe = memory.stripe(key.address());
+            watch = stripe.watch(key.id());
+        }
+
+        <R> CompletableFuture<R> query(
+                Supplier<CompletionStage<Reply>> request, Executor executor, ReplyHandler<R> handler) {
+            if (store.holdsValues()) {
+                CompletionStage<Reply> sent = invalidations.afterPending(key.address(), request);
+                return handle(CacheContext.resumeOn(executor, sent.toCompletableFuture()), handler);
+            }
+            synchronized (stripe) { // memory has the only copy, so no reader may come between the token and the value
+                return handle(request.get().toCompletableFuture(), handler);
+            }
+        }
+
+        <R extends @Nullable Object> CompletableFuture<R> handle(
+                CompletableFuture<Reply> sent, ReplyHandler<R> handler) {
+            return sent.handle((reply, failure) -> {
+                try {
+                    if (failure != null) {
+                        invalidations.countFailure(failure);
+                    }
+                    return handler.apply(reply, failure);
+                } finally {
+                    stripe.release(key.id(), watch);
+                }
+            });
+        }
+
+        /** Returns and keeps the value of the reply. Without one, returns the value in memory. */
+        @Nullable
+        Hit<V> current(Reply reply) {
+            byte[] stored = reply.value();
+            if (stored == null) {
+                return memory.table.freshById(key.id());
+            }
+            Found<V> found = encoding.decode(stored);
+            if (found != null) {
+                keep(reply, found.value(), reply.timeToLive(), reply.settling());
+            }
+            return found;
+        }
+
+        void keep(Reply reply, @Nullable V value, Duration timeToLive, boolean settling) {
+            if (timeToLive.isZero()) {
+                stripe.discard(key.id());
+                return;
+            }
+            long expiresAt = sentAtNanos + timeToLive.toNanos();
+            // An entry with a shortened time to live would be due for a refresh from the start.
+            boolean refreshes = refreshWindowNanos > 0 && value != null && !settling;
+            long refreshAt = refreshes ? expiresAt - refreshWindowNanos : Long.MAX_VALUE;
+            long retainedUntil = expiresAt + options.staleIfError().toNanos();
+            stripe.keep(key, watch, reply.position(), new Content<>(value, refreshAt, expiresAt, retainedUntil));
+        }
+    }
+}

@@ -1,0 +1,145 @@
+package io.distsync.cache;
+
+import io.distsync.backend.CacheStore;
+import io.distsync.backend.CacheStore.Key;
+import io.distsync.backend.CacheStore.State;
+import io.distsync.backend.PayloadFormat;
+import io.distsync.lease.CloseAwaiter;
+import io.distsync.log.LogEvent;
+import io.distsync.version.TopicName;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The open caches of a node. It passes the feed to them and runs their periodic work. */
+final class OpenCaches implements CacheStore.Listener {
+
+    /* Threads. The monitor orders new caches with changes of state. Invalidations take only the lock of a stripe. */
+
+    private static final Logger log = LoggerFactory.getLogger(SyncCaches.class);
+    private static final Duration RETRY_INTERVAL = Duration.ofMillis(200);
+    private static final Duration SWEEP_INTERVAL = Duration.ofSeconds(1);
+
+    private final CacheContext context;
+    private final Map<String, DefaultSyncCache<?, ?>> byStoredName = new ConcurrentHashMap<>();
+    private final Map<Integer, State> states = new HashMap<>();
+    private final CompletableFuture<Void> firstAttempt = new CompletableFuture<>();
+    /** Only the scheduler thread accesses this field. */
+    private CacheMode loggedMode = CacheMode.NORMAL;
+
+    OpenCaches(CacheContext context) {
+        this.context = context;
+    }
+
+    void start() {
+        context.store().start(this);
+        context.startClock();
+        context.repeat(RETRY_INTERVAL, this::logMode);
+    }
+
+    /** Waits until the state of each stripe is known, so that the first reads do not find a degraded cache. */
+    void awaitFirstAttempt(Duration timeout) {
+        try {
+            firstAttempt.get(timeout.toNanos(), TimeUnit.NANOSECONDS);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        } catch (ExecutionException | TimeoutException e) {
+            firstAttempt.complete(null);
+        }
+    }
+
+    synchronized <V> SyncCache<?, V> open(String name, PayloadFormat<V> format, CacheOptions options) {
+        String storedName = TopicName.of("", name);
+        DefaultSyncCache<?, V> cache = new DefaultSyncCache<>(name, storedName, format, options, context);
+        Levels<V> levels = cache.levels();
+        states.forEach((stripe, state) -> levels.memory.stripes.get(stripe).changeState(state, context.nanos()));
+        context.repeat(SWEEP_INTERVAL, () -> context.execute(levels.memory.table::sweep));
+        context.repeat(RETRY_INTERVAL, () -> {
+            if (levels.invalidations.pendingCount() > 0) {
+                context.execute(levels.invalidations::retry);
+            }
+        });
+        byStoredName.put(storedName, cache);
+        return cache;
+    }
+
+    @Override
+    public void onInvalidation(Key key, long position) {
+        DefaultSyncCache<?, ?> cache = byStoredName.get(key.cache());
+        if (cache != null) {
+            cache.levels().memory.invalidate(key, position);
+        }
+    }
+
+    @Override
+    public void onClear(String storedName, int stripe, long position) {
+        DefaultSyncCache<?, ?> cache = byStoredName.get(storedName);
+        if (cache != null) {
+            cache.levels().memory.clear(stripe, position);
+        }
+    }
+
+    @Override
+    public void onGap(int stripe) {
+        byStoredName.values().forEach(cache -> cache.levels().memory.discardAll(stripe));
+    }
+
+    @Override
+    public synchronized void onState(int stripe, State state, Duration silence) {
+        long sinceNanos = context.nanos() - silence.toNanos();
+        byStoredName
+                .values()
+                .forEach(cache -> cache.levels().memory.stripes.get(stripe).changeState(state, sinceNanos));
+        states.put(stripe, state);
+        if (states.size() == context.store().stripes()) {
+            firstAttempt.complete(null);
+        }
+    }
+
+    CacheMode mode() {
+        return byStoredName.values().stream()
+                .map(SyncCache::mode)
+                .max(Comparator.naturalOrder())
+                .orElse(CacheMode.NORMAL);
+    }
+
+    private void logMode() {
+        CacheMode mode = firstAttempt.isDone() ? mode() : loggedMode;
+        if (mode == loggedMode) {
+            return;
+        }
+        loggedMode = mode;
+        if (mode == CacheMode.NORMAL) {
+            LogEvent.CACHE_RECOVERED.on(log).log("The caches are in mode NORMAL again");
+        } else {
+            LogEvent.CACHE_DEGRADED.on(log).log("The caches are in mode {}", mode);
+        }
+    }
+
+    void close() {
+        context.rejectNewCalls();
+        firstAttempt.complete(null);
+        Map<String, CompletableFuture<Void>> deliveries = new HashMap<>();
+        byStoredName.values().forEach(cache -> deliveries.put(cache.name(), cache.close()));
+        CloseAwaiter.await(CompletableFuture.allOf(deliveries.values().toArray(CompletableFuture[]::new)));
+        deliveries.forEach((name, delivery) -> {
+            if (!delivery.isDone() || delivery.isCompletedExceptionally()) {
+                LogEvent.CACHE_INVALIDATIONS_LOST
+                        .on(log)
+                        .log(
+                                "Cache '{}' closed with undelivered invalidations;"
+                                        + " other nodes may serve old values until they expire or the cache is cleared",
+                                name);
+            }
+        });
+        context.close();
+    }
+}

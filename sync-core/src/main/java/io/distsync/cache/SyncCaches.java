@@ -1,0 +1,201 @@
+package io.distsync.cache;
+
+import io.distsync.SyncService;
+import io.distsync.backend.CacheStore;
+import io.distsync.backend.PayloadFormat;
+import io.distsync.log.Text;
+import io.distsync.time.Scheduler;
+import io.distsync.time.TimeSource;
+import io.distsync.version.TopicName;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Provides the {@linkplain SyncCache near caches} of a node. Caches with the same name on different nodes form one cache.
+ * A name is any non-empty string.
+ *
+ * <p>The first cache starts the threads and the feed. Its caller waits for the first connection attempt, at most for the
+ * timeout of the service. If the store is unreachable, caches start in mode {@link CacheMode#LOCAL_ONLY}.
+ */
+public final class SyncCaches implements AutoCloseable {
+
+    /* Threads. The monitor orders opening and closing. Finding an open cache takes no lock. */
+
+    private final SyncService service;
+    private final @Nullable CacheStore givenStore;
+    private final TimeSource time;
+    private final @Nullable Scheduler givenScheduler;
+    private final Map<String, Definition> definitions = new ConcurrentSkipListMap<>();
+    private final List<Consumer<? super SyncCache<?, ?>>> observers = new CopyOnWriteArrayList<>();
+    private volatile @Nullable OpenCaches started;
+    private volatile boolean closed;
+
+    /** An open cache, with the type or format of its values. */
+    private record Definition(SyncCache<?, ?> cache, Object values) {}
+
+    private SyncCaches(Builder builder) {
+        service = builder.service;
+        givenStore = builder.store;
+        time = builder.time;
+        givenScheduler = builder.scheduler;
+    }
+
+    /** Creates caches on the backend of the service. The caller closes the caches first and then the service. */
+    public static SyncCaches using(SyncService service) {
+        return builder(service).build();
+    }
+
+    public static Builder builder(SyncService service) {
+        return new Builder(Objects.requireNonNull(service, "service"));
+    }
+
+    /** Returns the cache with the given name and default options. */
+    public <K, V> SyncCache<K, V> cache(String name, Class<V> type) {
+        return cache(name, type, CacheOptions.defaults());
+    }
+
+    /**
+     * Returns the cache with the given name. The codec of the service encodes its values.
+     *
+     * @throws IllegalArgumentException if the name is empty, or is already open with another type or other options
+     * @throws io.distsync.error.ServiceClosedException if the caches are closed
+     */
+    public <K, V> SyncCache<K, V> cache(String name, Class<V> type, CacheOptions options) {
+        return findOrOpen(
+                name,
+                Objects.requireNonNull(type, "type"),
+                () -> service.codec().format(type),
+                options);
+    }
+
+    /**
+     * Returns a cache whose values have a custom format, such as {@code codec.format(genericType)}. The format never
+     * receives null, and only a store with a shared level uses it.
+     */
+    public <K, V> SyncCache<K, V> cache(String name, PayloadFormat<V> format, CacheOptions options) {
+        return findOrOpen(name, Objects.requireNonNull(format, "format"), () -> format, options);
+    }
+
+    @SuppressWarnings("unchecked") // the type of the values is compared, and a cache accepts any key
+    private <K, V> SyncCache<K, V> findOrOpen(
+            String name, Object values, Supplier<PayloadFormat<V>> format, CacheOptions options) {
+        Objects.requireNonNull(options, "options");
+        Definition definition = definitions.get(TopicName.require(name));
+        if (definition == null || closed) {
+            definition = open(name, values, format.get(), options);
+        }
+        SyncCache<?, ?> cache = definition.cache();
+        if (!definition.values().equals(values) || !cache.options().equals(options)) {
+            throw new IllegalArgumentException("cache " + Text.quote(name) + " is already open with "
+                    + definition.values() + " and " + cache.options());
+        }
+        return (SyncCache<K, V>) cache;
+    }
+
+    private Definition open(String name, Object values, PayloadFormat<?> format, CacheOptions options) {
+        start().awaitFirstAttempt(service.timeout());
+        synchronized (this) {
+            OpenCaches caches = start();
+            Definition existing = definitions.get(name);
+            if (existing != null) {
+                return existing;
+            }
+            Definition opened = new Definition(caches.open(name, format, options), values);
+            definitions.put(name, opened);
+            observers.forEach(observer -> observer.accept(opened.cache()));
+            return opened;
+        }
+    }
+
+    private synchronized OpenCaches start() {
+        if (closed) {
+            throw CacheContext.closedException();
+        }
+        OpenCaches caches = started;
+        if (caches == null) {
+            CacheStore store = givenStore == null ? service.openCacheStore() : givenStore;
+            caches = new OpenCaches(
+                    new CacheContext(store, time, Scheduler.givenOrThreaded(givenScheduler, "distsync-caches")));
+            caches.start();
+            started = caches;
+        }
+        return caches;
+    }
+
+    /** Returns the open caches, sorted by name. */
+    public List<SyncCache<?, ?>> caches() {
+        return definitions.values().stream()
+                .<SyncCache<?, ?>>map(Definition::cache)
+                .toList();
+    }
+
+    /** Passes each open cache and each later one to the observer, for example to register meters. It must not block. */
+    public synchronized void onOpen(Consumer<? super SyncCache<?, ?>> observer) {
+        observers.add(Objects.requireNonNull(observer, "observer"));
+        caches().forEach(observer);
+    }
+
+    /** Returns the worst mode of any cache, or {@link CacheMode#NORMAL} if none is open. */
+    public CacheMode mode() {
+        OpenCaches caches = started;
+        return caches == null ? CacheMode.NORMAL : caches.mode();
+    }
+
+    /** Closes all caches and their store. Waits at most five seconds for pending invalidations, and logs their loss. */
+    @Override
+    public void close() {
+        synchronized (this) {
+            if (closed) {
+                return;
+            }
+            closed = true;
+        }
+        OpenCaches caches = started;
+        if (caches != null) {
+            caches.close();
+        } else if (givenStore != null) {
+            givenStore.close();
+        }
+    }
+
+    /** A builder for {@link SyncCaches}. */
+    public static final class Builder {
+
+        private final SyncService service;
+        private @Nullable CacheStore store;
+        private TimeSource time = TimeSource.system();
+        private @Nullable Scheduler scheduler;
+
+        private Builder(SyncService service) {
+            this.service = service;
+        }
+
+        /** Sets a store other than that of the backend, such as a separate Redis. The caches close it. */
+        public Builder store(CacheStore value) {
+            store = Objects.requireNonNull(value, "store");
+            return this;
+        }
+
+        /** Sets the clock that measures the age of entries in memory. */
+        public Builder time(TimeSource value) {
+            time = Objects.requireNonNull(value, "time");
+            return this;
+        }
+
+        /** Sets the scheduler for timers, which the caller must close. The default is a dedicated thread. */
+        public Builder scheduler(Scheduler value) {
+            scheduler = Objects.requireNonNull(value, "scheduler");
+            return this;
+        }
+
+        public SyncCaches build() {
+            return new SyncCaches(this);
+        }
+    }
+}

@@ -1,0 +1,78 @@
+package io.distsync.cache;
+
+import io.distsync.backend.PayloadFormat;
+import io.distsync.log.LogEvent;
+import java.nio.ByteBuffer;
+import java.util.Arrays;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Converts between values and their stored form: one byte that distinguishes null, followed by the encoded value. */
+final class ValueEncoding<V> {
+
+    private static final Logger log = LoggerFactory.getLogger(ValueEncoding.class);
+    private static final byte NULL = 0;
+    private static final byte PRESENT = 1;
+
+    private final String cache;
+    private final PayloadFormat<V> format;
+    private final int maxBytes;
+    private final Counters counters;
+    private final AtomicBoolean loggedUnshared = new AtomicBoolean();
+    private final AtomicBoolean loggedUndecodable = new AtomicBoolean();
+
+    ValueEncoding(String cache, PayloadFormat<V> format, int maxBytes, Counters counters) {
+        this.cache = cache;
+        this.format = format;
+        this.maxBytes = maxBytes;
+        this.counters = counters;
+    }
+
+    /** Returns the stored form, or {@code null} if the value must stay in memory. */
+    byte @Nullable [] encode(@Nullable V value) {
+        if (value == null) {
+            return new byte[] {NULL};
+        }
+        try {
+            byte[] encoded = format.encode(value);
+            if (encoded.length <= maxBytes) {
+                return ByteBuffer.allocate(1 + encoded.length)
+                        .put(PRESENT)
+                        .put(encoded)
+                        .array();
+            }
+            reportUnshared("it has " + encoded.length + " bytes, and the limit is " + maxBytes);
+        } catch (RuntimeException e) {
+            reportUnshared(e.toString());
+        }
+        return null;
+    }
+
+    private void reportUnshared(String reason) {
+        counters.unshared.increment();
+        if (!loggedUnshared.getAndSet(true)) {
+            LogEvent.CACHE_UNSHARED
+                    .on(log)
+                    .log("A value of cache '{}' stays in the memory of this node: {}", cache, reason);
+        }
+    }
+
+    /** Returns the value, or {@code null} if it cannot be decoded. */
+    @Nullable
+    Found<V> decode(byte[] stored) {
+        try {
+            boolean isNull = stored.length == 1 && stored[0] == NULL;
+            return new Found<>(isNull ? null : format.decode(Arrays.copyOfRange(stored, 1, stored.length)));
+        } catch (RuntimeException e) {
+            counters.undecodable.increment();
+            if (!loggedUndecodable.getAndSet(true)) {
+                LogEvent.CACHE_UNDECODABLE
+                        .on(log)
+                        .log("A value of cache '{}' cannot be decoded and counts as a miss: {}", cache, e.toString());
+            }
+            return null;
+        }
+    }
+}
