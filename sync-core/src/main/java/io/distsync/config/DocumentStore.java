@@ -1,0 +1,161 @@
+package io.distsync.config;
+
+import io.distsync.CommitOutcome;
+import io.distsync.MapEntry;
+import io.distsync.MapListener;
+import io.distsync.SyncMap;
+import io.distsync.SyncService;
+import io.distsync.Topic;
+import io.distsync.Versioned;
+import io.distsync.backend.Scope;
+import io.distsync.backend.Selection;
+import io.distsync.backend.Subscription;
+import io.distsync.backend.TopicOptions;
+import io.distsync.version.Limits;
+import io.distsync.version.TopicName;
+import io.distsync.version.Version;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.LongStream;
+
+/**
+ * The layout of an application's topic. The entry {@code current/PROFILE} holds a profile's document. The same commit
+ * writes a copy to {@code version/NUMBER/PROFILE}, so the entry versions of the copies order the changes of all profiles.
+ */
+final class DocumentStore implements AutoCloseable {
+
+    private static final String CURRENT = "current/";
+
+    /** Keeps a reply small when documents are large. */
+    private static final int DOCUMENTS_PER_READ = 10;
+
+    private final SyncMap<StoredDocument> map;
+
+    DocumentStore(SyncService service, String application) {
+        map = service.map(Topic.of(TopicName.of("config:", application), StoredDocument.class)
+                .withRetention(TopicOptions.Retention.changes(Limits.MAX_MUTATIONS)));
+    }
+
+    /** A snapshot, and for each written profile the position of its document in the topic's log. */
+    record State(ConfigSnapshot snapshot, Map<String, Version> positions) {
+
+        static State of(List<String> profiles, List<MapEntry<StoredDocument>> entries) {
+            State state = new State(ConfigSnapshot.empty(profiles), Map.of());
+            for (MapEntry<StoredDocument> entry : entries) {
+                state = state.withEntry(entry.key(), entry.versioned());
+            }
+            return state;
+        }
+
+        State withEntry(String currentKey, Versioned<StoredDocument> stored) {
+            String profile = currentKey.substring(CURRENT.length());
+            if (!stored.version().isNewerThan(positions.getOrDefault(profile, Version.ABSENT))) {
+                return this; // A read has overtaken the feed.
+            }
+            return stored.present() ? with(profile, stored) : without(profile);
+        }
+
+        private State with(String profile, Versioned<StoredDocument> stored) {
+            Map<String, Version> changed = new HashMap<>(positions);
+            changed.put(profile, stored.version());
+            return new State(snapshot.with(stored.value().toDocument(profile)), changed);
+        }
+
+        private State without(String profile) {
+            Map<String, Version> changed = new HashMap<>(positions);
+            changed.remove(profile);
+            return new State(snapshot.with(ConfigDocument.empty(profile)), changed);
+        }
+    }
+
+    State read(List<String> profiles) {
+        return State.of(
+                profiles, map.read(Selection.keys(currentKeys(profiles))).entries());
+    }
+
+    Optional<ConfigDocument> read(String profile, long version) {
+        return version == 0
+                ? Optional.of(ConfigDocument.empty(profile))
+                : map.get(versionKey(profile, version))
+                        .map(stored -> stored.value().toDocument(profile));
+    }
+
+    /** Reads the retained versions in the inclusive range, newest first. */
+    List<ConfigDocument> readRange(String profile, long oldest, long newest) {
+        List<ConfigDocument> documents = new ArrayList<>();
+        for (long first = newest; first >= oldest; first -= DOCUMENTS_PER_READ) {
+            List<String> keys = LongStream.iterate(first, version -> version >= oldest, version -> version - 1)
+                    .limit(DOCUMENTS_PER_READ)
+                    .mapToObj(version -> versionKey(profile, version))
+                    .toList();
+            map.read(Selection.keys(keys))
+                    .entries()
+                    .forEach(entry -> documents.add(entry.value().toDocument(profile)));
+        }
+        return documents;
+    }
+
+    /** Returns the newest retained snapshot before the state that passes the test. */
+    Optional<ConfigSnapshot> findBefore(State state, Predicate<ConfigSnapshot> test) {
+        Optional<State> candidate = before(state);
+        while (candidate.isPresent() && !test.test(candidate.get().snapshot())) {
+            candidate = before(candidate.get());
+        }
+        return candidate.map(State::snapshot);
+    }
+
+    private Optional<State> before(State state) {
+        if (state.positions().isEmpty()) {
+            return Optional.empty();
+        }
+        String profile = Collections.max(state.positions().entrySet(), Map.Entry.comparingByValue())
+                .getKey();
+        long previous = state.snapshot().document(profile).version() - 1;
+        return previous < 1
+                ? Optional.of(state.without(profile))
+                : map.get(versionKey(profile, previous))
+                        .filter(stored -> stored.value().version() == previous)
+                        .map(stored -> state.with(profile, stored));
+    }
+
+    /** Writes the document if no document of the expected state has changed. */
+    CommitOutcome<StoredDocument> commit(State expected, ConfigDocument document) {
+        StoredDocument stored = StoredDocument.of(document);
+        long expired = document.version() - ConfigLimits.RETAINED_VERSIONS;
+        return map.commit(commit -> {
+            for (String profile : expected.snapshot().profiles()) {
+                commit.expect(CURRENT + profile, expected.positions().getOrDefault(profile, Version.ABSENT));
+            }
+            commit.put(CURRENT + document.profile(), stored)
+                    .put(versionKey(document.profile(), document.version()), stored);
+            if (expired > 0) {
+                commit.delete(versionKey(document.profile(), expired));
+            }
+        });
+    }
+
+    Subscription follow(List<String> profiles, MapListener<StoredDocument> listener) {
+        return map.follow(Scope.keys(Set.copyOf(currentKeys(profiles))), Version.ABSENT, listener);
+    }
+
+    @Override
+    public void close() {
+        map.close();
+    }
+
+    private static List<String> currentKeys(List<String> profiles) {
+        return ConfigSnapshot.empty(profiles).profiles().stream()
+                .map(profile -> CURRENT + profile)
+                .toList();
+    }
+
+    private static String versionKey(String profile, long version) {
+        return "version/" + version + "/" + profile;
+    }
+}

@@ -1,0 +1,29 @@
+package io.distsync.config;
+
+import io.distsync.backend.Subscription;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+
+/**
+ * The newest valid configuration as an object. An invalid change never replaces a valid object. Implementations are
+ * thread-safe.
+ */
+public interface LiveConfig<T> extends Supplier<T>, AutoCloseable {
+
+    /** Returns the current object. This is a field read. */
+    @Override
+    T get();
+
+    /** Returns the versions in use and, if this node rejects newer versions, the reasons. */
+    ConfigStatus status();
+
+    /**
+     * Calls the listener asynchronously with the current object, and then with each different object in order. A slow or
+     * failing listener affects nothing else. A listener that lags by more than 256 objects skips the oldest ones.
+     */
+    Subscription onChange(Consumer<? super T> listener);
+
+    /** Stops following the store, without waiting for running listeners. {@link #get()} keeps the last object. */
+    @Override
+    void close();
+}

@@ -1,0 +1,186 @@
+package io.distsync.config;
+
+import io.distsync.CommitOutcome;
+import io.distsync.SyncService;
+import io.distsync.error.ConflictException;
+import io.distsync.error.RejectedException;
+import io.distsync.lease.Callbacks;
+import io.distsync.log.Text;
+import io.distsync.time.Scheduler;
+import io.distsync.time.TimeSource;
+import io.distsync.version.TopicName;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
+import java.util.function.Predicate;
+
+/**
+ * The stored configuration of one application: a versioned document for each profile. The changes of all profiles have
+ * one order. This class is thread-safe.
+ *
+ * <p>Reads are linearizable. Methods that access the store block, and fail as described in {@link SyncService}.
+ */
+public final class SyncConfig implements AutoCloseable {
+
+    private static final int MAX_ATTEMPTS = 100;
+
+    private final DocumentStore store;
+    private final ConfigPolicy policy;
+    private final TimeSource time;
+    private final Callbacks callbacks = new Callbacks("distsync-config-callback");
+    private final Scheduler scheduler = Scheduler.threaded("distsync-config");
+    private final Set<LiveConfig<?>> watches = ConcurrentHashMap.newKeySet();
+
+    private SyncConfig(Builder builder) {
+        store = new DocumentStore(builder.service, builder.application);
+        policy = builder.policy;
+        time = builder.time;
+    }
+
+    /** Returns a builder for the configuration of the named application. */
+    public static Builder builder(SyncService service, String application) {
+        return new Builder(Objects.requireNonNull(service, "service"), TopicName.require(application));
+    }
+
+    /** Reads the current document of a profile. A profile that was never written has the empty version 0. */
+    public ConfigDocument read(String profile) {
+        return snapshot(List.of(profile)).document(profile);
+    }
+
+    /** Reads a version of a profile. The store retains the last 100 versions. */
+    public Optional<ConfigDocument> read(String profile, long version) {
+        return store.read(ConfigLimits.checkProfile(profile), ConfigLimits.checkVersion(version));
+    }
+
+    /** Reads up to {@code limit} retained versions of a profile, newest first. */
+    public List<ConfigDocument> history(String profile, int limit) {
+        if (limit < 1) {
+            throw new IllegalArgumentException("limit must be at least 1, but is " + limit);
+        }
+        long newest = read(profile).version();
+        return store.readRange(
+                profile, Math.max(1, newest - Math.min(limit, ConfigLimits.RETAINED_VERSIONS) + 1), newest);
+    }
+
+    /** Reads the current documents of the default profile and of the given profiles atomically. */
+    public ConfigSnapshot snapshot(List<String> profiles) {
+        return store.read(profiles).snapshot();
+    }
+
+    /** Undoes the retained changes of the profiles one by one, and returns the first snapshot that passes the test. */
+    public Optional<ConfigSnapshot> newest(List<String> profiles, Predicate<ConfigSnapshot> test) {
+        DocumentStore.State state = store.read(profiles);
+        return test.test(state.snapshot()) ? Optional.of(state.snapshot()) : store.findBefore(state, test);
+    }
+
+    /**
+     * Validates a change and applies it atomically, if the document has the expected version. Watches receive the change
+     * asynchronously, on this node too. After an unknown outcome, it is safe to write the same change again: the
+     * result is a conflict if the first write was applied.
+     *
+     * @throws InvalidConfigException if the policy rejects a key or the resulting documents
+     * @throws IllegalArgumentException if the document would exceed 10,000 keys or 256 KiB
+     * @throws RejectedException if the version to restore is no longer retained
+     */
+    public ConfigResult write(ConfigChange change) {
+        change.check(policy);
+        for (int attempt = 1; ; attempt++) {
+            DocumentStore.State state = store.read(policy.profilesWith(change.profile()));
+            ConfigDocument current = state.snapshot().document(change.profile());
+            if (current.version() != change.expectedVersion()) {
+                return new ConfigResult.Conflict(current);
+            }
+            ConfigResult.Applied result = plan(change, state.snapshot());
+            // The commit also fails if another validated profile has changed. The next attempt validates against it.
+            CommitOutcome<?> outcome = store.commit(state, result.document());
+            if (outcome.isCommitted()) {
+                return result;
+            }
+            if (attempt == MAX_ATTEMPTS) {
+                throw new ConflictException(
+                        "other profiles changed during " + MAX_ATTEMPTS + " attempts to write " + result.document(),
+                        outcome.head());
+            }
+        }
+    }
+
+    private ConfigResult.Applied plan(ConfigChange change, ConfigSnapshot current) {
+        ConfigDocument next = change.applyTo(base(change, current), policy, time.instant());
+        ConfigSnapshot candidate = current.with(next);
+        if (!change.isForced()) {
+            try {
+                policy.validate(candidate);
+            } catch (RuntimeException e) {
+                throw InvalidConfigException.from(e);
+            }
+        }
+        return new ConfigResult.Applied(next, policy.overridden(change.profile(), candidate));
+    }
+
+    private ConfigDocument base(ConfigChange change, ConfigSnapshot current) {
+        if (change.baseVersion() == change.expectedVersion()) {
+            return current.document(change.profile());
+        }
+        return store.read(change.profile(), change.baseVersion())
+                .orElseThrow(() -> new RejectedException("version " + change.baseVersion() + " of profile '"
+                        + Text.quote(change.profile()) + "' is no longer stored; the history has the last "
+                        + ConfigLimits.RETAINED_VERSIONS + " versions"));
+    }
+
+    /**
+     * Binds the initial snapshot, and then follows its profiles. This method does not wait for the store.
+     *
+     * @param initial a result of {@link #newest}, or {@link ConfigSnapshot#empty} to start with defaults
+     * @param binder creates an immutable object, or throws to reject the snapshot. Calls never overlap, and each
+     *     returned object becomes current. Only an {@link InvalidConfigException} is reported with its message
+     * @throws InvalidConfigException if the binder rejects the initial snapshot
+     */
+    public <T> LiveConfig<T> watch(ConfigSnapshot initial, Function<ConfigSnapshot, T> binder) {
+        ConfigWatch<T> watch = new ConfigWatch<>(store, initial, binder, callbacks, scheduler, watches::remove);
+        watch.start();
+        watches.add(watch);
+        return watch;
+    }
+
+    /** Closes all watches. The stored documents remain. */
+    @Override
+    public void close() {
+        watches.forEach(LiveConfig::close);
+        store.close();
+        scheduler.close();
+        callbacks.close();
+    }
+
+    /** Configures and creates a {@link SyncConfig}. */
+    public static final class Builder {
+
+        private final SyncService service;
+        private final String application;
+        private ConfigPolicy policy = new ConfigPolicy() {};
+        private TimeSource time = TimeSource.system();
+
+        private Builder(SyncService service, String application) {
+            this.service = service;
+            this.application = application;
+        }
+
+        /** Sets the rules for writes. By default, every change is accepted. */
+        public Builder policy(ConfigPolicy value) {
+            policy = Objects.requireNonNull(value, "policy");
+            return this;
+        }
+
+        /** Sets the clock for the history. The default is the system clock. */
+        public Builder time(TimeSource value) {
+            time = Objects.requireNonNull(value, "time");
+            return this;
+        }
+
+        public SyncConfig build() {
+            return new SyncConfig(this);
+        }
+    }
+}
