@@ -1,7 +1,6 @@
 package io.distsync.boot.autoconfigure;
 
 import java.util.List;
-import java.util.stream.Collectors;
 
 /** Thrown when the client library of the configured mode is not on the class path. */
 public final class ClientLibraryMissingException extends SyncConfigurationException {
@@ -19,15 +18,13 @@ public final class ClientLibraryMissingException extends SyncConfigurationExcept
                         + "', but the client library of this mode is not on the class path: missing class "
                         + missingClass
                         + ".",
-                "Add " + dependencies(mode.starters())
+                "Add " + describe(mode.dependencies())
                         + ", or set sync.mode=local to keep the state in the memory of this process.");
     }
 
-    private static String dependencies(List<String> starters) {
-        String names = starters.stream()
-                .map(starter -> "org.springframework.boot:" + starter)
-                .collect(Collectors.joining(" and "));
-        return starters.size() == 1
+    private static String describe(List<String> dependencies) {
+        String names = String.join(" and ", dependencies);
+        return dependencies.size() == 1
                 ? "the dependency " + names + " without exclusions"
                 : "the dependencies " + names + " without exclusions";
     }

@@ -6,11 +6,11 @@ import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 import org.springframework.context.annotation.Conditional;
 
-/** Matches if Spring Boot's binder converts {@code sync.mode} to the given mode. */
+/** Matches if Spring Boot's binder converts {@code sync.mode} to the given mode. Internal to the starter. */
 @Target(ElementType.TYPE)
 @Retention(RetentionPolicy.RUNTIME)
 @Conditional(OnModeCondition.class)
-@interface ConditionalOnMode {
+public @interface ConditionalOnMode {
 
     /** The required mode. */
     SyncMode value();

@@ -8,6 +8,7 @@ public abstract sealed class SyncConfigurationException extends RuntimeException
                 InvalidSyncPropertyException,
                 InvalidSyncTopicException,
                 KafkaTopicRefusedException,
+                RaftConfigurationException,
                 TopicTypeMismatchException,
                 UnsuitableKafkaConnectionException,
                 UnsuitableRedisConnectionException {

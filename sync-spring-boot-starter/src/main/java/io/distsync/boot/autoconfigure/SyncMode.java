@@ -15,7 +15,7 @@ public enum SyncMode {
     /** Stores the state in Redis. */
     REDIS(
             "redis",
-            List.of("spring-boot-starter-data-redis"),
+            List.of("org.springframework.boot:spring-boot-starter-data-redis"),
             List.of(
                     "org.springframework.boot.data.redis.autoconfigure.DataRedisAutoConfiguration",
                     "org.springframework.data.redis.connection.lettuce.LettuceConnectionFactory",
@@ -24,24 +24,30 @@ public enum SyncMode {
     /** Stores the state in Redis and broadcasts changes through Kafka. */
     KAFKA(
             "kafka",
-            append(REDIS.starters, "spring-boot-starter-kafka"),
+            append(REDIS.dependencies, "org.springframework.boot:spring-boot-starter-kafka"),
             append(
                     REDIS.clientClasses,
                     "org.springframework.boot.kafka.autoconfigure.KafkaAutoConfiguration",
                     "org.springframework.kafka.core.KafkaAdmin",
-                    "org.apache.kafka.clients.admin.Admin"));
+                    "org.apache.kafka.clients.admin.Admin")),
+
+    /** Stores the state on the disks of the application's own nodes, which replicate it with the Raft protocol. */
+    RAFT(
+            "raft",
+            List.of("io.distsync:sync-raft"),
+            List.of("io.distsync.backend.raft.RaftSyncBackend", "org.apache.ratis.server.RaftServer"));
 
     private final String text;
 
     @SuppressWarnings("ImmutableEnumChecker") // The list is immutable.
-    private final List<String> starters;
+    private final List<String> dependencies;
 
     @SuppressWarnings("ImmutableEnumChecker") // The list is immutable.
     private final List<String> clientClasses;
 
-    SyncMode(String text, List<String> starters, List<String> clientClasses) {
+    SyncMode(String text, List<String> dependencies, List<String> clientClasses) {
         this.text = text;
-        this.starters = starters;
+        this.dependencies = dependencies;
         this.clientClasses = clientClasses;
     }
 
@@ -51,9 +57,9 @@ public enum SyncMode {
         return mode.isBound() ? mode.get() : LOCAL;
     }
 
-    /** Returns the Spring Boot starters that provide the required client libraries. */
-    List<String> starters() {
-        return starters;
+    /** Returns the coordinates of the artifacts that provide the required client libraries. */
+    List<String> dependencies() {
+        return dependencies;
     }
 
     /** Returns the classes that indicate the presence of the client libraries and their Spring support. */

@@ -21,7 +21,7 @@ class UnavailableModeConfiguration {
                 throw new ClientLibraryMissingException(mode, clientClass);
             }
         }
-        // Unreachable: every mode defines a backend if its classes exist.
-        throw new IllegalStateException("no backend for sync.mode=" + mode);
+        throw new IllegalStateException(
+                "no backend for sync.mode=" + mode + ": the auto-configuration of this mode is excluded");
     }
 }

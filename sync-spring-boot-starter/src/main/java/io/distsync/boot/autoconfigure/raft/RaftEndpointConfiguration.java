@@ -1,0 +1,24 @@
+package io.distsync.boot.autoconfigure.raft;
+
+import io.distsync.backend.raft.RaftSyncBackend;
+import org.springframework.boot.actuate.autoconfigure.endpoint.condition.ConditionalOnAvailableEndpoint;
+import org.springframework.boot.actuate.endpoint.annotation.Endpoint;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnSingleCandidate;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Configuration;
+
+/** Configures the Actuator endpoint {@code syncraft}. */
+@Configuration(proxyBeanMethods = false)
+@ConditionalOnClass({Endpoint.class, ConditionalOnAvailableEndpoint.class})
+@ConditionalOnSingleCandidate(RaftSyncBackend.class)
+class RaftEndpointConfiguration {
+
+    @Bean
+    @ConditionalOnMissingBean
+    @ConditionalOnAvailableEndpoint
+    SyncRaftEndpoint syncRaftEndpoint(RaftSyncBackend backend) {
+        return new SyncRaftEndpoint(backend);
+    }
+}

@@ -1,0 +1,35 @@
+package io.distsync.boot.autoconfigure.raft;
+
+import io.distsync.backend.raft.RaftStatus;
+import io.distsync.backend.raft.RaftSyncBackend;
+import io.distsync.boot.autoconfigure.ConditionalOnFlag;
+import io.distsync.boot.autoconfigure.SyncAutoConfiguration;
+import org.springframework.aot.hint.annotation.RegisterReflectionForBinding;
+import org.springframework.boot.autoconfigure.AutoConfiguration;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnSingleCandidate;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Import;
+
+/**
+ * Auto-configuration for Raft mode. Health, meters and the endpoint also cover a {@link RaftSyncBackend} that the
+ * application defines.
+ */
+@AutoConfiguration(before = SyncAutoConfiguration.class, afterName = "io.distsync.boot.test.SyncTestAutoConfiguration")
+@ConditionalOnClass(value = RaftSyncBackend.class, name = "org.apache.ratis.server.RaftServer")
+@ConditionalOnFlag(value = "sync.enabled", matchIfMissing = true)
+@Import({
+    RaftBackendConfiguration.class,
+    RaftHealthConfiguration.class,
+    RaftMetricsConfiguration.class,
+    RaftEndpointConfiguration.class
+})
+public final class SyncRaftAutoConfiguration {
+
+    @Bean
+    @ConditionalOnSingleCandidate(RaftSyncBackend.class)
+    @RegisterReflectionForBinding(RaftStatus.class)
+    RaftStatusSection syncRaftStatusSection(RaftSyncBackend backend) {
+        return new RaftStatusSection(backend::status);
+    }
+}
