@@ -1,0 +1,5 @@
+/** Measures Raft mode beside etcd and Hazelcast. Each system runs as three processes on loopback. */
+@NullMarked
+package io.distsync.benchmarks.raft;
+
+import org.jspecify.annotations.NullMarked;
