@@ -36,6 +36,10 @@ final class DefaultSyncMap<V> implements SyncMap<V> {
         this.pipeline = runtime.pipeline();
     }
 
+    ServiceContext context() {
+        return runtime.context();
+    }
+
     @Override
     public Topic<V> topic() {
         return runtime.topic();

@@ -428,7 +428,7 @@ public final class SyncService implements AutoCloseable {
                     ServiceContext.create(
                             name,
                             backend,
-                            chosen,
+                            RawFormat.addedTo(chosen),
                             metrics,
                             tracing,
                             time,

@@ -1,0 +1,83 @@
+package io.distsync;
+
+import io.distsync.backend.BackendInfo;
+import io.distsync.backend.PayloadFormat;
+import io.distsync.backend.TopicOptions;
+import io.distsync.time.Scheduler;
+import io.distsync.time.TimeSource;
+import java.util.Map;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A map of byte arrays for a recipe that keeps values of several types in one topic. The recipe encodes, batches and
+ * traces its own calls, so this class also provides the service's codec, dispatcher and tracing. Internal: not for
+ * applications.
+ */
+public final class InternalRawMap {
+
+    private final DefaultSyncMap<byte[]> map;
+    private final ServiceContext context;
+
+    /** Opens the topic. Its log records keys only, so the store keeps each value once. */
+    public InternalRawMap(SyncService service, String topic, TopicOptions.Retention retention) {
+        map = (DefaultSyncMap<byte[]>) service.map(Topic.<byte[]>ofGeneric(topic, RawFormat.class)
+                .withKeysOnlyLog()
+                .withRetention(retention));
+        context = map.context();
+    }
+
+    public SyncMap<byte[]> map() {
+        return map;
+    }
+
+    /** Commits as {@link SyncMap#commit} does, but starts no trace. */
+    public CommitOutcome<byte[]> commit(Consumer<CommitBuilder<byte[]>> commit) {
+        CommitOperation<byte[]> operation = (CommitOperation<byte[]>) map.commitOperation(commit);
+        operation.nestIn(context.deadlineNanos(), SyncTracing.Span.NONE);
+        return operation.run();
+    }
+
+    /** Returns the format that the service's codec uses for the type. */
+    public <T> PayloadFormat<T> format(Class<T> type) {
+        return context.formats().format(type);
+    }
+
+    /** Starts the span of a write on the caller's thread. */
+    public SyncTracing.Span startSpan() {
+        return context.tracing().call(map.topic().givenName(), "commit");
+    }
+
+    /** Returns the headers of the span that fit the limits of a change. */
+    public static Map<String, String> headers(SyncTracing.Span span) {
+        return PropagatedHeaders.of(span.headers());
+    }
+
+    /** Ends the span with the outcome that corresponds to the failure. */
+    public static void endSpan(SyncTracing.Span span, @Nullable Throwable failure) {
+        span.end(SpanOutcomes.ofCall(null, failure), failure);
+    }
+
+    /** Completes an application's future on a dispatcher thread. */
+    public void complete(Runnable completion) {
+        context.dispatcher().complete(completion);
+    }
+
+    /** Returns the deadline of an operation that starts now, on the clock of {@link #time()}. */
+    public long deadlineNanos() {
+        return context.deadlineNanos();
+    }
+
+    public TimeSource time() {
+        return context.time();
+    }
+
+    public Scheduler timer() {
+        return context.timer();
+    }
+
+    /** Returns the backend's description at startup. */
+    public BackendInfo limits() {
+        return context.limits();
+    }
+}
