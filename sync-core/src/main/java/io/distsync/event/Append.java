@@ -1,0 +1,42 @@
+package io.distsync.event;
+
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * An encoded append.
+ *
+ * @param ids the event ids if the application has chosen them, and otherwise empty
+ * @param receiptKey the key that recognises a repetition, if the expectation cannot
+ * @param basis the tail on which a command has decided, or {@code null} for a plain append
+ */
+record Append(
+        String stream,
+        Expected expected,
+        List<byte[]> events,
+        List<String> ids,
+        @Nullable String receiptKey,
+        @Nullable Tail basis) {
+
+    /** Exceeds the fixed parts of a chunk and its index item, and also the size of a receipt. */
+    private static final int FRAMING_BYTES = 64;
+
+    /** Returns an upper bound for the payload bytes that this append adds to a commit. */
+    long payloadBytes() {
+        long bytes = FRAMING_BYTES;
+        for (byte[] event : events) {
+            bytes += event.length + 3L * stream.length() + FRAMING_BYTES;
+        }
+        return bytes;
+    }
+
+    /** Returns an upper bound for the chunks and the receipt. */
+    int mutations() {
+        long chunks = 1 + events.size() / Chunk.MAX_EVENTS + payloadBytes() / Chunk.FULL_BYTES;
+        return (int) Math.min(chunks, events.size()) + (receiptKey == null ? 0 : 1);
+    }
+
+    int checks() {
+        return receiptKey == null ? 2 : 3;
+    }
+}

@@ -1,0 +1,302 @@
+package io.distsync.event;
+
+import io.distsync.CommitOutcome;
+import io.distsync.InternalRawMap;
+import io.distsync.LeaseOptions;
+import io.distsync.MapPage;
+import io.distsync.backend.Check;
+import io.distsync.backend.Selection;
+import io.distsync.concurrent.Mailbox;
+import io.distsync.error.DeadlineExceededException;
+import io.distsync.error.OutcomeUnknownException;
+import io.distsync.error.RejectedException;
+import io.distsync.error.SyncException;
+import io.distsync.lease.Callbacks;
+import io.distsync.log.Text;
+import io.distsync.version.Limits;
+import io.distsync.version.Version;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedDeque;
+import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.jspecify.annotations.Nullable;
+
+/** Commits the appends of one node in batches, and preserves their order within each stream. */
+final class Appender {
+
+    /*
+     * Threads. Any thread adds to the queue. All other state belongs to the mailbox, whose thread blocks on the store
+     * and never runs application code. Each call to the store ends within the service's timeout, and overdue appends
+     * fail before the next call, so an append needs no timer.
+     */
+
+    private static final int MAX_CACHED_TAILS = 10_000;
+
+    /** The attempts that contended streams get before the appends behind them have their turn. */
+    private static final int ATTEMPTS_PER_TURN = 4;
+
+    private final String store;
+    private final InternalRawMap topic;
+    private final long maxBytes;
+    private final LeaseOptions receiptLease;
+    private final Mailbox mailbox;
+    private final Deque<PendingAppend> queue = new ConcurrentLinkedDeque<>();
+    private final AtomicBoolean scheduled = new AtomicBoolean();
+    private final Map<String, Tail> tails = new LinkedHashMap<>(16, 0.75f, true);
+    private @Nullable Totals totals;
+
+    Appender(String store, InternalRawMap topic, long maxBytes, Duration idempotencyWindow, Executor threads) {
+        this.store = store;
+        this.topic = topic;
+        this.maxBytes = maxBytes;
+        this.receiptLease = LeaseOptions.lease("receipt", idempotencyWindow);
+        this.mailbox = Mailbox.on(threads, Callbacks::logFailure);
+    }
+
+    void submit(PendingAppend append) {
+        queue.add(append);
+        if (!scheduled.getAndSet(true)) {
+            mailbox.post(this::drain);
+        }
+    }
+
+    /** Returns a future that completes when the submitted appends have been committed or have failed. */
+    CompletableFuture<Void> flush() {
+        return mailbox.size() == 0
+                ? CompletableFuture.completedFuture(null)
+                : CompletableFuture.runAsync(() -> {}, mailbox::post);
+    }
+
+    private void drain() {
+        scheduled.set(false);
+        while (!queue.isEmpty()) {
+            List<PendingAppend> batch = takeBatch();
+            try {
+                List<PendingAppend> unfinished = commitWithRetries(batch);
+                for (int i = unfinished.size() - 1; i >= 0; i--) {
+                    queue.addFirst(unfinished.get(i));
+                }
+            } catch (RuntimeException | Error e) {
+                batch.forEach(each -> each.fail(new OutcomeUnknownException("unexpected error during an append", e)));
+            }
+            while (tails.size() > MAX_CACHED_TAILS) {
+                tails.remove(tails.keySet().iterator().next());
+            }
+        }
+    }
+
+    /** Takes as many appends as fit into one commit. A repetition waits for the receipt of the original append. */
+    private List<PendingAppend> takeBatch() {
+        List<PendingAppend> batch = new ArrayList<>();
+        Set<String> receipts = new HashSet<>();
+        int mutations = AppendPlan.OWN_MUTATIONS;
+        int checks = 0;
+        long bytes = 0;
+        while (!queue.isEmpty()) {
+            Append next = queue.element().append();
+            mutations += next.mutations();
+            checks += next.checks();
+            bytes += next.payloadBytes();
+            if (Math.max(mutations, checks) > Limits.MAX_MUTATIONS
+                    || bytes > topic.limits().maxPayloadBytes()
+                    || (next.receiptKey() != null && !receipts.add(next.receiptKey()))) {
+                break;
+            }
+            batch.add(queue.remove());
+        }
+        return batch;
+    }
+
+    /** Returns the appends that other nodes have kept from succeeding. */
+    private List<PendingAppend> commitWithRetries(List<PendingAppend> batch) {
+        List<PendingAppend> unfinished = new ArrayList<>();
+        List<PendingAppend> remaining = batch;
+        for (int attempt = 0; attempt < ATTEMPTS_PER_TURN && !remaining.isEmpty(); attempt++) {
+            // After a conflict, the commit also selects a tail, so the next attempt needs only one round trip.
+            Retry retry = attempt(remaining, attempt == 0 ? null : remaining.get(0).stream());
+            unfinished.addAll(commitWithRetries(retry.unaffected()));
+            remaining = retry.conflicting();
+        }
+        unfinished.addAll(remaining);
+        return unfinished;
+    }
+
+    /** The appends to send again. The unaffected appends get a commit without the conflicting streams. */
+    private record Retry(List<PendingAppend> conflicting, List<PendingAppend> unaffected) {
+
+        static final Retry NONE = new Retry(List.of(), List.of());
+    }
+
+    private Retry attempt(List<PendingAppend> candidates, @Nullable String contendedStream) {
+        List<PendingAppend> batch = new ArrayList<>(candidates);
+        AppendPlan plan = new AppendPlan();
+        List<AppendPlan.Verdict> verdicts = new ArrayList<>();
+        CommitOutcome<byte[]> outcome;
+        try {
+            removeOverdue(batch);
+            if (!batch.isEmpty()) {
+                readMissingState(batch);
+            }
+            removeOverdue(batch);
+            batch.removeIf(each -> !each.markSent());
+            if (batch.isEmpty()) {
+                return Retry.NONE;
+            }
+            batch.forEach(
+                    each -> verdicts.add(plan.add(each.append(), Objects.requireNonNull(tails.get(each.stream())))));
+            Selection selection = contendedStream == null ? Selection.none() : Tail.selection(contendedStream);
+            outcome = topic.commit(commit -> plan.writeTo(commit.select(selection), receiptLease));
+        } catch (SyncException e) {
+            batch.forEach(each -> each.fail(e));
+            return Retry.NONE;
+        }
+        if (outcome instanceof CommitOutcome.Committed<byte[]> committed) {
+            onCommitted(batch, verdicts, plan, committed);
+            return Retry.NONE;
+        }
+        Retry retry = onConflict(batch, plan, (CommitOutcome.Conflict<byte[]>) outcome);
+        if (contendedStream != null) {
+            tails.put(contendedStream, Tail.of(outcome.selected()));
+        }
+        return retry;
+    }
+
+    private void removeOverdue(List<PendingAppend> batch) {
+        long now = topic.time().nanos();
+        for (PendingAppend each : batch) {
+            if (each.isOverdue(now)) {
+                each.fail(new DeadlineExceededException("the append to stream '" + Text.quote(each.stream())
+                        + "' was not applied within the timeout; the store is slow or the stream is contended"));
+            }
+        }
+        batch.removeIf(PendingAppend::isDone);
+    }
+
+    /** Reads the unknown tails and the size in parallel, and refuses the batch if the event store is full. */
+    private void readMissingState(List<PendingAppend> batch) {
+        Map<String, CompletableFuture<MapPage<byte[]>>> reads = new HashMap<>();
+        for (PendingAppend each : batch) {
+            Tail cached = tails.get(each.stream());
+            Tail guess = each.takeGuess();
+            if (guess != null && (cached == null || cached.number() < guess.number())) {
+                tails.put(each.stream(), guess);
+            } else if (cached == null
+                    || cached.number() < each.append().expected().minimum()) {
+                var unused = reads.computeIfAbsent(
+                        each.stream(), stream -> topic.map().readAsync(Tail.selection(stream)));
+            }
+        }
+        if (totals == null || totals.bytes() >= maxBytes) {
+            totals = Totals.of(topic.map().read(Totals.SELECTION).entries());
+        }
+        if (totals.bytes() >= maxBytes) {
+            throw new RejectedException("event store '" + Text.quote(store) + "' holds " + totals.bytes()
+                    + " bytes, and its limit is " + maxBytes + "; trim it or raise maxBytes");
+        }
+        reads.forEach((stream, read) -> tails.put(stream, Tail.of(Futures.join(read))));
+    }
+
+    private void onCommitted(
+            List<PendingAppend> batch,
+            List<AppendPlan.Verdict> verdicts,
+            AppendPlan plan,
+            CommitOutcome.Committed<byte[]> committed) {
+        List<CommitOutcome.Written<byte[]>> written = committed.written();
+        if (totals != null && !written.isEmpty()) {
+            Totals updated = totals.afterAppend(written.get(written.size() - 1).versioned());
+            totals = updated.appendedBytes() > totals.appendedBytes() ? updated : null; // null after a loss of data
+        }
+        for (int i = 0; i < batch.size(); i++) {
+            PendingAppend pending = batch.get(i);
+            AppendPlan.Verdict verdict = verdicts.get(i);
+            if (verdict.isAccepted()) {
+                Tail tail = plan.tail(verdict, committed);
+                tails.put(pending.stream(), tail);
+                Version position = Chunk.position(tail.version(), tail.number() - verdict.version());
+                pending.succeed(new AppendResult(verdict.version(), position));
+            } else {
+                refuse(pending, verdict.version());
+            }
+        }
+    }
+
+    private Retry onConflict(List<PendingAppend> batch, AppendPlan plan, CommitOutcome.Conflict<byte[]> conflict) {
+        Set<String> staleStreams = new HashSet<>();
+        Map<String, Receipt> receipts = new HashMap<>();
+        for (CommitOutcome.Failed<byte[]> failed : conflict.failed()) {
+            String key = ((Check.VersionIs) failed.check()).key();
+            if (plan.isReceipt(key)) {
+                receipts.put(
+                        key,
+                        Receipt.of(key, Objects.requireNonNull(failed.current()).value()));
+            } else {
+                staleStreams.add(Keys.streamOf(key));
+            }
+        }
+        staleStreams.forEach(tails::remove);
+        Retry retry = new Retry(new ArrayList<>(), new ArrayList<>());
+        for (PendingAppend pending : batch) {
+            pending.markUnsent();
+            Receipt receipt = receipts.get(pending.append().receiptKey());
+            if (receipt != null) {
+                onReceipt(pending, receipt);
+            } else {
+                (staleStreams.contains(pending.stream()) ? retry.conflicting() : retry.unaffected()).add(pending);
+            }
+        }
+        return retry;
+    }
+
+    private void onReceipt(PendingAppend pending, Receipt receipt) {
+        List<String> ids = pending.append().ids();
+        if (ids.isEmpty()) {
+            refuse(pending, receipt.first() + receipt.count() - 1); // The command finds its receipt when it retries.
+        } else {
+            succeedIfRepeated(
+                    pending,
+                    receipt,
+                    new RejectedException("event id '" + Text.quote(ids.get(0)) + "' was already appended to stream '"
+                            + Text.quote(pending.stream()) + "', in a different or trimmed batch"));
+        }
+    }
+
+    private void refuse(PendingAppend pending, long actualVersion) {
+        Append append = pending.append();
+        Expected expected = append.expected();
+        WrongVersionException failure = new WrongVersionException(append.stream(), expected, actualVersion);
+        if (!append.ids().isEmpty() && expected.minimum() < actualVersion) {
+            succeedIfRepeated(
+                    pending, new Receipt(expected.minimum() + 1, append.ids().size()), failure);
+        } else {
+            pending.fail(failure);
+        }
+    }
+
+    /** Returns the earlier result if the stored events have the ids of the append. The dispatcher reads them. */
+    private void succeedIfRepeated(PendingAppend pending, Receipt numbers, SyncException otherwise) {
+        var unused = CompletableFuture.supplyAsync(() -> numbers.read(topic.map(), pending.stream()), topic::complete)
+                .whenComplete((stored, failure) -> {
+                    if (failure != null) {
+                        pending.fail(Objects.requireNonNullElse(failure.getCause(), failure));
+                    } else if (stored.stream()
+                            .map(StoredEvent::id)
+                            .toList()
+                            .equals(pending.append().ids())) {
+                        StoredEvent last = stored.get(stored.size() - 1);
+                        pending.succeed(new AppendResult(last.number(), last.position()));
+                    } else {
+                        pending.fail(otherwise);
+                    }
+                });
+    }
+}

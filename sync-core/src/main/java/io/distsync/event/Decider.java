@@ -1,0 +1,68 @@
+package io.distsync.event;
+
+import java.util.List;
+import java.util.Objects;
+import java.util.function.BiFunction;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The business logic of an aggregate as two pure functions. Both may run more than once for a command. Immutable. See
+ * Jérémie Chassaing, "Functional Event Sourcing Decider", 2021.
+ *
+ * @param <S> the immutable state of one stream
+ * @param <C> the commands
+ * @param <E> the events
+ */
+public final class Decider<S, C, E> {
+
+    private final S initial;
+    private final BiFunction<S, C, List<E>> decide;
+    private final BiFunction<S, E, S> evolve;
+    private final @Nullable Snapshots<S> snapshots;
+
+    private Decider(
+            S initial, BiFunction<S, C, List<E>> decide, BiFunction<S, E, S> evolve, @Nullable Snapshots<S> snapshots) {
+        this.initial = Objects.requireNonNull(initial, "initial");
+        this.decide = Objects.requireNonNull(decide, "decide");
+        this.evolve = Objects.requireNonNull(evolve, "evolve");
+        this.snapshots = snapshots;
+    }
+
+    /**
+     * Returns a decider without snapshots.
+     *
+     * @param initial the state of a stream without events
+     * @param decide returns the events that a command causes, or throws to refuse the command
+     * @param evolve returns the state after an event
+     */
+    public static <S, C, E> Decider<S, C, E> of(
+            S initial, BiFunction<S, C, List<E>> decide, BiFunction<S, E, S> evolve) {
+        return new Decider<>(initial, decide, evolve, null);
+    }
+
+    /**
+     * Returns a copy that stores the state once the given number of events has followed the last snapshot.
+     *
+     * @param schema a name to change whenever the state or {@code evolve} changes. Snapshots with another schema are ignored
+     */
+    public Decider<S, C, E> withSnapshots(Class<S> type, String schema, int everyEvents) {
+        return new Decider<>(initial, decide, evolve, new Snapshots<>(type, schema, everyEvents));
+    }
+
+    S initial() {
+        return initial;
+    }
+
+    List<E> decide(S state, C command) {
+        return List.copyOf(Objects.requireNonNull(decide.apply(state, command), "decide returned null"));
+    }
+
+    S evolve(S state, E event) {
+        return Objects.requireNonNull(evolve.apply(state, event), "evolve returned null");
+    }
+
+    @Nullable
+    Snapshots<S> snapshots() {
+        return snapshots;
+    }
+}

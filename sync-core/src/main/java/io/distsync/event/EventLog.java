@@ -1,0 +1,185 @@
+package io.distsync.event;
+
+import io.distsync.InternalRawMap;
+import io.distsync.SyncMap;
+import io.distsync.SyncService;
+import io.distsync.SyncTracing;
+import io.distsync.backend.TopicOptions;
+import io.distsync.error.ServiceClosedException;
+import io.distsync.lease.Callbacks;
+import io.distsync.lease.CloseAwaiter;
+import io.distsync.log.Text;
+import io.distsync.version.TopicName;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.UUID;
+import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** The topic of one event store, with the parts that its appends, aggregates, subscriptions and projections share. Thread-safe. */
+final class EventLog<E> {
+
+    /** The topic's log only wakes readers and recognises resent commits. The events do not depend on it. */
+    private static final TopicOptions.Retention RETENTION = TopicOptions.Retention.changes(20_000);
+
+    private static final long REDIS_MAX_BYTES = 1L << 30;
+    private static final long OTHER_MAX_BYTES = 256L << 20;
+
+    private final SyncService service;
+    private final String name;
+    private final EventTypes<E> types;
+    private final Supplier<Map<String, String>> callerMetadata;
+    private final InternalRawMap topic;
+    private final long maxBytes;
+    private final Callbacks threads = new Callbacks("distsync-events");
+    private final Appender appender;
+    private final AppendWatch watch;
+    private final UUID firstId = UUID.randomUUID();
+    private final AtomicLong generatedIds = new AtomicLong();
+    private volatile boolean closed;
+
+    EventLog(
+            SyncService service,
+            String name,
+            EventTypes<E> types,
+            Supplier<Map<String, String>> callerMetadata,
+            @Nullable Long maxBytes,
+            Duration idempotencyWindow) {
+        this.service = service;
+        this.name = name;
+        this.types = types;
+        this.callerMetadata = callerMetadata;
+        this.topic = new InternalRawMap(service, TopicName.of("events:", name), RETENTION);
+        this.maxBytes = maxBytes == null ? defaultMaxBytes(topic.limits().name()) : maxBytes;
+        this.appender = new Appender(name, topic, this.maxBytes, idempotencyWindow, threads::run);
+        this.watch = new AppendWatch(topic);
+    }
+
+    private static long defaultMaxBytes(String mode) {
+        long heapShare = Runtime.getRuntime().maxMemory() / 4;
+        return switch (mode) {
+            case "redis", "kafka" -> REDIS_MAX_BYTES;
+            case "local" -> heapShare;
+            default -> Math.min(heapShare, OTHER_MAX_BYTES);
+        };
+    }
+
+    /** Counts up from a random UUID, because a secure random number per event would serialise the callers. */
+    List<NewEvent<E>> withGeneratedIds(List<? extends E> events, Map<String, String> metadata) {
+        List<NewEvent<E>> identified = new ArrayList<>(events.size());
+        for (E event : events) {
+            UUID id = new UUID(
+                    firstId.getMostSignificantBits(),
+                    firstId.getLeastSignificantBits() ^ generatedIds.getAndIncrement());
+            identified.add(new NewEvent<>(id.toString(), event, metadata));
+        }
+        return identified;
+    }
+
+    /** Encodes the events on the caller's thread, and queues the append that the function creates from them. */
+    PendingAppend submit(List<? extends NewEvent<? extends E>> events, Function<List<byte[]>, Append> toAppend) {
+        Arguments.count("the number of events in an append", events.size(), EventStore.MAX_EVENTS_PER_APPEND);
+        requireOpen();
+        SyncTracing.Span span = topic.startSpan();
+        try {
+            Map<String, String> common = merge(InternalRawMap.headers(span), Arguments.metadata(callerMetadata.get()));
+            List<byte[]> encoded = new ArrayList<>(events.size());
+            for (NewEvent<? extends E> event : events) {
+                encoded.add(types.encode(topic, event.id(), event.data(), merge(common, event.metadata())));
+            }
+            PendingAppend pending =
+                    new PendingAppend(requireFitsCommit(toAppend.apply(encoded)), topic.deadlineNanos(), span);
+            appender.submit(pending);
+            return pending;
+        } catch (RuntimeException e) {
+            InternalRawMap.endSpan(span, e);
+            throw e;
+        }
+    }
+
+    private Append requireFitsCommit(Append append) {
+        int limit = topic.limits().maxPayloadBytes();
+        if (append.payloadBytes() > limit) {
+            throw new IllegalArgumentException(
+                    "the append to stream '" + Text.quote(append.stream()) + "' has " + append.payloadBytes()
+                            + " bytes, but a commit may have at most " + limit + " (sync.max-payload-size)");
+        }
+        return append;
+    }
+
+    private static Map<String, String> merge(Map<String, String> defaults, Map<String, String> overrides) {
+        if (overrides.isEmpty()) {
+            return defaults;
+        }
+        Map<String, String> merged = new HashMap<>(defaults);
+        merged.putAll(overrides);
+        return merged;
+    }
+
+    RecordedEvent<E> decode(StoredEvent event) {
+        return types.decode(topic, event);
+    }
+
+    /** Omits tombstones. */
+    List<RecordedEvent<E>> decode(List<StoredEvent> events) {
+        return events.stream().filter(StoredEvent::isLive).map(this::decode).toList();
+    }
+
+    SyncService service() {
+        return service;
+    }
+
+    String name() {
+        return name;
+    }
+
+    long maxBytes() {
+        return maxBytes;
+    }
+
+    InternalRawMap topic() {
+        return topic;
+    }
+
+    SyncMap<byte[]> map() {
+        return topic.map();
+    }
+
+    Executor threads() {
+        return threads::run;
+    }
+
+    /** Returns the watch, and starts it unless the event store is closed. */
+    synchronized AppendWatch watch() {
+        if (!isClosed()) {
+            watch.start();
+        }
+        return watch;
+    }
+
+    boolean isClosed() {
+        return closed || service.isClosed();
+    }
+
+    void requireOpen() {
+        if (isClosed()) {
+            throw new ServiceClosedException("event store '" + Text.quote(name) + "' is closed");
+        }
+    }
+
+    void close() {
+        synchronized (this) {
+            closed = true;
+        }
+        CloseAwaiter.await(appender.flush());
+        topic.map().close();
+        watch.wakeReaders();
+        threads.close();
+    }
+}

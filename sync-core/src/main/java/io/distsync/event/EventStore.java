@@ -1,0 +1,367 @@
+package io.distsync.event;
+
+import io.distsync.MapEntry;
+import io.distsync.MapPage;
+import io.distsync.SyncService;
+import io.distsync.backend.Selection;
+import io.distsync.backend.Subscription;
+import io.distsync.error.RejectedException;
+import io.distsync.error.UndecodableStateException;
+import io.distsync.log.Text;
+import io.distsync.version.Limits;
+import io.distsync.version.Version;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Flow;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A set of event streams with one global order. Each append is atomic, and appends and reads are linearizable. An event
+ * store is one topic, so there is no order between event stores. Thread-safe.
+ *
+ * <p><b>Failures.</b> As in {@link SyncService}, an append fails either as not applied or with an unknown outcome.
+ * After an unknown outcome, only {@link #appendOnce} and commands with an id are safe to repeat. An append may wait for
+ * the commit before it, so it ends within twice the service's timeout.
+ *
+ * <p><b>Reading.</b> Readers omit erased events. They throw {@link EventsGoneException} instead of passing over trimmed
+ * or lost events, and {@link UndecodableStateException} for an event of an unknown type.
+ *
+ * @param <E> the common supertype of the events
+ */
+public final class EventStore<E> implements AutoCloseable {
+
+    /** The maximum number of events in one append or command. */
+    public static final int MAX_EVENTS_PER_APPEND = 250;
+
+    private static final int MAX_EVENTS_PER_READ = 100_000;
+
+    private final EventLog<E> log;
+    private final Removals removals;
+    private final ProjectionRegistry projections;
+
+    private EventStore(EventLog<E> log) {
+        this.log = log;
+        this.removals = new Removals(log.topic());
+        this.projections = new ProjectionRegistry(log.service(), log.name());
+    }
+
+    /** Opens an event store with default settings, without I/O. The caller closes it before the service. */
+    public static <E> EventStore<E> open(SyncService service, String name, EventTypes<E> types) {
+        return builder(service, name, types).build();
+    }
+
+    /** Returns a builder for the event store with the given name. */
+    public static <E> Builder<E> builder(SyncService service, String name, EventTypes<E> types) {
+        return new Builder<>(service, name, types);
+    }
+
+    public String name() {
+        return log.name();
+    }
+
+    /**
+     * Appends all events or none, with generated ids. Concurrent appends of one node share a commit.
+     *
+     * @param stream any text of 1 to 400 characters
+     * @throws WrongVersionException if the stream does not meet the expectation
+     * @throws RejectedException if the event store has reached {@link Builder#maxBytes}
+     * @throws IllegalArgumentException if the list is empty or too large, or an event's class has no type name
+     */
+    public AppendResult append(String stream, Expected expected, List<? extends E> events) {
+        return submit(stream, expected, events).await();
+    }
+
+    /** Starts an {@link #append}. Appends to one stream keep the order of their calls. Cancelling succeeds only before the append is sent. */
+    public CompletableFuture<AppendResult> appendAsync(String stream, Expected expected, List<? extends E> events) {
+        return submit(stream, expected, events).toFuture(log.topic()::complete);
+    }
+
+    /**
+     * Performs an {@link #append} that is safe to repeat. A call with the same ids and the same expectation returns the
+     * earlier result. For {@link Expected#any()} and {@link Expected#exists()}, this holds within the
+     * {@linkplain Builder#idempotencyWindow idempotency window}.
+     *
+     * @throws IllegalArgumentException if two events have the same id
+     */
+    public AppendResult appendOnce(String stream, Expected expected, List<? extends NewEvent<? extends E>> events) {
+        return submitOnce(stream, expected, events).await();
+    }
+
+    /** Starts an {@link #appendOnce}. */
+    public CompletableFuture<AppendResult> appendOnceAsync(
+            String stream, Expected expected, List<? extends NewEvent<? extends E>> events) {
+        return submitOnce(stream, expected, events).toFuture(log.topic()::complete);
+    }
+
+    private PendingAppend submit(String stream, Expected expected, List<? extends E> events) {
+        Arguments.stream(stream);
+        Objects.requireNonNull(expected, "expected");
+        return log.submit(
+                log.withGeneratedIds(events, Map.of()),
+                encoded -> new Append(stream, expected, encoded, List.of(), null, null));
+    }
+
+    private PendingAppend submitOnce(String stream, Expected expected, List<? extends NewEvent<? extends E>> events) {
+        Arguments.stream(stream);
+        Objects.requireNonNull(expected, "expected");
+        Set<String> ids = new LinkedHashSet<>();
+        for (NewEvent<?> event : events) {
+            if (!ids.add(event.id())) {
+                throw new IllegalArgumentException(
+                        "event id '" + Text.quote(event.id()) + "' occurs twice in one append");
+            }
+        }
+        return log.submit(events, encoded -> {
+            String receiptKey = expected.isExact()
+                    ? null
+                    : Keys.appendReceipt(stream, events.get(0).id());
+            return new Append(stream, expected, encoded, List.copyOf(ids), receiptKey, null);
+        });
+    }
+
+    /** Returns the number of the stream's last event, or 0 if the stream does not exist. */
+    public long version(String stream) {
+        return Tail.of(log.map().read(Tail.selection(Arguments.stream(stream)))).number();
+    }
+
+    /** Returns the position of the last event, or {@link Version#ABSENT} if there is none. */
+    public Version position() {
+        Version missing = Version.ABSENT;
+        while (true) {
+            List<MapEntry<byte[]>> index =
+                    log.map().read(Selection.last(Keys.INDEX, 1)).entries();
+            if (index.isEmpty()) {
+                return Version.ABSENT;
+            }
+            List<IndexItem> items = IndexItem.of(index.get(0));
+            IndexItem last = items.get(items.size() - 1);
+            List<Chunk> found = Chunk.of(log.map().read(Selection.keys(last.key())));
+            if (!found.isEmpty()) {
+                return Chunk.position(found.get(0).origin(), 0);
+            }
+            if (last.index().equals(missing)) {
+                throw new EventsGoneException("the last event of event store '" + Text.quote(name()) + "' is missing");
+            }
+            missing = last.index(); // A trim or a failover may have happened between the two reads.
+        }
+    }
+
+    /**
+     * Reads a stream forwards. A result with fewer events than the limit has reached the end.
+     *
+     * @param after the number to start after, or 0 for the beginning
+     * @param limit from 1 to 100,000
+     */
+    public List<RecordedEvent<E>> read(String stream, long after, int limit) {
+        return read(streamCursors(stream, after).get(), limit);
+    }
+
+    /**
+     * Reads a stream backwards, down to its oldest retained event.
+     *
+     * @param before the number to start before, or {@link Long#MAX_VALUE} for the end
+     * @param limit from 1 to 100,000
+     */
+    public List<RecordedEvent<E>> readBackwards(String stream, long before, int limit) {
+        Arguments.stream(stream);
+        long from = Arguments.notNegative("before", before);
+        Arguments.count("limit", limit, MAX_EVENTS_PER_READ);
+        List<RecordedEvent<E>> events = new ArrayList<>();
+        while (true) {
+            int size = Math.min(limit - events.size(), StreamCursor.MAX_PAGE_CHUNKS);
+            MapPage<byte[]> page = log.map().read(Chunk.before(stream, from, size));
+            for (Chunk chunk : Chunk.of(page)) {
+                chunk.events().stream()
+                        .filter(event -> event.isLive() && event.number() < before)
+                        .sorted(Comparator.comparingLong(StoredEvent::number).reversed())
+                        .limit(limit - events.size())
+                        .forEach(event -> events.add(log.decode(event)));
+                from = chunk.first();
+            }
+            if (!page.more() || events.size() == limit) {
+                return List.copyOf(events);
+            }
+        }
+    }
+
+    /**
+     * Reads the events of all streams in the order of their positions.
+     *
+     * @param after the position of an event, or {@link Version#ABSENT} to start with the oldest retained event
+     * @param limit from 1 to 100,000
+     */
+    public List<RecordedEvent<E>> readAll(Version after, int limit) {
+        return read(new StoreCursor(log.map(), Objects.requireNonNull(after, "after")), limit);
+    }
+
+    private List<RecordedEvent<E>> read(Cursor cursor, int limit) {
+        Arguments.count("limit", limit, MAX_EVENTS_PER_READ);
+        List<RecordedEvent<E>> events = new ArrayList<>();
+        do {
+            events.addAll(log.decode(cursor.next(limit - events.size())));
+        } while (events.size() < limit && !cursor.isAtEnd());
+        return List.copyOf(events);
+    }
+
+    /**
+     * Returns a publisher of all stored and future events after a position. Each subscriber reads from the store at its
+     * own pace, so it never overflows. A subscription outlasts outages, and completes when the event store closes.
+     *
+     * @param after as in {@link #readAll}; pass {@link #position()} to receive only future events
+     */
+    public Flow.Publisher<RecordedEvent<E>> publisher(Version after) {
+        Objects.requireNonNull(after, "after");
+        return subscriber -> new EventSubscription<>(log, new StoreCursor(log.map(), after)).start(subscriber);
+    }
+
+    /** Returns a {@linkplain #publisher(Version) publisher} of one stream's events after the given number. */
+    public Flow.Publisher<RecordedEvent<E>> publisher(String stream, long after) {
+        Supplier<Cursor> cursors = streamCursors(stream, after);
+        return subscriber -> new EventSubscription<>(log, cursors.get()).start(subscriber);
+    }
+
+    private Supplier<Cursor> streamCursors(String stream, long after) {
+        Arguments.stream(stream);
+        Arguments.notNegative("after", after);
+        return () -> new StreamCursor(log.map(), stream, after, Version.ABSENT);
+    }
+
+    /**
+     * Passes the events of {@link #publisher(Version)} to a callback, which may block.
+     *
+     * @param onError receives the failure that ends the subscription, including an exception from {@code onEvent}
+     */
+    public Subscription subscribe(
+            Version after, Consumer<? super RecordedEvent<E>> onEvent, Consumer<? super Throwable> onError) {
+        log.requireOpen();
+        CallbackSubscriber<RecordedEvent<E>> subscriber = new CallbackSubscriber<>(onEvent, onError);
+        publisher(after).subscribe(subscriber);
+        return subscriber;
+    }
+
+    /** Returns a handler for the commands of the decider. Create it once and share it between threads. */
+    public <S, C> Aggregates<S, C, E> aggregates(Decider<S, C, E> decider) {
+        return new Aggregates<>(log, Objects.requireNonNull(decider, "decider"));
+    }
+
+    /** Defines a projection that stops at a failing event. */
+    public Projection projection(String name, ReadModel<E> model) {
+        return projection(name, model, FailurePolicy.STOP);
+    }
+
+    /**
+     * Defines a projection. It runs after {@link Projection#start}, which the Spring Boot starter calls for beans.
+     *
+     * @throws IllegalArgumentException if this object already has an open projection with that name
+     */
+    public Projection projection(String name, ReadModel<E> model, FailurePolicy policy) {
+        log.requireOpen();
+        return projections.define(new ProjectionDefinition<>(log, name, model, policy));
+    }
+
+    /** Returns the open projections that this object has defined, sorted by name. */
+    public List<Projection> projections() {
+        return projections.all();
+    }
+
+    /**
+     * Removes the record of a projection that no node runs any more, so it no longer prevents trimming. Its read model remains.
+     *
+     * @return whether the record existed
+     */
+    public boolean removeProjection(String name) {
+        return projections.remove(Arguments.name("projection name", name));
+    }
+
+    /**
+     * Erases the data and metadata of an event, and the snapshot of its stream. The stream name, number, id and position
+     * remain. Read models keep their copies until they are rebuilt.
+     *
+     * @return false if the event does not exist, or was already erased or trimmed
+     */
+    public boolean erase(String stream, long number) {
+        return removals.erase(Arguments.stream(stream), Arguments.atLeast("number", number, 1));
+    }
+
+    /**
+     * Removes all events up to and including a position, in several commits. Streams keep their versions. An aggregate
+     * can be loaded afterwards only if its snapshot covers its trimmed events.
+     *
+     * @return the number of removed events
+     * @throws RejectedException if a projection still needs one of the events
+     */
+    public long trim(Version through) {
+        Objects.requireNonNull(through, "through");
+        return removals.trim(through, () -> projections.requireProcessed(through));
+    }
+
+    /** Returns the last known estimate of the events' memory. Does not block: the first call subscribes to the size and returns 0. */
+    public long bytes() {
+        return log.watch().totals().bytes();
+    }
+
+    /** Returns the size at which appends are refused. */
+    public long maxBytes() {
+        return log.maxBytes();
+    }
+
+    /** Closes the projections, waits up to five seconds for pending appends, and ends the subscriptions. */
+    @Override
+    public void close() {
+        projections.close();
+        log.close();
+    }
+
+    /** A builder for an {@link EventStore}. */
+    public static final class Builder<E> {
+
+        private final SyncService service;
+        private final String name;
+        private final EventTypes<E> types;
+        private Supplier<Map<String, String>> metadata = Map::of;
+        private @Nullable Long maxBytes;
+        private Duration idempotencyWindow = Duration.ofHours(24);
+
+        private Builder(SyncService service, String name, EventTypes<E> types) {
+            this.service = Objects.requireNonNull(service, "service");
+            this.name = Arguments.name("event store name", name);
+            this.types = Objects.requireNonNull(types, "types");
+            types.requireComplete();
+        }
+
+        /** Sets a source of metadata, such as the {@link RecordedEvent#USER}. It runs on the thread of each append. */
+        public Builder<E> metadata(Supplier<Map<String, String>> value) {
+            metadata = Objects.requireNonNull(value, "metadata");
+            return this;
+        }
+
+        /**
+         * Sets the estimated memory at which appends are refused. Each node can exceed it by one commit. The default is 1
+         * GiB on Redis, and otherwise a quarter of the maximum heap, which is capped at 256 MiB except in local mode.
+         */
+        public Builder<E> maxBytes(long value) {
+            maxBytes = Arguments.atLeast("maxBytes", value, 1);
+            return this;
+        }
+
+        /** Sets how long the store remembers command ids and appends without an exact version: 1 ms to 365 days, 24 hours by default. */
+        public Builder<E> idempotencyWindow(Duration value) {
+            Limits.checkLease(value);
+            idempotencyWindow = value;
+            return this;
+        }
+
+        public EventStore<E> build() {
+            return new EventStore<>(new EventLog<>(service, name, types, metadata, maxBytes, idempotencyWindow));
+        }
+    }
+}

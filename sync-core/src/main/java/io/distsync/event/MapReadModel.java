@@ -1,0 +1,274 @@
+package io.distsync.event;
+
+import io.distsync.CommitBuilder;
+import io.distsync.InternalRawMap;
+import io.distsync.MapEntry;
+import io.distsync.MapPage;
+import io.distsync.SyncMap;
+import io.distsync.SyncService;
+import io.distsync.Versioned;
+import io.distsync.backend.PayloadFormat;
+import io.distsync.backend.Selection;
+import io.distsync.backend.TopicOptions;
+import io.distsync.lease.FencingToken;
+import io.distsync.log.Text;
+import io.distsync.version.Limits;
+import io.distsync.version.TopicName;
+import io.distsync.version.Version;
+import java.io.DataInputStream;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A read model in a {@link SyncMap}. One fenced commit writes the changed rows and the checkpoint. Every node can read
+ * the rows, even if it does not run the projection. Thread-safe.
+ *
+ * @param <V> the type of a row
+ */
+public final class MapReadModel<E, V> extends ReadModel<E> {
+
+    private static final String FENCE = "owner";
+    private static final String ACTIVE = "active";
+    private static final String GENERATIONS = "g";
+    private static final int MAX_ROWS_PER_COMMIT = Limits.MAX_MUTATIONS - 1;
+
+    private final String name;
+    private final InternalRawMap topic;
+    private final PayloadFormat<V> format;
+    private final Function<RecordedEvent<E>, Set<String>> keys;
+    private final RowUpdate<E, V> update;
+    private volatile long lastActive = 1;
+
+    /** A pure function that applies an event to one row. */
+    @FunctionalInterface
+    public interface RowUpdate<E, V> {
+
+        /** Returns the new row. {@code null} stands for an absent row, both as argument and as result. */
+        @Nullable
+        V apply(String key, @Nullable V row, RecordedEvent<E> event);
+    }
+
+    private MapReadModel(
+            SyncService service,
+            String name,
+            Class<V> type,
+            Function<RecordedEvent<E>, Set<String>> keys,
+            RowUpdate<E, V> update) {
+        this.name = Arguments.name("read model name", name);
+        this.keys = Objects.requireNonNull(keys, "keys");
+        this.update = Objects.requireNonNull(update, "update");
+        this.topic = new InternalRawMap(
+                service,
+                TopicName.of("readmodel:", name),
+                TopicOptions.defaults().retention());
+        this.format = topic.format(type);
+    }
+
+    /**
+     * Returns a read model in the topic {@code readmodel:NAME}.
+     *
+     * @param keys returns the keys of the rows that an event changes: up to 255 keys of 1 to 400 characters. The read
+     *     model fetches the rows of many events in one round trip
+     */
+    public static <E, V> MapReadModel<E, V> of(
+            SyncService service,
+            String name,
+            Class<V> type,
+            Function<RecordedEvent<E>, Set<String>> keys,
+            RowUpdate<E, V> update) {
+        return new MapReadModel<>(service, name, type, keys, update);
+    }
+
+    /** Reads a row of the active generation from the store. */
+    public Optional<V> get(String key) {
+        while (true) {
+            long generation = lastActive;
+            String rowKey = rowKey(generation, key);
+            Map<String, Versioned<byte[]>> stored = read(List.of(ACTIVE, rowKey));
+            if (confirmActive(generation, stored)) {
+                return Optional.ofNullable(stored.get(rowKey)).map(row -> format.decode(row.value()));
+            }
+        }
+    }
+
+    /**
+     * Reads a page of rows of the active generation, in key order. An empty page marks the end.
+     *
+     * @param after the last key of the previous page, or {@code null} for the first page
+     * @param limit from 1 to 1,000
+     */
+    public Map<String, V> list(String prefix, @Nullable String after, int limit) {
+        Objects.requireNonNull(prefix, "prefix");
+        while (true) {
+            long generation = lastActive;
+            String rows = rowPrefix(generation);
+            MapPage<byte[]> page = topic.map()
+                    .read(new Selection.Range(
+                            rows + prefix, after == null ? null : rows + after, limit, Selection.Order.ASCENDING));
+            if (confirmActive(generation, read(List.of(ACTIVE)))) {
+                Map<String, V> result = new LinkedHashMap<>();
+                page.entries()
+                        .forEach(row -> result.put(row.key().substring(rows.length()), format.decode(row.value())));
+                return Collections.unmodifiableMap(result);
+            }
+        }
+    }
+
+    private boolean confirmActive(long generation, Map<String, Versioned<byte[]>> stored) {
+        long active = activeGeneration(stored);
+        lastActive = active;
+        return active == generation;
+    }
+
+    private static long activeGeneration(Map<String, Versioned<byte[]>> stored) {
+        Versioned<byte[]> active = stored.get(ACTIVE);
+        return active == null ? 0 : Binary.decode(ACTIVE, active.value(), DataInputStream::readLong);
+    }
+
+    @Override
+    boolean isShared() {
+        return true;
+    }
+
+    @Override
+    long claim(FencingToken token) {
+        commit(token, commit -> {});
+        return activeGeneration(read(List.of(ACTIVE)));
+    }
+
+    @Override
+    Checkpoint open(FencingToken token, long generation) {
+        String key = checkpointKey(generation);
+        return checkpoint(key, read(List.of(key)).get(key));
+    }
+
+    @Override
+    void apply(FencingToken token, long generation, List<RecordedEvent<E>> events, Checkpoint from, Checkpoint to) {
+        if (tryApply(token, generation, events, from, to)) {
+            return;
+        }
+        if (events.size() < 2) {
+            throw new IllegalArgumentException("an event may change at most " + MAX_ROWS_PER_COMMIT + " rows and "
+                    + topic.limits().maxPayloadBytes() + " bytes of read model '" + Text.quote(name) + "'");
+        }
+        int half = events.size() / 2;
+        Checkpoint middle = from.at(events.get(half - 1).position());
+        apply(token, generation, events.subList(0, half), from, middle);
+        apply(token, generation, events.subList(half, events.size()), middle, to);
+    }
+
+    /** Returns false if the changes do not fit into one commit. */
+    private boolean tryApply(
+            FencingToken token, long generation, List<RecordedEvent<E>> events, Checkpoint from, Checkpoint to) {
+        Map<String, List<RecordedEvent<E>>> eventsByKey = new HashMap<>();
+        for (RecordedEvent<E> event : events) {
+            keys.apply(event)
+                    .forEach(key -> eventsByKey
+                            .computeIfAbsent(key, absent -> new ArrayList<>())
+                            .add(event));
+        }
+        if (eventsByKey.size() > MAX_ROWS_PER_COMMIT) {
+            return false;
+        }
+        String checkpointKey = checkpointKey(generation);
+        Map<String, Versioned<byte[]>> stored = read(Stream.concat(
+                        Stream.of(checkpointKey), eventsByKey.keySet().stream().map(key -> rowKey(generation, key)))
+                .toList());
+        Versioned<byte[]> checkpoint = stored.get(checkpointKey);
+        if (!checkpoint(checkpointKey, checkpoint).equals(from)) {
+            throw superseded(name);
+        }
+        Map<String, byte[]> puts = new HashMap<>();
+        puts.put(checkpointKey, Binary.encode(out -> out.writeUTF(to.text())));
+        eventsByKey.forEach((key, changes) -> {
+            String rowKey = rowKey(generation, key);
+            evolve(key, stored.get(rowKey), changes).ifPresent(row -> puts.put(rowKey, row));
+        });
+        if (puts.values().stream().mapToLong(value -> value.length).sum()
+                > topic.limits().maxPayloadBytes()) {
+            return false;
+        }
+        commit(token, commit -> {
+            commit.expect(checkpointKey, checkpoint == null ? Version.ABSENT : checkpoint.version());
+            puts.forEach(commit::put);
+            stored.keySet().stream().filter(key -> !puts.containsKey(key)).forEach(commit::delete);
+        });
+        return true;
+    }
+
+    private Optional<byte[]> evolve(String key, @Nullable Versioned<byte[]> stored, List<RecordedEvent<E>> events) {
+        V row = stored == null ? null : format.decode(stored.value());
+        for (RecordedEvent<E> event : events) {
+            row = update.apply(key, row, event);
+        }
+        return Optional.ofNullable(row).map(format::encode);
+    }
+
+    @Override
+    void activate(FencingToken token, long generation) {
+        commit(token, commit -> commit.put(ACTIVE, Binary.encode(out -> out.writeLong(generation))));
+    }
+
+    @Override
+    void deleteBefore(FencingToken token, long generation) {
+        Selection older = new Selection.Range(
+                GENERATIONS, checkpointKey(generation), MAX_ROWS_PER_COMMIT, Selection.Order.DESCENDING);
+        while (true) {
+            List<MapEntry<byte[]>> entries = topic.map().read(older).entries();
+            if (entries.isEmpty()) {
+                return;
+            }
+            // The check protects the rows if a failover has undone the activation.
+            Map<String, Versioned<byte[]>> stored = read(List.of(ACTIVE));
+            if (activeGeneration(stored) != generation) {
+                throw superseded(name);
+            }
+            commit(token, commit -> {
+                commit.expect(ACTIVE, Objects.requireNonNull(stored.get(ACTIVE)).version());
+                entries.forEach(entry -> commit.delete(entry.key()));
+            });
+        }
+    }
+
+    private void commit(FencingToken token, Consumer<CommitBuilder<byte[]>> changes) {
+        if (!topic.commit(commit -> changes.accept(commit.fence(FENCE, token.version())))
+                .isCommitted()) {
+            throw superseded(name);
+        }
+    }
+
+    private Map<String, Versioned<byte[]>> read(List<String> storedKeys) {
+        return topic.map().read(Selection.keys(storedKeys)).entries().stream()
+                .collect(Collectors.toMap(MapEntry::key, MapEntry::versioned));
+    }
+
+    private static Checkpoint checkpoint(String key, @Nullable Versioned<byte[]> stored) {
+        return stored == null
+                ? Checkpoint.START
+                : Binary.decode(key, stored.value(), in -> Checkpoint.parse(in.readUTF()));
+    }
+
+    private static String checkpointKey(long generation) {
+        return GENERATIONS + Keys.sortable(generation);
+    }
+
+    private static String rowPrefix(long generation) {
+        return checkpointKey(generation) + "/";
+    }
+
+    private static String rowKey(long generation, String key) {
+        return rowPrefix(generation) + Arguments.name("row key", key);
+    }
+}

@@ -1,0 +1,96 @@
+package io.distsync.event;
+
+import io.distsync.lease.FencingToken;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BiFunction;
+import java.util.function.Supplier;
+
+/**
+ * A read model that every node keeps in its own memory. It needs no owner and serves reads without I/O. Each node
+ * replays all events when it starts, so this read model prevents trimming.
+ *
+ * @param <S> the state. It must be immutable or thread-safe
+ */
+public final class MemoryReadModel<E, S> extends ReadModel<E> {
+
+    /* Threads. Only the projection's thread writes. Readers see the state through two volatile fields. */
+
+    private final Supplier<S> initial;
+    private final BiFunction<S, RecordedEvent<E>, S> evolve;
+    private final Map<Long, Contents> generations = new ConcurrentHashMap<>();
+    private volatile Contents active;
+
+    private final class Contents {
+        final long generation;
+        volatile S state = Objects.requireNonNull(initial.get(), "the initial state is null");
+        volatile Checkpoint checkpoint = Checkpoint.START;
+
+        Contents(long generation) {
+            this.generation = generation;
+        }
+    }
+
+    private MemoryReadModel(Supplier<S> initial, BiFunction<S, RecordedEvent<E>, S> evolve) {
+        this.initial = Objects.requireNonNull(initial, "initial");
+        this.evolve = Objects.requireNonNull(evolve, "evolve");
+        this.active = new Contents(0);
+    }
+
+    /**
+     * Returns a read model that folds the events into a state.
+     *
+     * @param initial creates the state of a new generation
+     * @param evolve returns the state after an event. If it throws, it must leave a mutable state unchanged
+     */
+    public static <E, S> MemoryReadModel<E, S> of(Supplier<S> initial, BiFunction<S, RecordedEvent<E>, S> evolve) {
+        return new MemoryReadModel<>(initial, evolve);
+    }
+
+    /** Returns the state of the active generation. */
+    public S state() {
+        return active.state;
+    }
+
+    @Override
+    boolean isShared() {
+        return false;
+    }
+
+    @Override
+    long claim(FencingToken token) {
+        return active.generation;
+    }
+
+    @Override
+    Checkpoint open(FencingToken token, long generation) {
+        return contents(generation).checkpoint;
+    }
+
+    @Override
+    void apply(FencingToken token, long generation, List<RecordedEvent<E>> events, Checkpoint from, Checkpoint to) {
+        Contents contents = contents(generation);
+        for (RecordedEvent<E> event : events) {
+            S previous = contents.state;
+            contents.state = Objects.requireNonNull(evolve.apply(previous, event), "evolve returned null");
+            contents.checkpoint = from.at(event.position());
+        }
+        contents.checkpoint = to;
+    }
+
+    @Override
+    void activate(FencingToken token, long generation) {
+        active = contents(generation);
+    }
+
+    @Override
+    void deleteBefore(FencingToken token, long generation) {
+        generations.keySet().removeIf(each -> each < generation);
+    }
+
+    private Contents contents(long generation) {
+        return generations.computeIfAbsent(generation, Contents::new);
+    }
+}

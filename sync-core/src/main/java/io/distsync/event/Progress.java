@@ -1,0 +1,99 @@
+package io.distsync.event;
+
+import io.distsync.event.ProjectionStatus.FailedEvent;
+import io.distsync.log.Text;
+import io.distsync.version.Version;
+import java.util.List;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The reported progress of one generation. The checkpoint in the read model may be ahead of it.
+ *
+ * @param gone whether the event store no longer continues the checkpoint
+ * @param lastSkipped the position of the last skipped event. Like a parked event, it is stored before the checkpoint passes the
+ *     event, so a new owner neither applies nor counts that event again
+ */
+record Progress(
+        long generation,
+        Version position,
+        boolean gone,
+        @Nullable FailedEvent failed,
+        List<FailedEvent> parked,
+        long skipped,
+        Version lastSkipped) {
+
+    static final int MAX_PARKED = 256;
+
+    static Progress start(long generation) {
+        return new Progress(generation, Version.ABSENT, false, null, List.of(), 0, Version.ABSENT);
+    }
+
+    Progress at(Version next) {
+        return new Progress(generation, next, false, null, parked, skipped, lastSkipped);
+    }
+
+    Progress asGone() {
+        return new Progress(generation, position, true, null, parked, skipped, lastSkipped);
+    }
+
+    Progress afterFailure(FailedEvent event, FailurePolicy policy) {
+        if (policy == FailurePolicy.SKIP) {
+            return new Progress(generation, position, false, null, parked, skipped + 1, event.position());
+        }
+        if (policy == FailurePolicy.PARK && parked.size() < MAX_PARKED) {
+            List<FailedEvent> extended =
+                    Stream.concat(parked.stream(), Stream.of(event)).toList();
+            return new Progress(generation, position, false, null, extended, skipped, lastSkipped);
+        }
+        return new Progress(generation, position, false, event, parked, skipped, lastSkipped);
+    }
+
+    Progress withoutParked(Predicate<FailedEvent> resolved) {
+        return new Progress(
+                generation,
+                position,
+                gone,
+                failed,
+                parked.stream().filter(resolved.negate()).toList(),
+                skipped,
+                lastSkipped);
+    }
+
+    /** Returns whether the event was already skipped or parked, although the checkpoint has not passed it. */
+    boolean omits(Version event) {
+        return event.equals(lastSkipped)
+                || (!parked.isEmpty()
+                        && !event.isNewerThan(parked.get(parked.size() - 1).position())
+                        && parked.stream().anyMatch(each -> each.position().equals(event)));
+    }
+
+    boolean halted() {
+        return gone || failed != null;
+    }
+
+    boolean needsEventsThrough(Version through) {
+        return position.revision() < through.revision()
+                || parked.stream().anyMatch(event -> event.position().revision() <= through.revision());
+    }
+
+    /** Returns the reason why this generation has halted. */
+    String problem() {
+        return failed == null
+                ? "checkpoint " + position
+                        + " is gone, because the store has lost or trimmed events; rebuild the projection"
+                : "event " + failed.number() + " of stream '" + Text.quote(failed.stream()) + "' failed with "
+                        + failed.exception() + "; resume the projection or skip the event";
+    }
+
+    ProjectionStatus.Generation status(long lastRevision) {
+        return new ProjectionStatus.Generation(
+                generation,
+                position,
+                Math.max(0, lastRevision - position.revision() / Chunk.MAX_EVENTS),
+                failed,
+                parked,
+                skipped);
+    }
+}

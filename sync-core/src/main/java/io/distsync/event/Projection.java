@@ -1,0 +1,187 @@
+package io.distsync.event;
+
+import io.distsync.backend.Subscription;
+import io.distsync.election.ElectionView;
+import io.distsync.election.Leader;
+import io.distsync.election.LeaderTerm;
+import io.distsync.election.LeadershipListener;
+import io.distsync.election.RevocationReason;
+import io.distsync.election.SyncElections;
+import io.distsync.error.ServiceClosedException;
+import io.distsync.lease.CloseAwaiter;
+import io.distsync.lease.FencingToken;
+import io.distsync.version.Version;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Applies all events of an event store to a {@link ReadModel}, in order and exactly once. Every node defines the same
+ * projection, and an election chooses the owner that writes. Thread-safe.
+ *
+ * <p>Any node can give commands. They are stored, so they apply to the whole cluster and outlast restarts. A command
+ * returns when it is stored, and takes effect after the owner's current batch of events.
+ */
+public final class Projection implements AutoCloseable {
+
+    /*
+     * Threads. The monitor orders start and close. The projector runs on the election's callback thread for a whole
+     * term, or on a thread of the event store for a read model in memory.
+     */
+
+    private static final FencingToken NO_TOKEN = new FencingToken(0, 0);
+
+    private final ProjectionDefinition<?> definition;
+    private final ProjectionControl control;
+    private final Deque<Subscription> resources = new ArrayDeque<>();
+    private volatile @Nullable ElectionView election;
+    private volatile boolean started;
+    private volatile boolean closed;
+
+    Projection(ProjectionDefinition<?> definition, ProjectionControl control, Subscription registration) {
+        this.definition = definition;
+        this.control = control;
+        resources.push(registration);
+    }
+
+    public String name() {
+        return definition.name();
+    }
+
+    /**
+     * Makes this node a candidate for the ownership, or starts this node's copy of a read model in memory. Does not block.
+     * A second call has no effect.
+     *
+     * @param elections supplies the owner's name and lease
+     */
+    public synchronized Projection start(SyncElections elections) {
+        Objects.requireNonNull(elections, "elections");
+        if (closed) {
+            throw closedException();
+        }
+        if (started) {
+            return this;
+        }
+        resources.push(control.follow());
+        resources.push(definition.events().watch().onAppend(control::wake));
+        if (definition.model().isShared()) {
+            ElectionView view = elections.observe(definition.election());
+            election = view;
+            resources.push(view::close);
+            resources.push(elections.join(definition.election(), new Ownership())::close);
+        } else {
+            CompletableFuture<Void> run = CompletableFuture.runAsync(
+                    new Projector<>(definition, control, NO_TOKEN, this::isOpen),
+                    definition.events().threads());
+            resources.push(() -> CloseAwaiter.await(run));
+        }
+        started = true;
+        return this;
+    }
+
+    /** Returns the last known status, without I/O. */
+    public ProjectionStatus status() {
+        ProjectionRecord record = control.current();
+        ElectionView view = election;
+        String owner = view == null ? null : view.leader().map(Leader::owner).orElse(null);
+        boolean runs = started && !closed && (view == null || owner != null);
+        long lastRevision = definition.events().watch().totals().lastRevision();
+        Progress rebuild = record.rebuild();
+        return new ProjectionStatus(
+                definition.events().name(),
+                name(),
+                runs ? record.state() : ProjectionStatus.State.WAITING,
+                owner,
+                record.problem(),
+                record.report().active().status(lastRevision),
+                rebuild == null ? null : rebuild.status(lastRevision));
+    }
+
+    /**
+     * Returns a future that completes when the active generation has passed the position, so that a caller can read its
+     * own writes. It fails only if the projection closes; limit the wait with {@link CompletableFuture#orTimeout}.
+     */
+    public CompletableFuture<Void> whenProcessed(Version position) {
+        CompletableFuture<Void> processed = control.whenProcessed(Objects.requireNonNull(position, "position"));
+        if (closed) {
+            processed.completeExceptionally(closedException());
+        }
+        return processed;
+    }
+
+    /** Stops processing, including a rebuild, until {@link #resume()}. */
+    public void stop() {
+        control.command(ProjectionRecord.Commands::stop);
+    }
+
+    /** Continues after {@link #stop()}, and tries a failed event again. */
+    public void resume() {
+        control.command(ProjectionRecord.Commands::resume);
+    }
+
+    /**
+     * Replays all retained events into a new generation. The active generation stays current and serves reads until the
+     * new generation has caught up. A second call restarts the rebuild.
+     */
+    public void rebuild() {
+        long active = control.current().report().active().generation();
+        control.command(commands -> commands.rebuildAfter(active));
+    }
+
+    /**
+     * Skips the event that {@link #status()} shows as failed. Later rebuilds also skip it if it still fails.
+     *
+     * @throws IllegalStateException if no event has failed
+     */
+    public void skip() {
+        ProjectionStatus.FailedEvent failed = control.current()
+                .report()
+                .generations()
+                .flatMap(progress -> Stream.ofNullable(progress.failed()))
+                .findFirst()
+                .orElseThrow(
+                        () -> new IllegalStateException("projection " + definition + " has no failed event to skip"));
+        control.command(commands -> commands.skip(failed.position()));
+    }
+
+    /** Applies the parked events to the active generation, after the newer events. An event that fails again stays parked. */
+    public void retryParked() {
+        control.command(ProjectionRecord.Commands::retryParked);
+    }
+
+    /** Ends this node's participation, so another node can become the owner. Waits up to five seconds for the current batch. */
+    @Override
+    public synchronized void close() {
+        closed = true;
+        control.wake();
+        while (!resources.isEmpty()) {
+            resources.pop().close();
+        }
+        control.failWaiters(closedException());
+    }
+
+    private boolean isOpen() {
+        return !closed && !definition.events().isClosed();
+    }
+
+    private ServiceClosedException closedException() {
+        return new ServiceClosedException("projection " + definition + " is closed");
+    }
+
+    private final class Ownership implements LeadershipListener {
+
+        @Override
+        public void elected(LeaderTerm term) {
+            term.onLost(reason -> control.wake());
+            new Projector<>(definition, control, term.token(), () -> isOpen() && term.isValid()).run();
+        }
+
+        @Override
+        public void revoked(LeaderTerm term, RevocationReason reason) {
+            control.show(null);
+        }
+    }
+}

@@ -1,0 +1,134 @@
+package io.distsync.event;
+
+import io.distsync.version.Version;
+import java.util.List;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** The shared record of a projection. Any node changes the commands, and only the owner changes the report. */
+record ProjectionRecord(Commands commands, Report report) {
+
+    static final ProjectionRecord INITIAL = new ProjectionRecord(
+            new Commands(false, 1, 0, 0, List.of()), new Report(Version.ABSENT, Progress.start(0), null, 0, null));
+
+    /**
+     * The requests of operators.
+     *
+     * @param generation the generation that should be active
+     * @param resumes the number of requests to resume. Every change of the commands retries a failed event
+     * @param parkedRetries the number of requests to retry the parked events
+     * @param skips the positions of the events to skip if they fail, also in later generations
+     */
+    record Commands(boolean stopped, long generation, long resumes, long parkedRetries, List<Version> skips) {
+
+        Commands stop() {
+            return new Commands(true, generation, resumes, parkedRetries, skips);
+        }
+
+        Commands resume() {
+            return new Commands(false, generation, resumes + 1, parkedRetries, skips);
+        }
+
+        Commands rebuildAfter(long active) {
+            return new Commands(stopped, Math.max(generation, active) + 1, resumes, parkedRetries, skips);
+        }
+
+        Commands retryParked() {
+            return new Commands(stopped, generation, resumes, parkedRetries + 1, skips);
+        }
+
+        Commands skip(Version position) {
+            return new Commands(
+                    stopped,
+                    generation,
+                    resumes,
+                    parkedRetries,
+                    Stream.concat(skips.stream(), Stream.of(position))
+                            .distinct()
+                            .toList());
+        }
+    }
+
+    /**
+     * The progress of the owner.
+     *
+     * @param parkedRetries the number of requests to retry the parked events that have been served
+     * @param outage the class of the exception after which the owner retries
+     */
+    record Report(
+            Version token,
+            Progress active,
+            @Nullable Progress rebuild,
+            long parkedRetries,
+            @Nullable String outage) {
+
+        Stream<Progress> generations() {
+            return Stream.concat(Stream.of(active), Stream.ofNullable(rebuild));
+        }
+
+        Progress of(long generation) {
+            return generations()
+                    .filter(each -> each.generation() == generation)
+                    .findAny()
+                    .orElse(Progress.start(generation));
+        }
+
+        Report with(Progress progress) {
+            return progress.generation() == active.generation()
+                    ? withGenerations(progress, rebuild)
+                    : withGenerations(active, progress);
+        }
+
+        Report withGenerations(Progress newActive, @Nullable Progress newRebuild) {
+            return new Report(token, newActive, newRebuild, parkedRetries, outage);
+        }
+
+        Report withToken(Version value) {
+            return new Report(value, active, rebuild, parkedRetries, outage);
+        }
+
+        Report withParkedRetries(long value) {
+            return new Report(token, active, rebuild, value, outage);
+        }
+
+        Report withOutage(@Nullable String value) {
+            return new Report(token, active, rebuild, parkedRetries, value);
+        }
+    }
+
+    /** Returns the generation that is being rebuilt or has been requested, if any. */
+    @Nullable
+    Progress rebuild() {
+        return commands.generation() > Math.max(1, report.active().generation())
+                ? report.of(commands.generation())
+                : null;
+    }
+
+    boolean needsEventsThrough(Version through) {
+        Progress rebuild = rebuild();
+        return report.active().needsEventsThrough(through) || (rebuild != null && rebuild.needsEventsThrough(through));
+    }
+
+    /** Returns the state, provided that a node runs the projection. */
+    ProjectionStatus.State state() {
+        if (commands.stopped()) {
+            return ProjectionStatus.State.STOPPED;
+        }
+        if (report.generations().anyMatch(Progress::halted)) {
+            return ProjectionStatus.State.FAILED;
+        }
+        if (report.outage() != null) {
+            return ProjectionStatus.State.RETRYING;
+        }
+        return report.active().generation() == 0 ? ProjectionStatus.State.WAITING : ProjectionStatus.State.RUNNING;
+    }
+
+    @Nullable
+    String problem() {
+        return report.generations()
+                .filter(Progress::halted)
+                .map(Progress::problem)
+                .findFirst()
+                .orElse(report.outage());
+    }
+}

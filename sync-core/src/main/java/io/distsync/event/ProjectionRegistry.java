@@ -1,0 +1,66 @@
+package io.distsync.event;
+
+import io.distsync.SyncMap;
+import io.distsync.SyncService;
+import io.distsync.Topic;
+import io.distsync.backend.TopicOptions;
+import io.distsync.error.RejectedException;
+import io.distsync.log.Text;
+import io.distsync.version.Limits;
+import io.distsync.version.TopicName;
+import io.distsync.version.Version;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
+
+/** The projections of one event store: their shared records, and the open projections of this node. Thread-safe. */
+final class ProjectionRegistry {
+
+    private final SyncMap<ProjectionRecord> records;
+    private final Map<String, Projection> open = new ConcurrentHashMap<>();
+
+    ProjectionRegistry(SyncService service, String store) {
+        records = service.map(Topic.of(TopicName.of("projection:", store), ProjectionRecord.class)
+                .withInitial(() -> ProjectionRecord.INITIAL)
+                .withRetention(TopicOptions.Retention.changes(Limits.MAX_MUTATIONS)));
+    }
+
+    Projection define(ProjectionDefinition<?> definition) {
+        Projection projection = new Projection(
+                definition, new ProjectionControl(definition, records), () -> open.remove(definition.name()));
+        if (open.putIfAbsent(definition.name(), projection) != null) {
+            throw new IllegalArgumentException("projection " + definition + " is already defined");
+        }
+        return projection;
+    }
+
+    List<Projection> all() {
+        return List.copyOf(new TreeMap<>(open).values());
+    }
+
+    boolean remove(String name) {
+        if (open.containsKey(name)) {
+            throw new IllegalStateException(
+                    "projection '" + Text.quote(name) + "' is open; close it on all nodes first");
+        }
+        return records.remove(name);
+    }
+
+    void requireProcessed(Version through) {
+        Map<String, ProjectionRecord> all = new TreeMap<>();
+        open.keySet().forEach(name -> all.put(name, ProjectionRecord.INITIAL));
+        Futures.join(records.readAllAsync("")).entries().forEach(entry -> all.put(entry.key(), entry.value()));
+        all.forEach((name, record) -> {
+            if (record.needsEventsThrough(through)) {
+                throw new RejectedException("projection '" + Text.quote(name) + "' still needs events up to position "
+                        + through + "; it lags, rebuilds, has parked events or keeps its read model in memory");
+            }
+        });
+    }
+
+    void close() {
+        all().forEach(Projection::close);
+        records.close();
+    }
+}

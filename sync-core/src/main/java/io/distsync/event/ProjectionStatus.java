@@ -1,0 +1,64 @@
+package io.distsync.event;
+
+import io.distsync.version.Version;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The last known status of a projection.
+ *
+ * @param owner the name of the owning process, or {@code null} if there is none or the read model is in memory
+ * @param problem the reason for the states {@code FAILED} and {@code RETRYING}
+ * @param active the generation that readers use
+ * @param rebuild the generation that will replace it, or {@code null} without a rebuild
+ */
+public record ProjectionStatus(
+        String store,
+        String name,
+        State state,
+        @Nullable String owner,
+        @Nullable String problem,
+        Generation active,
+        @Nullable Generation rebuild) {
+
+    /** The activity of a projection. */
+    public enum State {
+        /** The projection has not started, or has no owner. */
+        WAITING,
+        /** The projection processes events or waits for them. */
+        RUNNING,
+        /** The store or the read model is unavailable. The projection continues by itself. */
+        RETRYING,
+        /** An operator has stopped the projection. */
+        STOPPED,
+        /** An event has failed or a checkpoint is gone, in the active generation or in the rebuild. */
+        FAILED
+    }
+
+    /**
+     * The progress of one generation of a read model.
+     *
+     * @param checkpoint the position of the last processed event
+     * @param lag the revisions of the event store's topic up to its last event, or 0 if no event is waiting
+     * @param failed the event before which this generation has stopped
+     */
+    public record Generation(
+            long number,
+            Version checkpoint,
+            long lag,
+            @Nullable FailedEvent failed,
+            List<FailedEvent> parked,
+            long skipped) {
+
+        public Generation {
+            parked = List.copyOf(parked);
+        }
+    }
+
+    /**
+     * An event that a projection could not apply.
+     *
+     * @param exception the class of the exception. Its message may quote the event, so only the log contains it
+     */
+    public record FailedEvent(String stream, long number, Version position, String exception) {}
+}

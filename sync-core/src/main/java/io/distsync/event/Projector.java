@@ -1,0 +1,166 @@
+package io.distsync.event;
+
+import io.distsync.concurrent.Backoff;
+import io.distsync.event.ProjectionRecord.Commands;
+import io.distsync.event.ProjectionRecord.Report;
+import io.distsync.lease.FencingToken;
+import io.distsync.log.LogEvent;
+import io.distsync.time.TimeSource;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Runs a projection on one thread for one term. The active generation and a rebuild take turns, one batch each. After
+ * an outage or a command, the projector starts again from the stored record and checkpoints.
+ */
+final class Projector<E> implements Runnable {
+
+    private static final Logger log = LoggerFactory.getLogger(Projector.class);
+    private static final Backoff BACKOFF = new Backoff(Duration.ofMillis(20), Duration.ofSeconds(5));
+    private static final Duration REPORT_INTERVAL = Duration.ofMillis(100);
+
+    /** Limits the delay while the feed is interrupted. */
+    private static final Duration POLL_INTERVAL = Duration.ofSeconds(5);
+
+    private final ProjectionDefinition<E> definition;
+    private final ReadModel<E> model;
+    private final ProjectionControl control;
+    private final FencingToken token;
+    private final BooleanSupplier isOwner;
+    private final TimeSource time;
+    private Report report = ProjectionRecord.INITIAL.report();
+    private @Nullable Report storedReport;
+    private long storedAtNanos;
+    private int retries;
+
+    Projector(
+            ProjectionDefinition<E> definition,
+            ProjectionControl control,
+            FencingToken token,
+            BooleanSupplier isOwner) {
+        this.definition = definition;
+        this.model = definition.model();
+        this.control = control;
+        this.token = token;
+        this.isOwner = isOwner;
+        this.time = definition.events().topic().time();
+    }
+
+    @Override
+    public void run() {
+        while (isOwner.getAsBoolean()) {
+            try {
+                runUntilCommand();
+            } catch (Throwable e) { // Even after an Error, this node holds the term and must report the problem.
+                onOutage(e);
+            }
+        }
+    }
+
+    /** Returns when the commands change, a rebuild finishes or the term ends. */
+    private void runUntilCommand() throws SQLException {
+        Commands commands = claim();
+        GenerationWriter<E> active = writer(report.active(), commands);
+        GenerationWriter<E> rebuild = report.rebuild() == null ? null : writer(report.rebuild(), commands);
+        if (!commands.stopped() && commands.parkedRetries() != report.parkedRetries()) {
+            active.retryParked();
+            store(report.with(active.progress()).withParkedRetries(commands.parkedRetries()));
+        }
+        while (isOwner.getAsBoolean() && !control.takeCommandsChanged()) {
+            boolean hasMore = !commands.stopped() && active.step();
+            if (!commands.stopped() && rebuild != null) {
+                hasMore |= rebuild.step();
+                if (rebuild.hasCaughtUpWith(active)) {
+                    finishRebuild(rebuild.progress());
+                    return;
+                }
+            }
+            retries = 0;
+            publish(report.withGenerations(active.progress(), rebuild == null ? null : rebuild.progress())
+                    .withOutage(null));
+            if (!hasMore) {
+                control.awaitWakeUp(report.equals(storedReport) ? POLL_INTERVAL : REPORT_INTERVAL);
+            }
+        }
+    }
+
+    /** The read model decides which generation is active, because the record may have been lost separately. */
+    private Commands claim() throws SQLException {
+        control.takeCommandsChanged();
+        ProjectionRecord record = control.claim(token);
+        report = record.report();
+        storedReport = report;
+        long requested = record.commands().generation();
+        long active = model.claim(token);
+        if (active == 0) {
+            store(report.withGenerations(Progress.start(requested), null));
+            model.open(token, requested);
+            model.activate(token, requested);
+            active = requested;
+        }
+        if (active > 1) {
+            model.deleteBefore(token, active);
+        }
+        report = report.withGenerations(report.of(active), requested > active ? report.of(requested) : null);
+        storedAtNanos = time.nanos() - REPORT_INTERVAL.toNanos();
+        return record.commands();
+    }
+
+    private GenerationWriter<E> writer(Progress reported, Commands commands) throws SQLException {
+        return new GenerationWriter<>(
+                definition, token, reported, commands.skips(), progress -> store(report.with(progress)));
+    }
+
+    private void finishRebuild(Progress rebuilt) throws SQLException {
+        model.activate(token, rebuilt.generation());
+        store(report.withGenerations(rebuilt, null));
+        LogEvent.PROJECTION_REBUILT
+                .on(log)
+                .log("Projection {} now serves generation {}", definition, rebuilt.generation());
+    }
+
+    private void publish(Report next) {
+        report = next;
+        if (!next.equals(storedReport) && time.nanos() - storedAtNanos >= REPORT_INTERVAL.toNanos()) {
+            store(next);
+        } else {
+            control.show(next);
+        }
+    }
+
+    private void store(Report next) {
+        report = next;
+        control.store(next);
+        storedReport = next;
+        storedAtNanos = time.nanos();
+    }
+
+    private void onOutage(Throwable failure) {
+        if (!isOwner.getAsBoolean()) {
+            return;
+        }
+        if (retries == 0) {
+            LogEvent.PROJECTION_RETRYING
+                    .on(log)
+                    .setCause(failure)
+                    .log("Projection {} cannot continue and retries", definition);
+        }
+        Report retrying = report.withOutage(failure.getClass().getName());
+        control.show(retrying);
+        try {
+            if (storedReport != null) {
+                store(retrying);
+            }
+        } catch (RuntimeException e) {
+            log.debug("Failed to report the outage of projection {}", definition, e);
+        }
+        long endNanos = time.nanos() + BACKOFF.delay(retries++).toNanos();
+        while (isOwner.getAsBoolean() && endNanos - time.nanos() > 0) {
+            control.awaitWakeUp(Duration.ofNanos(endNanos - time.nanos()));
+        }
+    }
+}

@@ -1,0 +1,48 @@
+package io.distsync.event;
+
+import io.distsync.error.NotAppliedException;
+import io.distsync.lease.FencingToken;
+import io.distsync.log.Text;
+import java.sql.SQLException;
+import java.util.List;
+
+/**
+ * The data that a projection derives from events. A read model stores its checkpoint atomically with its contents, so
+ * each event takes effect exactly once. A rebuild fills a new <em>generation</em> of the contents while readers use the
+ * active generation. A read model belongs to one projection.
+ */
+public abstract sealed class ReadModel<E> permits MemoryReadModel, MapReadModel, SqlReadModel {
+
+    ReadModel() {}
+
+    /** Returns whether all nodes share the contents, so that only the elected owner may write. */
+    abstract boolean isShared();
+
+    /**
+     * Records the token, so that the writes of earlier owners fail.
+     *
+     * @return the active generation, or 0 if there is none
+     */
+    abstract long claim(FencingToken token) throws SQLException;
+
+    /** Returns the checkpoint of a generation, and creates the generation if necessary. */
+    abstract Checkpoint open(FencingToken token, long generation) throws SQLException;
+
+    /**
+     * Applies the events if the generation is at {@code from}, and moves it to {@code to}. After a failure, the stored
+     * checkpoint shows which events were applied.
+     */
+    abstract void apply(
+            FencingToken token, long generation, List<RecordedEvent<E>> events, Checkpoint from, Checkpoint to)
+            throws SQLException;
+
+    /** Directs readers to an open generation. */
+    abstract void activate(FencingToken token, long generation) throws SQLException;
+
+    /** Deletes the generations before the active generation. */
+    abstract void deleteBefore(FencingToken token, long generation) throws SQLException;
+
+    static NotAppliedException superseded(String name) {
+        return new NotAppliedException("read model '" + Text.quote(name) + "' has a newer owner or another checkpoint");
+    }
+}

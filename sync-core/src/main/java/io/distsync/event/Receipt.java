@@ -1,0 +1,35 @@
+package io.distsync.event;
+
+import io.distsync.SyncMap;
+import io.distsync.version.Version;
+import java.util.ArrayList;
+import java.util.List;
+
+/** The numbers of the events that one append or command has written. A receipt expires with the idempotency window. */
+record Receipt(long first, int count) {
+
+    static Receipt of(String key, byte[] value) {
+        return Binary.decode(key, value, in -> new Receipt(in.readLong(), in.readUnsignedByte()));
+    }
+
+    byte[] encode() {
+        return Binary.encode(out -> {
+            out.writeLong(first);
+            out.writeByte(count);
+        });
+    }
+
+    /** Reads the events with these numbers. The result is empty if one of them was trimmed. */
+    List<StoredEvent> read(SyncMap<byte[]> map, String stream) {
+        Cursor cursor = new StreamCursor(map, stream, first - 1, Version.ABSENT);
+        List<StoredEvent> events = new ArrayList<>();
+        try {
+            do {
+                events.addAll(cursor.next(count - events.size()));
+            } while (events.size() < count && !cursor.isAtEnd());
+            return events;
+        } catch (EventsGoneException trimmed) {
+            return List.of();
+        }
+    }
+}

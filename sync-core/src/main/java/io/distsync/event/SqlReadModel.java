@@ -1,0 +1,215 @@
+package io.distsync.event;
+
+import io.distsync.lease.FencingToken;
+import java.sql.Connection;
+import java.sql.PreparedStatement;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import javax.sql.DataSource;
+
+/**
+ * A read model in the application's database. One transaction changes the application's rows and the checkpoint. The
+ * application creates the table of {@link #SCHEMA}, and gives each of its own rows a generation.
+ */
+public final class SqlReadModel<E> extends ReadModel<E> {
+
+    /*
+     * Threads. This class has no mutable state. Each transaction ends with a conditional update of the read model's
+     * row, and rolls back if no row matches. The update comes last, so a paused owner does not lock that row against
+     * its successor.
+     */
+
+    /** The statement that creates the checkpoint table. The column {@code generation} holds the active generation. */
+    public static final String SCHEMA = """
+            CREATE TABLE sync_read_model (
+              name VARCHAR(400) NOT NULL PRIMARY KEY,
+              token CHAR(33) NOT NULL,
+              generation BIGINT NOT NULL,
+              progress VARCHAR(100) NOT NULL,
+              next_generation BIGINT NOT NULL,
+              next_progress VARCHAR(100) NOT NULL
+            )""";
+
+    private final Transactions transactions;
+    private final String name;
+    private final Handler<E> handler;
+
+    /** Writes the application's rows. Its methods must neither commit nor close the connection. */
+    public interface Handler<E> {
+
+        /** Applies an event to the rows of a generation. */
+        void apply(Connection connection, long generation, RecordedEvent<E> event) throws SQLException;
+
+        /** Deletes the rows of all lower generations. */
+        void deleteBefore(Connection connection, long generation) throws SQLException;
+    }
+
+    /** A source of transactions, such as an adapter for Spring's {@code TransactionTemplate}. */
+    @FunctionalInterface
+    public interface Transactions {
+
+        /** Runs the work in a new transaction, and rolls back if the work throws. */
+        void run(Work work) throws SQLException;
+    }
+
+    /** The statements of one transaction. */
+    @FunctionalInterface
+    public interface Work {
+
+        void run(Connection connection) throws SQLException;
+    }
+
+    private record Row(long generation, String progress, long nextGeneration, String nextProgress) {}
+
+    private SqlReadModel(Transactions transactions, String name, Handler<E> handler) {
+        this.transactions = Objects.requireNonNull(transactions, "transactions");
+        this.name = Arguments.name("read model name", name);
+        this.handler = Objects.requireNonNull(handler, "handler");
+    }
+
+    /** Returns a read model that uses plain JDBC transactions. The name identifies its row in the checkpoint table. */
+    public static <E> SqlReadModel<E> of(DataSource dataSource, String name, Handler<E> handler) {
+        Objects.requireNonNull(dataSource, "dataSource");
+        return of(work -> inTransaction(dataSource, work), name, handler);
+    }
+
+    /** Returns a read model that uses the application's transaction management. */
+    public static <E> SqlReadModel<E> of(Transactions transactions, String name, Handler<E> handler) {
+        return new SqlReadModel<>(transactions, name, handler);
+    }
+
+    private static void inTransaction(DataSource dataSource, Work work) throws SQLException {
+        try (Connection connection = dataSource.getConnection()) {
+            boolean autoCommit = connection.getAutoCommit();
+            connection.setAutoCommit(false);
+            try {
+                work.run(connection);
+                connection.commit();
+            } catch (Throwable failure) {
+                try {
+                    connection.rollback();
+                    connection.setAutoCommit(autoCommit);
+                } catch (SQLException e) {
+                    failure.addSuppressed(e);
+                }
+                throw failure;
+            }
+            connection.setAutoCommit(autoCommit);
+        }
+    }
+
+    @Override
+    boolean isShared() {
+        return true;
+    }
+
+    @Override
+    long claim(FencingToken token) throws SQLException {
+        String start = Checkpoint.START.text();
+        transactions.run(connection -> {
+            if (select(connection).isEmpty()) {
+                execute(
+                        connection,
+                        "INSERT INTO sync_read_model (name, token, generation, progress, next_generation, next_progress) VALUES (?, ?, 0, ?, 0, ?)",
+                        List.of(name, token.toString(), start, start));
+            } else {
+                update(connection, token, "token = ? WHERE generation >= 0", token.toString());
+            }
+        });
+        return row().generation();
+    }
+
+    @Override
+    Checkpoint open(FencingToken token, long generation) throws SQLException {
+        Row row = row();
+        if (generation == row.generation()) {
+            return Checkpoint.parse(row.progress());
+        }
+        if (generation == row.nextGeneration()) {
+            return Checkpoint.parse(row.nextProgress());
+        }
+        transactions.run(connection -> update(
+                connection,
+                token,
+                "next_generation = ?, next_progress = ? WHERE next_generation < ?",
+                generation,
+                Checkpoint.START.text(),
+                generation));
+        return Checkpoint.START;
+    }
+
+    @Override
+    void apply(FencingToken token, long generation, List<RecordedEvent<E>> events, Checkpoint from, Checkpoint to)
+            throws SQLException {
+        transactions.run(connection -> {
+            String change =
+                    select(connection).orElseThrow(() -> superseded(name)).generation() == generation
+                            ? "progress = ? WHERE generation = ? AND progress = ?"
+                            : "next_progress = ? WHERE next_generation = ? AND next_progress = ?";
+            for (RecordedEvent<E> event : events) {
+                handler.apply(connection, generation, event);
+            }
+            update(connection, token, change, to.text(), generation, from.text());
+        });
+    }
+
+    @Override
+    void activate(FencingToken token, long generation) throws SQLException {
+        transactions.run(connection -> update(
+                connection,
+                token,
+                "generation = next_generation, progress = next_progress WHERE next_generation = ? AND generation < ?",
+                generation,
+                generation));
+    }
+
+    @Override
+    void deleteBefore(FencingToken token, long generation) throws SQLException {
+        transactions.run(connection -> {
+            handler.deleteBefore(connection, generation);
+            update(connection, token, "token = ? WHERE generation = ?", token.toString(), generation);
+        });
+    }
+
+    private Row row() throws SQLException {
+        List<Row> found = new ArrayList<>();
+        transactions.run(connection -> found.add(select(connection).orElseThrow(() -> superseded(name))));
+        return found.get(0);
+    }
+
+    private Optional<Row> select(Connection connection) throws SQLException {
+        try (PreparedStatement statement = connection.prepareStatement(
+                "SELECT generation, progress, next_generation, next_progress FROM sync_read_model WHERE name = ?")) {
+            statement.setString(1, name);
+            try (ResultSet row = statement.executeQuery()) {
+                return row.next()
+                        ? Optional.of(new Row(row.getLong(1), row.getString(2), row.getLong(3), row.getString(4)))
+                        : Optional.empty();
+            }
+        }
+    }
+
+    /** Updates the row of this read model unless it has a newer token. */
+    private void update(Connection connection, FencingToken token, String change, Object... values)
+            throws SQLException {
+        List<Object> parameters = new ArrayList<>(List.of(values));
+        parameters.add(name);
+        parameters.add(token.toString());
+        execute(connection, "UPDATE sync_read_model SET " + change + " AND name = ? AND token <= ?", parameters);
+    }
+
+    private void execute(Connection connection, String sql, List<Object> parameters) throws SQLException {
+        try (PreparedStatement statement = connection.prepareStatement(sql)) {
+            for (int i = 0; i < parameters.size(); i++) {
+                statement.setObject(i + 1, parameters.get(i));
+            }
+            if (statement.executeUpdate() != 1) {
+                throw superseded(name);
+            }
+        }
+    }
+}

@@ -1,0 +1,26 @@
+package io.distsync.event;
+
+import io.distsync.Versioned;
+import io.distsync.version.Version;
+
+/**
+ * The progress of trimming.
+ *
+ * @param position the position of the last trimmed event
+ * @param freedBytes the size of all trimmed events
+ */
+record TrimMark(Version position, long freedBytes) {
+
+    static final TrimMark NONE = new TrimMark(Version.ABSENT, 0);
+
+    static TrimMark of(Versioned<byte[]> stored) {
+        return Binary.decode(Keys.TRIMMED, stored.value(), in -> new TrimMark(Binary.readVersion(in), in.readLong()));
+    }
+
+    byte[] encode() {
+        return Binary.encode(out -> {
+            Binary.writeVersion(out, position);
+            out.writeLong(freedBytes);
+        });
+    }
+}

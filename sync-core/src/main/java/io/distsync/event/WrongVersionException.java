@@ -1,0 +1,22 @@
+package io.distsync.event;
+
+import io.distsync.error.NotAppliedException;
+import io.distsync.log.Text;
+
+/** Thrown when a stream does not meet the expectation of an append. No event was appended. */
+public final class WrongVersionException extends NotAppliedException {
+
+    private static final long serialVersionUID = 1L;
+
+    private final long actual;
+
+    public WrongVersionException(String stream, Expected expected, long actual) {
+        super("stream '" + Text.quote(stream) + "' has version " + actual + ", but the append expected " + expected);
+        this.actual = actual;
+    }
+
+    /** Returns the version of the stream. */
+    public long actual() {
+        return actual;
+    }
+}
