@@ -1,0 +1,74 @@
+package io.distsync.boot.autoconfigure.event;
+
+import io.distsync.boot.autoconfigure.StatusSection;
+import io.distsync.event.EventStore;
+import io.distsync.event.Projection;
+import io.distsync.event.ProjectionStatus;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.logging.Level;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** Shows the projections in the {@code sync} endpoint, and reports problems of projections and event stores as degraded health. */
+final class ProjectionsSection implements StatusSection {
+
+    private static final double NEARLY_FULL = 0.9;
+
+    private final List<EventStore<?>> stores;
+    private final @Nullable String durabilityWarning;
+
+    ProjectionsSection(List<EventStore<?>> stores, @Nullable String durabilityWarning) {
+        this.stores = stores;
+        this.durabilityWarning = durabilityWarning;
+    }
+
+    Stream<Projection> projections() {
+        return stores.stream().flatMap(store -> store.projections().stream());
+    }
+
+    @Override
+    public String name() {
+        return "projections";
+    }
+
+    @Override
+    public List<ProjectionStatus> describe(int limit) {
+        return projections().limit(limit).map(Projection::status).toList();
+    }
+
+    @Override
+    public Report health() {
+        List<ProjectionStatus> statuses = describe(Integer.MAX_VALUE);
+        List<String> nearlyFull = stores.stream()
+                .filter(store -> store.bytes() > NEARLY_FULL * store.maxBytes())
+                .map(EventStore::name)
+                .toList();
+        Map<String, Object> details = new LinkedHashMap<>();
+        statuses.forEach(status -> details.put(status.store() + "/" + status.name(), summary(status)));
+        if (!nearlyFull.isEmpty()) {
+            details.put("nearlyFull", nearlyFull);
+        }
+        if (durabilityWarning != null) {
+            details.put("warning", durabilityWarning);
+        }
+        boolean healthy = nearlyFull.isEmpty()
+                && statuses.stream()
+                        .allMatch(status -> status.problem() == null
+                                && status.active().parked().isEmpty());
+        return new Report(healthy ? Level.UP : Level.DEGRADED, details);
+    }
+
+    private static Map<String, Object> summary(ProjectionStatus status) {
+        Map<String, Object> summary = new LinkedHashMap<>();
+        summary.put("state", status.state().name());
+        summary.put("lag", status.active().lag());
+        summary.put("parked", status.active().parked().size());
+        summary.put("skipped", status.active().skipped());
+        if (status.problem() != null) {
+            summary.put("problem", status.problem());
+        }
+        return summary;
+    }
+}

@@ -1,0 +1,66 @@
+package io.distsync.boot.autoconfigure.event;
+
+import io.distsync.boot.autoconfigure.SyncAutoConfiguration;
+import io.distsync.boot.autoconfigure.SyncMode;
+import io.distsync.boot.autoconfigure.SyncProperties;
+import io.distsync.election.SyncElections;
+import io.distsync.event.EventStore;
+import io.distsync.event.Projection;
+import io.distsync.event.ProjectionStatus;
+import io.micrometer.core.instrument.binder.MeterBinder;
+import java.util.List;
+import org.springframework.aot.hint.annotation.RegisterReflectionForBinding;
+import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.boot.actuate.autoconfigure.endpoint.condition.ConditionalOnAvailableEndpoint;
+import org.springframework.boot.actuate.endpoint.annotation.Endpoint;
+import org.springframework.boot.autoconfigure.AutoConfiguration;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Configuration;
+
+/** Auto-configuration that starts and monitors projections. It applies only if the application has an {@link EventStore} bean. */
+@AutoConfiguration(after = SyncAutoConfiguration.class)
+@ConditionalOnBean({EventStore.class, SyncProperties.class})
+public final class SyncEventAutoConfiguration {
+
+    @Bean
+    ProjectionLifecycle syncProjectionLifecycle(
+            ObjectProvider<Projection> projections, ObjectProvider<SyncElections> elections) {
+        return new ProjectionLifecycle(projections.orderedStream().toList(), elections);
+    }
+
+    @Bean
+    @RegisterReflectionForBinding(ProjectionStatus.class)
+    ProjectionsSection syncProjectionsSection(List<EventStore<?>> stores, SyncProperties properties) {
+        boolean usesRedis = properties.mode() == SyncMode.REDIS || properties.mode() == SyncMode.KAFKA;
+        return new ProjectionsSection(
+                stores,
+                usesRedis && properties.redis().replicas() == 0
+                        ? "A Redis failover can lose acknowledged events; set sync.redis.replicas"
+                        : null);
+    }
+
+    @Configuration(proxyBeanMethods = false)
+    @ConditionalOnClass(MeterBinder.class)
+    static class MetricsConfiguration {
+
+        @Bean
+        EventMeters syncEventMeters(ObjectProvider<EventStore<?>> stores, ObjectProvider<Projection> projections) {
+            return new EventMeters(stores, projections);
+        }
+    }
+
+    @Configuration(proxyBeanMethods = false)
+    @ConditionalOnClass({Endpoint.class, ConditionalOnAvailableEndpoint.class})
+    static class EndpointConfiguration {
+
+        @Bean
+        @ConditionalOnMissingBean
+        @ConditionalOnAvailableEndpoint
+        SyncProjectionsEndpoint syncProjectionsEndpoint(ProjectionsSection section) {
+            return new SyncProjectionsEndpoint(section::projections);
+        }
+    }
+}
