@@ -21,6 +21,7 @@ final class OpenCalls {
     }
 
     /** Passes a new future to the action that will complete it, unless the member is closed. */
+    @SuppressWarnings("CollectionUndefinedEquality") // calls are compared by identity
     <T> CompletionStage<T> start(Consumer<CompletableFuture<T>> action) {
         CompletableFuture<T> call = new CompletableFuture<>();
         calls.add(call);

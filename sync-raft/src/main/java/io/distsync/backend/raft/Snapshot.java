@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * An unchanging copy of the {@link Topics}, and its stored form. Equal states have equal bytes.
  *
- * @param index the last log entry that changed the state
+ * @param index the last log entry with a proposal
  */
 record Snapshot(long index, long logMillis, long droppedEpoch, Map<String, Long> idleSince, List<TopicImage> topics) {
 

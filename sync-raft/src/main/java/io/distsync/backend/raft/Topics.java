@@ -107,6 +107,7 @@ final class Topics {
     synchronized Effects apply(long entryTerm, long entryIndex, LogRecord entry) {
         Proposal proposal = entry.proposal();
         if (proposal.term() != entryTerm) {
+            index = entryIndex;
             return Effects.empty(RequestId.NONE);
         }
         List<Command<?>> commands = proposal.commands().stream()
@@ -223,7 +224,7 @@ final class Topics {
 
     // --- queries ----------------------------------------------------------------------------------------------------
 
-    /** Returns the index of the last entry that changed the state. */
+    /** Returns the index of the last entry with a proposal. */
     long index() {
         return index;
     }

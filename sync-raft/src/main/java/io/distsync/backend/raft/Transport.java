@@ -8,6 +8,7 @@ import java.net.ConnectException;
 import java.net.UnknownHostException;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -89,8 +90,7 @@ final class Transport implements AutoCloseable {
     }
 
     CompletableFuture<Reply> call(Peer peer, Request request) {
-        boolean change =
-                request instanceof Request.Add || request instanceof Request.Remove || request instanceof Request.Join;
+        boolean change = request instanceof Request.Add || request instanceof Request.Remove;
         return send(peer.address(), new Envelope(peer.id(), request), change ? Settings.CHANGE_TIMEOUT : timeout);
     }
 
@@ -154,7 +154,7 @@ final class Transport implements AutoCloseable {
      * for gRPC's back-off nor uses a half-open connection. Calls in progress continue.
      */
     synchronized void discardFailedChannels() {
-        for (ManagedChannel channel : failed) {
+        for (ManagedChannel channel : List.copyOf(failed)) {
             failed.remove(channel);
             channels.values().remove(channel);
             channel.shutdown();
