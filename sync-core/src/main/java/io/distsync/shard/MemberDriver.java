@@ -164,7 +164,8 @@ final class MemberDriver {
         if (writer.isViewBehind()) {
             writer.scheduleRewindCheck();
         } else if (stored == null) {
-            membership.lease().lose(LossReason.GONE);
+            // Only the store can confirm the loss: a snapshot of several pages may lack a write from before its head.
+            var unused = membership.lease().renewNow(null);
         } else if (!stored.equals(member)) {
             writer.commit(GroupCommits.update(membership.id(), member));
         } else if (membership.isValid()) {

@@ -23,6 +23,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 
@@ -37,6 +38,7 @@ final class MemberConnection extends DelegatingBackend {
     private final AtomicInteger renewals = new AtomicInteger();
     private final AtomicInteger reads = new AtomicInteger();
     private final List<Runnable> heldDeliveries = new ArrayList<>();
+    private final List<ChangeListener> listeners = new CopyOnWriteArrayList<>();
     private boolean feedHeld;
     private volatile boolean cut;
     private volatile Function<Commit, CompletionStage<CommitResult>> interceptor = this::send;
@@ -85,6 +87,11 @@ final class MemberConnection extends DelegatingBackend {
         feedHeld = true;
     }
 
+    /** Delivers a snapshot ahead of the held feed. */
+    synchronized void injectSnapshot(Page page) {
+        listeners.forEach(listener -> listener.onSnapshot(page));
+    }
+
     synchronized void heal() {
         cut = false;
         interceptor = this::send;
@@ -118,12 +125,8 @@ final class MemberConnection extends DelegatingBackend {
 
     @Override
     public CompletionStage<List<Lease>> keepAlive(Collection<Lease> leases) {
-        return cut
-                ? unavailable()
-                : super.keepAlive(leases).thenApply(gone -> {
-                    renewals.addAndGet(leases.size());
-                    return gone;
-                });
+        renewals.addAndGet(leases.size());
+        return cut ? unavailable() : super.keepAlive(leases);
     }
 
     private static <T> CompletionStage<T> unavailable() {
@@ -132,6 +135,7 @@ final class MemberConnection extends DelegatingBackend {
 
     @Override
     public Subscription follow(String topic, Version after, Scope scope, ChangeListener listener) {
+        listeners.add(listener);
         return super.follow(topic, after, scope, new ChangeListener() {
             @Override
             public void onSnapshot(Page page) {

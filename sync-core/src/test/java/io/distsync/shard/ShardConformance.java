@@ -142,6 +142,7 @@ public abstract class ShardConformance extends HandOverConformance {
             time.advance(Duration.ofMillis(5));
             return members.stream().allMatch(member -> member.owned().size() == 125);
         });
+        int before = node.connection.renewals();
 
         time.advance(options.lease().dividedBy(3));
 
@@ -150,7 +151,7 @@ public abstract class ShardConformance extends HandOverConformance {
                 .until(() -> members.stream()
                         .flatMap(member -> member.owned().stream())
                         .allMatch(shard -> shard.remaining().compareTo(renewed) > 0));
-        assertThat(node.connection.renewals()).isEqualTo(8);
+        assertThat(node.connection.renewals()).isEqualTo(before + 8);
     }
 
     @Test

@@ -5,8 +5,10 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.distsync.LocalFixture;
+import io.distsync.MapPage;
 import io.distsync.ServiceFixture;
 import io.distsync.SyncMap;
+import io.distsync.backend.Page;
 import io.distsync.backend.local.LocalSyncBackend;
 import io.distsync.error.RejectedException;
 import io.distsync.error.ServiceClosedException;
@@ -163,6 +165,22 @@ class ShardGroupTest extends ShardTestBase {
                 return member.group().owns("key");
             });
         }
+    }
+
+    @Test
+    void memberKeepsItsLeaseIfAPagedSnapshotLacksItsEntry() {
+        Node node = new Node();
+        node.connection.holdFeed();
+        Joined member = node.join(1, OPTIONS, NO_WORK);
+        soon().until(() -> node.connection.applied() == 1);
+        MapPage<Stored> joined = node.entries().readAllAsync("").join();
+
+        node.connection.injectSnapshot(new Page(joined.head(), List.of(), false));
+        soon().until(() -> node.connection.renewals() > 0);
+        node.connection.heal();
+
+        member.awaitShard();
+        assertThat(node.entries().get(joined.entries().get(0).key())).isPresent();
     }
 
     @Test
