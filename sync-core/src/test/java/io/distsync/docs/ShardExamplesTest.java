@@ -1,0 +1,112 @@
+package io.distsync.docs;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import io.distsync.SyncMap;
+import io.distsync.SyncService;
+import io.distsync.Topic;
+import io.distsync.registry.ServiceInstance;
+import io.distsync.registry.SyncRegistry;
+import io.distsync.registry.balance.Balancer;
+import io.distsync.registry.balance.NoInstanceException;
+import io.distsync.shard.Shard;
+import io.distsync.shard.ShardGroup;
+import io.distsync.shard.ShardListener;
+import io.distsync.shard.ShardOptions;
+import io.distsync.shard.ShardView;
+import io.distsync.shard.SyncShards;
+import java.time.Duration;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.locks.LockSupport;
+import java.util.stream.Stream;
+import org.awaitility.core.ConditionFactory;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Test;
+
+/** Runs the examples of docs/shards.md that need no Spring. */
+class ShardExamplesTest {
+
+    private final SyncService sync = SyncService.local();
+    private final SyncShards shards = SyncShards.builder(sync).owner("b").build();
+    private final Set<Integer> polled = ConcurrentHashMap.newKeySet();
+
+    @AfterEach
+    void close() {
+        shards.close();
+        sync.close();
+    }
+
+    @Test
+    void consumer() {
+        ShardGroup tenants = shards.join("tenants", 16, new ShardListener() {
+            @Override
+            public void run(Shard shard) {
+                while (shard.isActive()) {
+                    pollOutbox(shard.index(), Duration.ofMillis(50));
+                }
+            }
+        });
+
+        eventually().until(() -> polled.size() == 16);
+        assertThat(tenants.owned()).hasSize(16);
+    }
+
+    private void pollOutbox(int shard, Duration timeout) {
+        polled.add(shard);
+        LockSupport.parkNanos(timeout.toNanos());
+    }
+
+    @Test
+    void fencing() {
+        ShardListener listener = new ShardListener() {};
+        SyncMap<Long> offsets = sync.map(Topic.of("offsets", Long.class));
+        ShardOptions options = ShardOptions.defaults().withFencedTopics(offsets.topic());
+        ShardGroup tenants = shards.join("tenants", 16, options, listener);
+        eventually().until(() -> tenants.owns("tenant-42"));
+
+        boolean ran = tenants.runIfOwned("tenant-42", shard -> {
+            var outcome = offsets.commit(commit -> shard.fence(commit).put("tenant-42", 7L));
+            if (!outcome.isCommitted()) {
+                throw new IllegalStateException("the shard has a new owner");
+            }
+        });
+
+        assertThat(ran).isTrue();
+        assertThat(offsets.get("tenant-42")).isPresent();
+    }
+
+    @Test
+    @DisplayName("H6: the load balancer chooses the owner of the key, or no instance")
+    void routing() {
+        try (SyncRegistry registry = SyncRegistry.using(sync)) {
+            Stream.of("a", "b", "c")
+                    .forEach(id -> registry.register(
+                            ServiceInstance.of("billing", "127.0.0.1", 0).withId(id)));
+            ShardView tenants = shards.observe("tenants");
+            Balancer owners = Balancer.of(registry.instances("billing")::all, tenants.loadBalancer());
+            eventually().until(() -> registry.instances("billing").all().size() == 3);
+            assertThatThrownBy(() -> owners.call("tenant-42", this::fetchInvoice))
+                    .isInstanceOf(NoInstanceException.class);
+            assertThatIllegalArgumentException().isThrownBy(owners::choose);
+            shards.join("tenants", 16);
+            eventually().until(() -> tenants.owner("tenant-42").isPresent());
+
+            String invoice = owners.call("tenant-42", instance -> fetchInvoice(instance));
+
+            assertThat(invoice).isEqualTo("b");
+        }
+    }
+
+    private String fetchInvoice(ServiceInstance instance) {
+        return instance.id();
+    }
+
+    private static ConditionFactory eventually() {
+        return await().atMost(Duration.ofSeconds(30)).pollInterval(Duration.ofMillis(2));
+    }
+}

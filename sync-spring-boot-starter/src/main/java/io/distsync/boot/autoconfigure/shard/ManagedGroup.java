@@ -1,0 +1,150 @@
+package io.distsync.boot.autoconfigure.shard;
+
+import io.distsync.Topic;
+import io.distsync.shard.Shard;
+import io.distsync.shard.ShardGroup;
+import io.distsync.shard.ShardListener;
+import io.distsync.shard.ShardOptions;
+import io.distsync.shard.ShardOwner;
+import io.distsync.shard.ShardStatus;
+import io.distsync.shard.StopReason;
+import io.distsync.shard.SyncShards;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+
+/**
+ * A group that outlives the starts and stops of its context. It delegates to a member while the context runs, and
+ * otherwise to a member with the weight 0, which only observes.
+ */
+final class ManagedGroup implements ShardGroup {
+
+    /*
+     * Threads. The container never overlaps start, stop and destroy. The monitor orders them with changes of the
+     * weight, and is not held while a member closes.
+     */
+
+    private final SyncShards shards;
+    private final String name;
+    private final int count;
+    private final Map<StopReason, Long> stops = new ConcurrentHashMap<>();
+
+    private volatile ShardGroup delegate;
+    private ShardOptions options;
+    private boolean running;
+
+    ManagedGroup(SyncShards shards, String name, int count, ShardOptions options) {
+        this.shards = shards;
+        this.name = name;
+        this.count = count;
+        this.options = options;
+        this.delegate = observer();
+    }
+
+    private ShardGroup observer() {
+        return shards.join(name, count, ShardOptions.defaults().withWeight(0), new ShardListener() {});
+    }
+
+    void start(ShardListener listener, Topic<?>[] fencedTopics) {
+        ShardGroup previous = delegate;
+        synchronized (this) {
+            delegate = shards.join(
+                    name, count, options.withFencedTopics(fencedTopics), new CountingListener(listener, stops));
+            running = true;
+        }
+        previous.close();
+    }
+
+    void stop() {
+        ShardGroup previous = delegate;
+        try {
+            synchronized (this) {
+                running = false;
+                delegate = observer();
+            }
+        } finally {
+            previous.close();
+        }
+    }
+
+    void destroy() {
+        delegate.close();
+    }
+
+    long stops(StopReason reason) {
+        return stops.getOrDefault(reason, 0L);
+    }
+
+    @Override
+    public synchronized void setWeight(int weight) {
+        options = options.withWeight(weight);
+        if (running) {
+            delegate.setWeight(weight);
+        }
+    }
+
+    @Override
+    public int shardOf(String key) {
+        return delegate.shardOf(key);
+    }
+
+    @Override
+    public boolean owns(String key) {
+        return delegate.owns(key);
+    }
+
+    @Override
+    public List<Shard> owned() {
+        return delegate.owned();
+    }
+
+    @Override
+    public <E extends Throwable> boolean runIfOwned(String key, ShardGroup.Task<E> task) throws E {
+        return delegate.runIfOwned(key, task);
+    }
+
+    @Override
+    public <E extends Throwable> void forEachOwned(ShardGroup.Task<E> task) throws E {
+        delegate.forEachOwned(task);
+    }
+
+    @Override
+    public Optional<ShardOwner> owner(String key) {
+        return delegate.owner(key);
+    }
+
+    @Override
+    public List<ShardOwner> owners() {
+        return delegate.owners();
+    }
+
+    @Override
+    public ShardStatus status() {
+        return delegate.status();
+    }
+
+    @Override
+    public void close() {
+        // All beans share this group, so only the context closes it.
+    }
+
+    private record CountingListener(ShardListener listener, Map<StopReason, Long> stops) implements ShardListener {
+
+        @Override
+        public void started(Shard shard) throws Exception {
+            listener.started(shard);
+        }
+
+        @Override
+        public void run(Shard shard) throws Exception {
+            listener.run(shard);
+        }
+
+        @Override
+        public void stopped(Shard shard, StopReason reason) throws Exception {
+            stops.merge(reason, 1L, Long::sum);
+            listener.stopped(shard, reason);
+        }
+    }
+}

@@ -1,0 +1,142 @@
+package io.distsync.boot.autoconfigure.shard;
+
+import io.distsync.Topic;
+import io.distsync.boot.SyncShardGroups;
+import io.distsync.boot.autoconfigure.InvalidSyncPropertyException;
+import io.distsync.boot.autoconfigure.method.ThreadStack;
+import io.distsync.log.Text;
+import io.distsync.shard.Shard;
+import io.distsync.shard.ShardGroup;
+import io.distsync.shard.ShardListener;
+import io.distsync.shard.ShardOptions;
+import io.distsync.shard.SyncShards;
+import java.util.Collections;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import org.springframework.aop.ProxyMethodInvocation;
+import org.springframework.beans.factory.BeanFactory;
+import org.springframework.beans.factory.DisposableBean;
+import org.springframework.context.SmartLifecycle;
+
+/**
+ * Joins the configured groups while the context runs. This bean starts after the web server and the registration, and
+ * stops before them, so routed requests can always reach an owner.
+ */
+final class ManagedGroups implements SmartLifecycle, DisposableBean {
+
+    /* Threads. The container calls start and stop. Each group stops on its own short-lived thread. */
+
+    private static final int PHASE = SmartLifecycle.DEFAULT_PHASE - 256;
+
+    private final SyncShardsProperties properties;
+    private final BeanFactory beans;
+    private final Map<String, ManagedGroup> groups = new TreeMap<>();
+    private final ThreadStack<Shard> currentShards = new ThreadStack<>();
+    private volatile boolean running;
+
+    ManagedGroups(SyncShards shards, SyncShardsProperties properties, BeanFactory beans) {
+        this.properties = properties;
+        this.beans = beans;
+        properties.groups().forEach((name, group) -> {
+            ShardOptions options =
+                    properties.options().withWeight(group.weight()).withMaxShards(group.maxShards());
+            groups.put(name, new ManagedGroup(shards, name, group.count(), options));
+        });
+    }
+
+    /** The application-facing API. It is a separate bean, so that tests can mock it. */
+    record View(ManagedGroups groups) implements SyncShardGroups {
+
+        @Override
+        public ShardGroup group(String name) {
+            return groups.get(name);
+        }
+
+        @Override
+        public Shard current() {
+            return groups.currentShards.mine().stream()
+                    .findFirst()
+                    .orElseThrow(() -> new IllegalStateException("the current thread is not in an @EachShard method"));
+        }
+    }
+
+    Map<String, ManagedGroup> all() {
+        return Collections.unmodifiableMap(groups);
+    }
+
+    private ManagedGroup get(String name) {
+        ManagedGroup group = groups.get(name);
+        if (group == null) {
+            throw new IllegalArgumentException(
+                    "sync.shards.groups defines " + groups.keySet() + ", but not '" + Text.quote(name) + "'");
+        }
+        return group;
+    }
+
+    void invokeForEachShard(String group, ProxyMethodInvocation call) throws Throwable {
+        get(group).forEachOwned(shard -> {
+            currentShards.push(shard);
+            try {
+                call.invocableClone().proceed(); // Only a clone repeats the inner advice, such as a transaction.
+            } finally {
+                currentShards.pop();
+            }
+        });
+    }
+
+    /** Resolves the listeners only now, because they may depend on this bean. */
+    @Override
+    public void start() {
+        running = true;
+        properties.groups().forEach((name, group) -> {
+            ShardListener listener = group.listener() == null
+                    ? new ShardListener() {}
+                    : bean(name, "listener", group.listener(), ShardListener.class);
+            Topic<?>[] topics = group.fencedTopics().stream()
+                    .map(topic -> bean(name, "fenced-topics", topic, Topic.class))
+                    .toArray(Topic<?>[]::new);
+            get(name).start(listener, topics);
+        });
+    }
+
+    private <T> T bean(String group, String setting, String beanName, Class<T> type) {
+        if (!beans.containsBean(beanName) || !beans.isTypeMatch(beanName, type)) {
+            throw new InvalidSyncPropertyException(
+                    SyncShardsProperties.property(group, setting),
+                    beanName,
+                    "must name a bean of type " + type.getSimpleName());
+        }
+        return beans.getBean(beanName, type);
+    }
+
+    @Override
+    public void stop() {
+        running = false;
+        CompletableFuture.allOf(groups.values().stream()
+                        .map(group -> CompletableFuture.runAsync(group::stop, ManagedGroups::startThread))
+                        .toArray(CompletableFuture[]::new))
+                .join();
+    }
+
+    private static void startThread(Runnable task) {
+        Thread thread = new Thread(task, "distsync-shards-stop");
+        thread.setDaemon(true);
+        thread.start();
+    }
+
+    @Override
+    public void destroy() {
+        groups.values().forEach(ManagedGroup::destroy);
+    }
+
+    @Override
+    public boolean isRunning() {
+        return running;
+    }
+
+    @Override
+    public int getPhase() {
+        return PHASE;
+    }
+}

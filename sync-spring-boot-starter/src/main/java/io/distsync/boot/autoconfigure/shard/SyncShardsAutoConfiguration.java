@@ -1,0 +1,116 @@
+package io.distsync.boot.autoconfigure.shard;
+
+import io.distsync.boot.EachShard;
+import io.distsync.boot.SyncOwnRegistration;
+import io.distsync.boot.SyncShardGroups;
+import io.distsync.boot.autoconfigure.ActiveService;
+import io.distsync.boot.autoconfigure.ProcessName;
+import io.distsync.boot.autoconfigure.SyncAutoConfiguration;
+import io.distsync.boot.autoconfigure.method.AnnotatedMethodPostProcessor;
+import io.distsync.boot.autoconfigure.method.AnnotatedMethods;
+import io.distsync.shard.SyncShards;
+import io.distsync.time.TimeSource;
+import io.micrometer.core.instrument.binder.MeterBinder;
+import java.util.Objects;
+import org.aopalliance.intercept.MethodInterceptor;
+import org.jspecify.annotations.Nullable;
+import org.springframework.aop.ProxyMethodInvocation;
+import org.springframework.aop.support.AopUtils;
+import org.springframework.aot.hint.annotation.RegisterReflectionForBinding;
+import org.springframework.beans.factory.BeanFactory;
+import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.beans.factory.config.BeanDefinition;
+import org.springframework.beans.factory.config.ConfigurableBeanFactory;
+import org.springframework.boot.autoconfigure.AutoConfiguration;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
+import org.springframework.boot.context.properties.EnableConfigurationProperties;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Configuration;
+import org.springframework.context.annotation.Role;
+import org.springframework.core.env.Environment;
+
+/** Auto-configuration for {@link SyncShards}, the configured groups and {@link EachShard} methods. */
+@AutoConfiguration(after = SyncAutoConfiguration.class)
+@ConditionalOnBean(ActiveService.class)
+@EnableConfigurationProperties(SyncShardsProperties.class)
+public final class SyncShardsAutoConfiguration {
+
+    @Bean
+    @ConditionalOnMissingBean
+    SyncShards syncShards(
+            ActiveService active,
+            SyncShardsProperties properties,
+            TimeSource time,
+            Environment environment,
+            ObjectProvider<SyncOwnRegistration> registration) {
+        return SyncShards.builder(active.service())
+                .defaults(properties.options())
+                .owner(() -> owner(registration.getIfUnique(), environment))
+                .time(time)
+                .build();
+    }
+
+    /** Prefers the id in the registry, because routing compares it with the name of the owner. */
+    private static String owner(@Nullable SyncOwnRegistration registration, Environment environment) {
+        String fallback = environment.getProperty("sync.registry.id", ProcessName.of(environment));
+        try {
+            return registration == null
+                    ? fallback
+                    : registration.current().instance().id();
+        } catch (IllegalStateException notRegisteredYet) {
+            return fallback;
+        }
+    }
+
+    /** A child context shares the groups of its parent, because two members would divide the process's shards. */
+    @Bean
+    @ConditionalOnMissingBean
+    ManagedGroups syncManagedShardGroups(SyncShards shards, SyncShardsProperties properties, BeanFactory beans) {
+        return new ManagedGroups(shards, properties, beans);
+    }
+
+    @Bean
+    @ConditionalOnMissingBean
+    SyncShardGroups syncShardGroups(ManagedGroups groups) {
+        return new ManagedGroups.View(groups);
+    }
+
+    @Bean
+    @RegisterReflectionForBinding(ShardSection.GroupDescriptor.class)
+    ShardSection syncShardSection(ObjectProvider<SyncShards> shards) {
+        return new ShardSection(shards);
+    }
+
+    /** Post-processors are created before other beans, so this one looks up its collaborators lazily. */
+    @Bean
+    @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
+    static AnnotatedMethodPostProcessor syncShardPostProcessor(ConfigurableBeanFactory beans, Environment environment) {
+        AnnotatedMethods<EachShard, ShardMethod> methods = new AnnotatedMethods<>(
+                EachShard.class,
+                (described, method, annotation) -> ShardMethod.of(
+                        described,
+                        String.valueOf(beans.resolveEmbeddedValue(annotation.value())),
+                        beans.getBean(SyncShardsProperties.class)));
+        MethodInterceptor interceptor = call -> {
+            Class<?> beanType = AopUtils.getTargetClass(Objects.requireNonNull(call.getThis()));
+            String group = methods.of(call.getMethod(), beanType).group();
+            beans.getBean(ManagedGroups.class).invokeForEachShard(group, (ProxyMethodInvocation) call);
+            return null;
+        };
+        return new AnnotatedMethodPostProcessor(
+                methods, interceptor, AnnotatedMethodPostProcessor.LOCKS + 2, environment);
+    }
+
+    @Configuration(proxyBeanMethods = false)
+    @ConditionalOnClass(MeterBinder.class)
+    @ConditionalOnBean(ActiveService.class)
+    static class MetersConfiguration {
+
+        @Bean
+        ShardMeterBinder syncShardMeters(ManagedGroups groups) {
+            return new ShardMeterBinder(groups);
+        }
+    }
+}

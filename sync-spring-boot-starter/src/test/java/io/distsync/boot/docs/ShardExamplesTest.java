@@ -1,0 +1,92 @@
+package io.distsync.boot.docs;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.distsync.boot.EachShard;
+import io.distsync.boot.SyncOwnRegistration;
+import io.distsync.boot.SyncShardGroups;
+import io.distsync.boot.autoconfigure.SyncAutoConfiguration;
+import io.distsync.boot.autoconfigure.registry.SyncRegistrationAutoConfiguration;
+import io.distsync.boot.autoconfigure.shard.SyncShardsAutoConfiguration;
+import io.distsync.registry.SyncRegistry;
+import io.distsync.registry.balance.Balancer;
+import io.distsync.shard.ShardGroup;
+import java.time.Duration;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import org.junit.jupiter.api.Test;
+import org.springframework.boot.autoconfigure.AutoConfigurations;
+import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Configuration;
+import org.springframework.scheduling.annotation.EnableScheduling;
+import org.springframework.scheduling.annotation.Scheduled;
+
+/** Runs the Spring examples of docs/shards.md and of the guide's section on shards. */
+class ShardExamplesTest {
+
+    static class Invoices {
+
+        final Set<Integer> shards = ConcurrentHashMap.newKeySet();
+
+        void sendDue(int shard) {
+            shards.add(shard);
+        }
+    }
+
+    @EnableScheduling
+    static class Billing {
+
+        private final Invoices invoices;
+        private final SyncShardGroups groups;
+
+        Billing(Invoices invoices, SyncShardGroups groups) {
+            this.invoices = invoices;
+            this.groups = groups;
+        }
+
+        @Scheduled(fixedDelayString = "${billing.interval}")
+        @EachShard("tenants")
+        void sendInvoices() {
+            invoices.sendDue(groups.current().index());
+        }
+    }
+
+    @Configuration(proxyBeanMethods = false)
+    static class Routing {
+
+        @Bean
+        Balancer tenantOwners(SyncRegistry registry, SyncShardGroups groups) {
+            ShardGroup tenants = groups.group("tenants");
+            return Balancer.of(registry.instances("billing")::all, tenants.loadBalancer());
+        }
+    }
+
+    @Test
+    void scheduledMethodVisitsEachShardAndCallsReachTheOwner() {
+        new ApplicationContextRunner()
+                .withConfiguration(AutoConfigurations.of(
+                        SyncAutoConfiguration.class,
+                        SyncShardsAutoConfiguration.class,
+                        SyncRegistrationAutoConfiguration.class))
+                .withPropertyValues(
+                        "sync.mode=local",
+                        "sync.shards.groups.tenants.count=64",
+                        "billing.interval=5",
+                        "spring.application.name=billing",
+                        "sync.registry.register=true",
+                        "sync.registry.host=127.0.0.1")
+                .withBean(Invoices.class)
+                .withUserConfiguration(Billing.class, Routing.class)
+                .run(context -> await().atMost(Duration.ofSeconds(30))
+                        .pollInterval(Duration.ofMillis(5))
+                        .untilAsserted(() -> {
+                            assertThat(context.getBean(Invoices.class).shards).hasSize(64);
+                            assertThat(context.getBean(Balancer.class).choose("tenant-42"))
+                                    .isEqualTo(context.getBean(SyncOwnRegistration.class)
+                                            .current()
+                                            .instance());
+                        }));
+    }
+}
