@@ -1,0 +1,5 @@
+/** Measurements of shard groups. */
+@NullMarked
+package io.distsync.benchmarks.shard;
+
+import org.jspecify.annotations.NullMarked;
