@@ -23,8 +23,10 @@ class PublicApiTest {
             "io.distsync.lease.EntryCommitter",
             "io.distsync.lease.Callbacks",
             "io.distsync.lease.CloseAwaiter",
+            "io.distsync.registry.balance.XxHash64",
             "io.distsync.version.TopicName",
-            "io.distsync.InternalMapCalls");
+            "io.distsync.InternalMapCalls",
+            "io.distsync.InternalRawMap");
 
     /** The types of an internal package that authors of backends use. */
     private static final Set<Class<?>> FOR_BACKENDS = Set.of(Follower.class, TopicStore.class);

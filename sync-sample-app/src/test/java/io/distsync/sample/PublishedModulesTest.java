@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assumptions.assumeThat;
 
 import io.distsync.SyncService;
+import io.distsync.backend.raft.RaftSyncBackend;
 import io.distsync.boot.SyncListener;
 import java.io.File;
 import java.io.StringWriter;
@@ -31,13 +32,15 @@ class PublishedModulesTest {
 
     private static final String CORE = "io.distsync";
     private static final String STARTER = "io.distsync.boot";
+    private static final String RAFT = "io.distsync.backend.raft";
 
     private final Path core = locationOf(SyncService.class);
     private final Path starter = locationOf(SyncListener.class);
+    private final Path raft = locationOf(RaftSyncBackend.class);
 
     @BeforeEach
     void assumeJarsExist() {
-        assumeThat(List.of(core, starter)).as("jars").allMatch(Files::isRegularFile);
+        assumeThat(List.of(core, starter, raft)).as("jars").allMatch(Files::isRegularFile);
     }
 
     @Test
@@ -45,9 +48,11 @@ class PublishedModulesTest {
         assertThat(descriptor(core).name()).isEqualTo(CORE);
         assertThat(descriptor(core).packages())
                 .contains(CORE)
-                .allMatch(name -> isWithin(name, CORE) && !isWithin(name, STARTER));
+                .allMatch(name -> isWithin(name, CORE) && !isWithin(name, STARTER) && !isWithin(name, RAFT));
         assertThat(descriptor(starter).name()).isEqualTo(STARTER);
         assertThat(descriptor(starter).packages()).contains(STARTER).allMatch(name -> isWithin(name, STARTER));
+        assertThat(descriptor(raft).name()).isEqualTo(RAFT);
+        assertThat(descriptor(raft).packages()).containsExactly(RAFT);
     }
 
     /** Module resolution fails if two modules contain the same package. */

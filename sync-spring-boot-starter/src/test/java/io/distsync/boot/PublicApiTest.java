@@ -2,6 +2,7 @@ package io.distsync.boot;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.distsync.boot.autoconfigure.ConditionalOnMode;
 import io.distsync.boot.autoconfigure.ProcessName;
 import io.distsync.boot.autoconfigure.StatusSection;
 import io.distsync.boot.autoconfigure.StoreResetListener;
@@ -39,7 +40,12 @@ class PublicApiTest {
 
     /** Public for other packages of the starter only. */
     private static final Set<Class<?>> INTERNAL_TYPES = Set.of(
-            StatusSection.class, DocumentedMeter.class, MeterTag.class, ProcessName.class, StoreResetListener.class);
+            StatusSection.class,
+            DocumentedMeter.class,
+            MeterTag.class,
+            ConditionalOnMode.class,
+            ProcessName.class,
+            StoreResetListener.class);
 
     private final PublicApi api =
             PublicApi.ofModule(SyncProperties.class, type -> !INTERNAL_TYPES.contains(type.getNestHost()));

@@ -98,10 +98,10 @@ class ConfigurationMetadataTest {
 
     @Test
     void everyValueOfAnEnumHasAHint() {
-        assertThat(hints("sync.mode")).containsOnlyKeys("local", "redis", "kafka");
+        assertThat(hints("sync.mode")).containsOnlyKeys("local", "redis", "kafka", "raft");
         assertThat(hints("management.endpoint.sync.show-values"))
                 .containsOnlyKeys("never", "when-authorized", "always");
-        assertThat(SyncMode.values()).hasSize(3);
+        assertThat(SyncMode.values()).hasSize(4);
     }
 
     private Map<String, String> hints(String property) {

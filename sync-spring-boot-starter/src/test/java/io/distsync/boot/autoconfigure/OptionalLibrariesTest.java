@@ -109,7 +109,17 @@ class OptionalLibrariesTest {
                         SHEDLOCK,
                         SPRING_INTEGRATION,
                         RESILIENCE4J,
-                        SPRING_CLOUD))
+                        SPRING_CLOUD,
+                        "sync-raft",
+                        "ratis-",
+                        "reactor-",
+                        "spring-boot-cache-",
+                        "spring-context-support-",
+                        "spring-jdbc-",
+                        "jakarta.validation-",
+                        "hibernate-validator-",
+                        "spring-boot-validation-",
+                        "snakeyaml-"))
                 .contains("SyncService", "LocalSyncBackend", "JacksonCodec", "ListenerLifecycle", "LockedInterceptor")
                 .doesNotContain(
                         "SyncHealthIndicator",
@@ -147,7 +157,7 @@ class OptionalLibrariesTest {
         int excluded = 0;
         for (String entry : System.getProperty("java.class.path").split(File.pathSeparator, -1)) {
             File file = new File(entry);
-            if (Arrays.stream(jars).anyMatch(file.getName()::startsWith)) {
+            if (Arrays.stream(jars).anyMatch(artifactName(file)::startsWith)) {
                 excluded++;
             } else if (WEB.stream().noneMatch(file.getName()::startsWith)) {
                 urls.add(file.toURI().toURL());
@@ -166,6 +176,14 @@ class OptionalLibrariesTest {
         } finally {
             thread.setContextClassLoader(before);
         }
+    }
+
+    /** Returns the name of a jar, or of the module that a {@code target/classes} directory belongs to. */
+    private static String artifactName(File entry) {
+        return (entry.toPath().endsWith("target/classes")
+                        ? entry.getParentFile().getParentFile()
+                        : entry)
+                .getName();
     }
 
     private static final class NoCodec implements Codec {

@@ -1,0 +1,40 @@
+package io.distsync;
+
+import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
+import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
+
+import com.tngtech.archunit.core.importer.ImportOption;
+import com.tngtech.archunit.junit.AnalyzeClasses;
+import com.tngtech.archunit.junit.ArchTest;
+import com.tngtech.archunit.lang.ArchRule;
+
+/** Applies the core's rules for backends to this module. */
+@AnalyzeClasses(packages = "io.distsync.backend.raft", importOptions = ImportOption.DoNotIncludeTests.class)
+class RaftArchitectureTest {
+
+    @ArchTest
+    static final ArchRule dependsOnTheSpiAndRatisOnly = classes()
+            .should()
+            .onlyDependOnClassesThat()
+            .resideInAnyPackage(
+                    "java..",
+                    "javax..",
+                    "org.slf4j..",
+                    "org.jspecify..",
+                    "org.apache.ratis..",
+                    "io.distsync.backend",
+                    "io.distsync.backend.raft",
+                    "io.distsync.backend.support",
+                    "io.distsync.concurrent",
+                    "io.distsync.error",
+                    "io.distsync.log",
+                    "io.distsync.time",
+                    "io.distsync.version")
+            .because("a backend knows neither the service, the recipes nor another backend");
+
+    @ArchTest
+    static final ArchRule noClassReadsAClock = noClasses()
+            .should()
+            .accessTargetWhere(ArchitectureTest.readsAClockOrSleeps())
+            .because("members diverge if their state depends on a local clock, and tests replace the time source");
+}
