@@ -1,6 +1,7 @@
 package io.distsync.boot.autoconfigure;
 
 import io.distsync.backend.BackendInfo;
+import io.distsync.backend.CacheStore;
 import io.distsync.backend.ChangeListener;
 import io.distsync.backend.Commit;
 import io.distsync.backend.CommitResult;
@@ -29,6 +30,7 @@ import java.util.EnumSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -178,6 +180,12 @@ final class CircuitBreakerBackend implements SyncBackend {
     @Override
     public Subscription follow(String topic, Version after, Scope scope, ChangeListener listener) {
         return backend.follow(topic, after, scope, listener);
+    }
+
+    /** Bypasses the breaker, because caches degrade without failing. */
+    @Override
+    public Optional<CacheStore> openCacheStore() {
+        return backend.openCacheStore();
     }
 
     @Override
