@@ -1,0 +1,136 @@
+package io.distsync.boot.autoconfigure.cache;
+
+import java.lang.reflect.Constructor;
+import java.lang.reflect.Field;
+import java.lang.reflect.Modifier;
+import java.lang.reflect.Proxy;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.springframework.beans.BeanUtils;
+import org.springframework.core.NativeDetector;
+import org.springframework.objenesis.SpringObjenesis;
+import org.springframework.util.ReflectionUtils;
+
+/** The state of a record or plain class: its fields that are neither static nor transient, in a stable order. */
+final class ObjectLayout {
+
+    private static final Set<String> SERIALIZATION_HOOKS =
+            Set.of("readObject", "readExternal", "readResolve", "writeReplace");
+    private static final ClassLoader PLATFORM = ClassLoader.getPlatformClassLoader();
+    private static final ClassValue<ObjectLayout> LAYOUTS = new ClassValue<>() {
+        @Override
+        protected ObjectLayout computeValue(Class<?> type) {
+            return new ObjectLayout(type);
+        }
+    };
+
+    private final Class<?> type;
+    private final List<Field> fields;
+    private final List<String> signature;
+    private final boolean hasSerializationHooks;
+    private final @Nullable Constructor<?> recordConstructor;
+    private final SpringObjenesis allocator = new SpringObjenesis();
+
+    private ObjectLayout(Class<?> type) {
+        if (isJdkClass(type) || type.isHidden() || Proxy.isProxyClass(type)) {
+            throw new IllegalArgumentException(
+                    type.getName() + " is not a supported value type, a record or a plain class");
+        }
+        this.type = type;
+        this.fields = type.isRecord() ? componentsOf(type) : fieldsOf(type);
+        for (Field field : fields) {
+            if (!field.trySetAccessible()) {
+                throw new IllegalArgumentException("the field '" + field + "' is not accessible");
+            }
+        }
+        if (fields.isEmpty() && NativeDetector.inNativeImage()) {
+            // All instances would look alike.
+            throw new IllegalArgumentException(type.getName() + " has no fields with reflection hints");
+        }
+        this.signature = Stream.concat(
+                        Stream.of(type.getName()), fields.stream().map(Field::getName))
+                .toList();
+        this.hasSerializationHooks = Stream.of(ReflectionUtils.getAllDeclaredMethods(type))
+                .anyMatch(method -> SERIALIZATION_HOOKS.contains(method.getName()));
+        this.recordConstructor = type.isRecord() ? canonicalConstructor(type, fields) : null;
+    }
+
+    /**
+     * Returns the layout of a class.
+     *
+     * @throws IllegalArgumentException if the state of the class cannot be read from its fields
+     */
+    static ObjectLayout of(Class<?> type) {
+        return LAYOUTS.get(type);
+    }
+
+    static boolean isJdkClass(Class<?> type) {
+        ClassLoader loader = type.getClassLoader();
+        return loader == null || loader == PLATFORM;
+    }
+
+    List<Field> fields() {
+        return fields;
+    }
+
+    /** Returns the class name, followed by the field names. */
+    List<String> signature() {
+        return signature;
+    }
+
+    /** Returns whether the class customizes Java serialization. Its fields may then not hold all of its state. */
+    boolean hasSerializationHooks() {
+        return hasSerializationHooks;
+    }
+
+    boolean isRecord() {
+        return recordConstructor != null;
+    }
+
+    Object newRecord(@Nullable Object[] components) {
+        return BeanUtils.instantiateClass(Objects.requireNonNull(recordConstructor), components);
+    }
+
+    /** Creates an instance with empty fields, without calling a constructor. */
+    Object allocate() {
+        return allocator.newInstance(type);
+    }
+
+    private static List<Field> componentsOf(Class<?> type) {
+        return Stream.of(type.getRecordComponents())
+                .map(component -> Objects.requireNonNull(ReflectionUtils.findField(type, component.getName())))
+                .toList();
+    }
+
+    private static List<Field> fieldsOf(Class<?> type) {
+        List<Field> fields = new ArrayList<>();
+        ReflectionUtils.doWithFields(type, fields::add, field -> !Modifier.isStatic(field.getModifiers()));
+        if (fields.stream().anyMatch(field -> isJdkClass(field.getDeclaringClass()))) {
+            throw new IllegalArgumentException(type.getName() + " inherits state from a class of the JDK");
+        }
+        // Scalars come first, so an object in a cycle has its id before a set asks for its hash code.
+        return fields.stream()
+                .filter(field -> !Modifier.isTransient(field.getModifiers()))
+                .sorted(Comparator.comparing((Field field) -> !isScalar(field.getType()))
+                        .thenComparing(Field::getName))
+                .toList();
+    }
+
+    private static boolean isScalar(Class<?> type) {
+        return type.isPrimitive() || type.isEnum() || Scalar.forClass(type) != null;
+    }
+
+    private static Constructor<?> canonicalConstructor(Class<?> type, List<Field> components) {
+        try {
+            return ReflectionUtils.accessibleConstructor(
+                    type, components.stream().map(Field::getType).toArray(Class<?>[]::new));
+        } catch (NoSuchMethodException e) {
+            throw new IllegalArgumentException("the constructor of " + type.getName() + " is not accessible", e);
+        }
+    }
+}

@@ -1,0 +1,5 @@
+/** Auto-configuration for near caches, and their adapter to Spring's cache abstraction. */
+@NullMarked
+package io.distsync.boot.autoconfigure.cache;
+
+import org.jspecify.annotations.NullMarked;
