@@ -1,5 +1,6 @@
 package io.distsync.boot.autoconfigure;
 
+import io.distsync.backend.CacheStore;
 import io.distsync.backend.redis.RedisSyncBackend;
 import io.distsync.time.TimeSource;
 import io.lettuce.core.AbstractRedisClient;
@@ -16,6 +17,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
+import org.springframework.beans.factory.BeanFactory;
 import org.springframework.data.redis.connection.RedisClusterConfiguration;
 import org.springframework.data.redis.connection.RedisConfiguration;
 import org.springframework.data.redis.connection.RedisConfiguration.WithAuthentication;
@@ -66,6 +68,16 @@ final class DerivedRedisClient implements AutoCloseable {
         LettuceClientConfiguration settings = factory.getClientConfiguration();
         RedisClusterConfiguration cluster = factory.getClusterConfiguration();
         return cluster == null ? ofServer(uri(factory, settings), settings) : ofCluster(cluster, settings);
+    }
+
+    /** Creates a client with default settings, without opening a connection. */
+    static DerivedRedisClient ofUrl(String url) {
+        return ofServer(RedisURI.create(url), LettuceClientConfiguration.defaultConfiguration());
+    }
+
+    /** Creates a client for the connection factory with the given bean name. */
+    static DerivedRedisClient ofBean(BeanFactory beans, String name) {
+        return of(beans.getBean(name, LettuceConnectionFactory.class));
     }
 
     private static DerivedRedisClient ofServer(RedisURI uri, LettuceClientConfiguration settings) {
@@ -126,6 +138,15 @@ final class DerivedRedisClient implements AutoCloseable {
                 .sweep(properties.lease().sweep())
                 .maxPayloadBytes(Math.toIntExact(properties.maxPayloadSize().toBytes()))
                 .time(time);
+    }
+
+    /** Returns a store for caches only. Close the store before this client. */
+    CacheStore cacheStore(SyncProperties properties, TimeSource time) {
+        return backend.get()
+                .prefix(properties.prefix())
+                .heartbeat(properties.heartbeat())
+                .time(time)
+                .buildCacheStore();
     }
 
     @Override

@@ -1,0 +1,81 @@
+package io.distsync.boot.autoconfigure.cache;
+
+import io.distsync.cache.CacheLookup;
+import io.distsync.cache.SyncCache;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/** A change of a cache, as a value that a transaction can defer. */
+sealed interface CacheWrite {
+
+    void apply(SyncCache<Object, Object> cache);
+
+    CompletableFuture<?> applyAsync(SyncCache<Object, Object> cache);
+
+    /** Signals that the write will never be applied. */
+    default void discard() {}
+
+    /** A write that affects one key. */
+    sealed interface Keyed extends CacheWrite {
+        Object key();
+    }
+
+    /** The result of a load. The cache rejects it if another write has overtaken the load. */
+    record Fill(Object key, @Nullable Object value, CacheLookup.Miss<Object> miss) implements Keyed {
+        @Override
+        public void apply(SyncCache<Object, Object> cache) {
+            miss.fill(value);
+        }
+
+        @Override
+        public CompletableFuture<?> applyAsync(SyncCache<Object, Object> cache) {
+            return miss.fillAsync(value);
+        }
+
+        @Override
+        public void discard() {
+            miss.abandon();
+        }
+    }
+
+    /** A new value. If it follows a miss, it may be an overtaken load instead, and then expires early. */
+    record Put(Object key, @Nullable Object value, CacheLookup.@Nullable Miss<Object> miss) implements Keyed {
+        @Override
+        public void apply(SyncCache<Object, Object> cache) {
+            if (miss == null) {
+                cache.put(key, value);
+            } else {
+                miss.putAsync(value).join();
+            }
+        }
+
+        @Override
+        public CompletableFuture<?> applyAsync(SyncCache<Object, Object> cache) {
+            return miss == null ? cache.putAsync(key, value) : miss.putAsync(value);
+        }
+    }
+
+    record Evict(Object key) implements Keyed {
+        @Override
+        public void apply(SyncCache<Object, Object> cache) {
+            cache.evict(key);
+        }
+
+        @Override
+        public CompletableFuture<?> applyAsync(SyncCache<Object, Object> cache) {
+            return cache.evictAsync(key);
+        }
+    }
+
+    record Clear() implements CacheWrite {
+        @Override
+        public void apply(SyncCache<Object, Object> cache) {
+            cache.clear();
+        }
+
+        @Override
+        public CompletableFuture<?> applyAsync(SyncCache<Object, Object> cache) {
+            return cache.clearAsync();
+        }
+    }
+}

@@ -1,0 +1,122 @@
+package io.distsync.boot.autoconfigure.cache;
+
+import io.distsync.cache.CacheLookup;
+import java.lang.reflect.Method;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.springframework.core.KotlinDetector;
+import org.springframework.core.ReactiveAdapterRegistry;
+import org.springframework.util.ClassUtils;
+import reactor.core.publisher.Flux;
+import reactor.core.publisher.Mono;
+
+/** One call of a method with cache annotations. It owns the misses of the call and its asynchronous writes. */
+final class CachedCall {
+
+    /* Threads. An asynchronous call may end on any thread. The monitor guards the fields; no cache is called under it. */
+
+    private static final CompletableFuture<?> NO_WRITES = CompletableFuture.completedFuture(null);
+    private static final boolean REACTOR_PRESENT =
+            ClassUtils.isPresent("reactor.core.publisher.Mono", CachedCall.class.getClassLoader());
+
+    private final boolean asynchronous;
+    private final List<CacheLookup.Miss<?>> unfilled = new ArrayList<>();
+    private CompletableFuture<?> writes = NO_WRITES;
+    private boolean ended;
+
+    CachedCall(boolean asynchronous) {
+        this.asynchronous = asynchronous;
+    }
+
+    static boolean isAsynchronous(Method method) {
+        Class<?> type = method.getReturnType();
+        return CompletableFuture.class.isAssignableFrom(type)
+                || KotlinDetector.isSuspendingFunction(method)
+                || (REACTOR_PRESENT
+                        && ReactiveAdapterRegistry.getSharedInstance().getAdapter(type) != null);
+    }
+
+    boolean isAsynchronous() {
+        return asynchronous;
+    }
+
+    /** Abandons the miss at the end of the call, unless it was claimed. Other callers then stop waiting for it. */
+    void track(CacheLookup.Miss<?> miss) {
+        synchronized (this) {
+            if (!ended) {
+                unfilled.add(miss);
+                return;
+            }
+        }
+        miss.abandon();
+    }
+
+    /** Transfers the responsibility for a miss to the caller, or returns {@code false} if it was abandoned. */
+    synchronized boolean claim(CacheLookup.Miss<?> miss) {
+        return unfilled.remove(miss);
+    }
+
+    /** Starts a write after the earlier writes of this call, even if they failed. */
+    void append(Supplier<CompletableFuture<?>> write) {
+        CompletableFuture<@Nullable Void> turn = new CompletableFuture<>();
+        CompletableFuture<?> earlier;
+        synchronized (this) {
+            earlier = writes;
+            writes = CompletableFuture.allOf(earlier, turn.thenCompose(ready -> write.get()));
+        }
+        var unused = earlier.whenComplete((result, failure) -> turn.complete(null));
+    }
+
+    synchronized CompletableFuture<?> writes() {
+        return writes;
+    }
+
+    /** Ends the call together with its result. An asynchronous result completes only after the writes of the call. */
+    @SuppressWarnings("FutureReturnValueIgnored") // The caller of the cached method receives the future.
+    @Nullable
+    Object endWith(@Nullable Object result) {
+        if (!asynchronous || result == null) {
+            end();
+            return result;
+        }
+        if (result instanceof CompletableFuture<?> future) {
+            return future.whenComplete((value, failure) -> end())
+                    .thenCompose(value -> writes().thenApply(done -> value));
+        }
+        return REACTOR_PRESENT ? Publishers.endWith(result, this) : result;
+    }
+
+    void end() {
+        List<CacheLookup.Miss<?>> abandoned;
+        synchronized (this) {
+            ended = true;
+            if (unfilled.isEmpty()) {
+                return;
+            }
+            abandoned = List.copyOf(unfilled);
+            unfilled.clear();
+        }
+        abandoned.forEach(CacheLookup.Miss::abandon);
+    }
+
+    /** Isolates the optional dependency on Reactor. */
+    private static final class Publishers {
+
+        static Object endWith(Object result, CachedCall call) {
+            Mono<Void> writes = Mono.fromFuture(call::writes, true).then();
+            if (result instanceof Mono<?> mono) {
+                return mono.singleOptional()
+                        .delayUntil(value -> writes)
+                        .flatMap(Mono::justOrEmpty)
+                        .doFinally(signal -> call.end());
+            }
+            if (result instanceof Flux<?> flux) {
+                return Flux.<Object>concat(flux, writes).doFinally(signal -> call.end());
+            }
+            return result;
+        }
+    }
+}

@@ -1,0 +1,53 @@
+package io.distsync.boot.autoconfigure.cache;
+
+import io.distsync.boot.autoconfigure.ActiveService;
+import io.distsync.boot.autoconfigure.SeparateCacheStore;
+import io.distsync.boot.autoconfigure.StoreResetListener;
+import io.distsync.boot.autoconfigure.SyncProperties;
+import io.distsync.cache.SyncCache;
+import io.distsync.cache.SyncCaches;
+import io.distsync.time.TimeSource;
+import java.util.Optional;
+import org.springframework.aot.hint.annotation.RegisterReflectionForBinding;
+import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.beans.factory.config.ConfigurableBeanFactory;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
+import org.springframework.boot.context.properties.EnableConfigurationProperties;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Configuration;
+
+/** Configures {@link SyncCaches}, which opens no thread or connection before its first cache. */
+@Configuration(proxyBeanMethods = false)
+@ConditionalOnBean(ActiveService.class)
+@EnableConfigurationProperties(SyncCacheProperties.class)
+class NearCacheConfiguration {
+
+    /** The client is a separate bean, so that it is closed after the caches. Tests with an in-memory store ignore it. */
+    @Bean
+    @ConditionalOnMissingBean(value = SyncCaches.class, name = "syncTestBackend")
+    SeparateCacheStore syncSeparateCacheStore(SyncCacheProperties properties, ConfigurableBeanFactory beans) {
+        return new SeparateCacheStore(
+                properties.redis().url(), properties.redis().connectionFactory(), beans);
+    }
+
+    @Bean
+    @ConditionalOnMissingBean
+    SyncCaches syncCaches(
+            ActiveService active, SyncProperties properties, TimeSource time, Optional<SeparateCacheStore> separate) {
+        SyncCaches.Builder builder = SyncCaches.builder(active.service()).time(time);
+        separate.flatMap(store -> store.open(properties, time)).ifPresent(builder::store);
+        return builder.build();
+    }
+
+    @Bean
+    StoreResetListener syncCachesReset(ObjectProvider<SyncCaches> sources) {
+        return () -> sources.forEach(source -> source.caches().forEach(SyncCache::clear));
+    }
+
+    @Bean
+    @RegisterReflectionForBinding(CachesSection.Descriptor.class)
+    CachesSection syncCachesSection(ObjectProvider<SyncCaches> caches) {
+        return new CachesSection(caches.stream().toList());
+    }
+}

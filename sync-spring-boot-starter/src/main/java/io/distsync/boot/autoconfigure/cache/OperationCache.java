@@ -1,0 +1,76 @@
+package io.distsync.boot.autoconfigure.cache;
+
+import io.distsync.cache.CacheLookup;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The view of a cache for one annotation during one method call. It carries the token of a miss to the {@code put} that
+ * follows. A {@code @CachePut} has its own view and never reads, so its {@code put} is a write.
+ */
+final class OperationCache extends SpringCache {
+
+    /* Threads. Spring calls put only after the read has completed, which orders the accesses to the fields. */
+
+    private final CachedCall call;
+    private boolean hasRead;
+    private CacheLookup.@Nullable Miss<Object> miss;
+
+    OperationCache(SpringCache shared, CachedCall call) {
+        super(shared.cache, shared.transactions, shared.trusted);
+        this.call = call;
+    }
+
+    @Override
+    public @Nullable ValueWrapper get(Object key) {
+        hasRead = true;
+        return super.get(key);
+    }
+
+    @Override
+    public CompletableFuture<@Nullable ValueWrapper> retrieve(Object key) {
+        hasRead = true;
+        // Spring calls the method on the thread that completes this future, and a transaction is bound to its thread.
+        return transactions.seesUncommittedData() ? CompletableFuture.completedFuture(get(key)) : super.retrieve(key);
+    }
+
+    @Override
+    public void put(Object key, @Nullable Object value) {
+        if (!hasRead) {
+            write(new CacheWrite.Put(key, value, null));
+        } else if (miss != null && call.claim(miss)) {
+            write(new CacheWrite.Fill(key, value, miss));
+        }
+    }
+
+    @Override
+    @Nullable
+    ValueWrapper read(Object key) {
+        if (call.isAsynchronous() && transactions.seesUncommittedData()) {
+            return wrap(cache.getEntry(key)); // Takes no token: the load may outlast the transaction.
+        }
+        return remember(cache.lookup(key));
+    }
+
+    @Override
+    CompletableFuture<@Nullable ValueWrapper> readAsync(Object key) {
+        return call.writes().thenCompose(done -> cache.lookupAsync(key)).thenApply(this::remember);
+    }
+
+    @Override
+    void apply(CacheWrite write) {
+        if (call.isAsynchronous()) {
+            call.append(() -> write.applyAsync(cache));
+        } else {
+            write.apply(cache);
+        }
+    }
+
+    private @Nullable ValueWrapper remember(CacheLookup<Object> lookup) {
+        if (lookup instanceof CacheLookup.Miss<Object> found) {
+            miss = found;
+            call.track(found);
+        }
+        return wrap(lookup);
+    }
+}

@@ -1,0 +1,93 @@
+package io.distsync.boot.autoconfigure.cache;
+
+import com.github.benmanes.caffeine.cache.Caffeine;
+import io.distsync.cache.CacheLookup;
+import io.distsync.cache.SyncCache;
+import io.distsync.error.BackendUnavailableException;
+import java.time.Duration;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+import org.springframework.cache.support.SimpleValueWrapper;
+
+/**
+ * The cache that applications obtain from the cache manager. A {@code put} after a miss may be the result of a load or
+ * a new value. It therefore always reaches the other nodes, but expires early if another write came after the miss.
+ */
+final class SharedCache extends SpringCache {
+
+    /* Threads. The class is thread-safe. A miss belongs to its thread, or to any thread after an asynchronous read. */
+
+    private static final int MAX_MISSES = 10_000;
+    private static final Duration MISS_LIFETIME = Duration.ofMinutes(5);
+
+    private final Map<Reader, CacheLookup.Miss<Object>> misses = Caffeine.newBuilder()
+            .maximumSize(MAX_MISSES)
+            .expireAfterWrite(MISS_LIFETIME)
+            .executor(Runnable::run)
+            .<Reader, CacheLookup.Miss<Object>>build()
+            .asMap();
+
+    SharedCache(SyncCache<Object, Object> cache, CacheTransactions transactions, TrustedClasses trusted) {
+        super(cache, transactions, trusted);
+    }
+
+    @Override
+    public void put(Object key, @Nullable Object value) {
+        CacheLookup.Miss<Object> own = misses.remove(new Reader(key, Thread.currentThread()));
+        CacheLookup.Miss<Object> anonymous = misses.remove(new Reader(key, null));
+        write(new CacheWrite.Put(key, value, own != null ? own : anonymous));
+    }
+
+    @Override
+    public boolean evictIfPresent(Object key) {
+        boolean present = contains(key);
+        super.evictIfPresent(key);
+        return present;
+    }
+
+    /** Returns whether the memory of this node had entries. The store does not count its entries. */
+    @Override
+    public boolean invalidate() {
+        boolean hadEntries = cache.statistics().size() > 0;
+        super.invalidate();
+        return hadEntries;
+    }
+
+    @Override
+    @Nullable
+    ValueWrapper read(Object key) {
+        CacheLookup<Object> lookup = cache.lookupNow(key);
+        if (lookup instanceof CacheLookup.Hit<Object> hit) {
+            return new SimpleValueWrapper(hit.value());
+        }
+        misses.put(new Reader(key, Thread.currentThread()), (CacheLookup.Miss<Object>) lookup);
+        return null;
+    }
+
+    @Override
+    CompletableFuture<@Nullable ValueWrapper> readAsync(Object key) {
+        return cache.lookupAsync(key).thenApply(lookup -> {
+            if (lookup instanceof CacheLookup.Miss<Object> miss) {
+                miss.abandon(); // A put is not certain to follow, so other callers must not wait.
+                misses.putIfAbsent(new Reader(key, null), miss);
+            }
+            return wrap(lookup);
+        });
+    }
+
+    @Override
+    void apply(CacheWrite write) {
+        write.apply(cache);
+    }
+
+    private boolean contains(Object key) {
+        try {
+            return cache.getEntry(key) != null;
+        } catch (BackendUnavailableException e) {
+            return false;
+        }
+    }
+
+    private record Reader(Object key, @Nullable Thread thread) {}
+}

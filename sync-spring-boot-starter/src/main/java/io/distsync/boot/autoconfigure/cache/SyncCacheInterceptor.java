@@ -1,0 +1,91 @@
+package io.distsync.boot.autoconfigure.cache;
+
+import java.lang.reflect.Method;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.ConcurrentHashMap;
+import org.jspecify.annotations.Nullable;
+import org.springframework.beans.factory.BeanFactory;
+import org.springframework.beans.factory.config.BeanPostProcessor;
+import org.springframework.cache.Cache;
+import org.springframework.cache.interceptor.CacheInterceptor;
+import org.springframework.cache.interceptor.CacheOperation;
+import org.springframework.cache.interceptor.CacheOperationInvocationContext;
+import org.springframework.cache.interceptor.CacheOperationInvoker;
+import org.springframework.cache.interceptor.CacheResolver;
+import org.springframework.core.PriorityOrdered;
+
+/** Extends Spring's interceptor to give each annotation of each call its own {@link OperationCache}. */
+final class SyncCacheInterceptor extends CacheInterceptor {
+
+    /* Threads. Spring resolves the caches of a call on the calling thread, before it invokes the method. */
+
+    private static final long serialVersionUID = 1L;
+    private static final ThreadLocal<@Nullable CachedCall> CURRENT = new ThreadLocal<>();
+
+    private final transient Map<Method, Boolean> asynchronous = new ConcurrentHashMap<>();
+
+    @Override
+    protected @Nullable Object execute(
+            CacheOperationInvoker invoker, Object target, Method method, @Nullable Object[] args) {
+        CachedCall outer = CURRENT.get();
+        CachedCall call = new CachedCall(isAsynchronous(method));
+        CURRENT.set(call);
+        try {
+            return call.endWith(super.execute(invoker, target, method, args));
+        } catch (RuntimeException | Error e) {
+            call.end();
+            throw e;
+        } finally {
+            CURRENT.set(outer);
+        }
+    }
+
+    @Override
+    protected Collection<? extends Cache> getCaches(
+            CacheOperationInvocationContext<CacheOperation> context, CacheResolver resolver) {
+        CachedCall call = Objects.requireNonNull(CURRENT.get());
+        Collection<? extends Cache> caches = super.getCaches(context, resolver);
+        List<Cache> views = new ArrayList<>(caches.size());
+        for (Cache cache : caches) {
+            if (cache instanceof SpringCache shared) {
+                shared.trusted.trust(context.getMethod().getGenericReturnType());
+                views.add(new OperationCache(shared, call));
+            } else {
+                views.add(cache);
+            }
+        }
+        return views;
+    }
+
+    private boolean isAsynchronous(Method method) {
+        Boolean known = asynchronous.get(method);
+        return known != null ? known : asynchronous.computeIfAbsent(method, CachedCall::isAsynchronous);
+    }
+
+    /** Replaces the interceptor of {@code @EnableCaching} and keeps its settings. */
+    record Installer(BeanFactory beans) implements BeanPostProcessor, PriorityOrdered {
+
+        @Override
+        public Object postProcessAfterInitialization(Object bean, String name) {
+            if (bean.getClass() != CacheInterceptor.class) {
+                return bean;
+            }
+            CacheInterceptor original = (CacheInterceptor) bean;
+            SyncCacheInterceptor replacement = new SyncCacheInterceptor();
+            replacement.configure(
+                    original::getErrorHandler, original::getKeyGenerator, original::getCacheResolver, null);
+            replacement.setCacheOperationSource(original.getCacheOperationSource());
+            replacement.setBeanFactory(beans);
+            return replacement;
+        }
+
+        @Override
+        public int getOrder() {
+            return LOWEST_PRECEDENCE;
+        }
+    }
+}

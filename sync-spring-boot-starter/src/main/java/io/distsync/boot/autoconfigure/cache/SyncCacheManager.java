@@ -1,0 +1,61 @@
+package io.distsync.boot.autoconfigure.cache;
+
+import io.distsync.backend.PayloadFormat;
+import io.distsync.cache.SyncCache;
+import io.distsync.cache.SyncCaches;
+import java.util.Collection;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
+import org.springframework.cache.Cache;
+import org.springframework.cache.CacheManager;
+import org.springframework.util.ClassUtils;
+
+/** A {@link CacheManager} for near caches. It opens each cache on its first use. */
+final class SyncCacheManager implements CacheManager {
+
+    /* Threads. Opening a cache may block, so it happens outside the map. SyncCaches returns one cache for each name. */
+
+    private static final boolean TRANSACTIONS_PRESENT = ClassUtils.isPresent(
+            "org.springframework.transaction.support.TransactionSynchronizationManager",
+            SyncCacheManager.class.getClassLoader());
+
+    private final SyncCaches caches;
+    private final SyncCacheProperties properties;
+    private final PayloadFormat<Object> format;
+    private final TrustedClasses trusted;
+    private final Map<String, Cache> byName = new ConcurrentHashMap<>();
+
+    SyncCacheManager(
+            SyncCaches caches, SyncCacheProperties properties, PayloadFormat<Object> format, TrustedClasses trusted) {
+        this.caches = caches;
+        this.properties = properties;
+        this.format = format;
+        this.trusted = trusted;
+    }
+
+    @Override
+    public Cache getCache(String name) {
+        Cache cache = byName.get(name);
+        return cache != null ? cache : open(name);
+    }
+
+    @Override
+    public Collection<String> getCacheNames() {
+        return Stream.concat(properties.caches().keySet().stream(), byName.keySet().stream())
+                .distinct()
+                .sorted()
+                .toList();
+    }
+
+    private Cache open(String name) {
+        SyncCache<Object, Object> cache = caches.cache(name, format, properties.options(name));
+        return byName.computeIfAbsent(name, unused -> new SharedCache(cache, transactionsOf(cache), trusted));
+    }
+
+    private CacheTransactions transactionsOf(SyncCache<Object, Object> cache) {
+        return TRANSACTIONS_PRESENT && properties.transactionAware()
+                ? new ThreadCacheTransactions(cache)
+                : CacheTransactions.NONE;
+    }
+}

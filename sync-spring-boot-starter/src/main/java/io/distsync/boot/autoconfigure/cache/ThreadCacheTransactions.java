@@ -1,0 +1,127 @@
+package io.distsync.boot.autoconfigure.cache;
+
+import io.distsync.cache.SyncCache;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.jspecify.annotations.Nullable;
+import org.springframework.transaction.support.TransactionSynchronization;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
+
+/** Defers the writes to one cache until Spring's thread-bound transaction commits. Requires spring-tx. */
+final class ThreadCacheTransactions implements CacheTransactions {
+
+    /*
+     * Threads. Each transaction binds its own writes to its thread. `open` counts these transactions, so that a read
+     * needs no thread-local lookup while there are none.
+     */
+
+    private final SyncCache<Object, Object> cache;
+    private final AtomicInteger open = new AtomicInteger();
+
+    ThreadCacheTransactions(SyncCache<Object, Object> cache) {
+        this.cache = cache;
+    }
+
+    @Override
+    public boolean seesUncommittedData() {
+        return isActive() && !TransactionSynchronizationManager.isCurrentTransactionReadOnly();
+    }
+
+    @Override
+    public boolean defer(CacheWrite write) {
+        if (!(write instanceof CacheWrite.Fill ? seesUncommittedData() : isActive())) {
+            return false;
+        }
+        DeferredWrites writes = current();
+        if (writes == null) {
+            writes = new DeferredWrites();
+            TransactionSynchronizationManager.registerSynchronization(new Completion(writes));
+            TransactionSynchronizationManager.bindResource(this, writes);
+            open.incrementAndGet();
+        }
+        writes.add(write);
+        return true;
+    }
+
+    @Override
+    public @Nullable DeferredWrites affecting(Object key) {
+        DeferredWrites writes = open.get() == 0 ? null : current();
+        return writes != null && writes.affects(key) ? writes : null;
+    }
+
+    private @Nullable DeferredWrites current() {
+        return (DeferredWrites) TransactionSynchronizationManager.getResource(this);
+    }
+
+    private static boolean isActive() {
+        return TransactionSynchronizationManager.isSynchronizationActive()
+                && TransactionSynchronizationManager.isActualTransactionActive();
+    }
+
+    private final class Completion implements TransactionSynchronization {
+
+        private final DeferredWrites writes;
+        private boolean completing;
+        private @Nullable RuntimeException failure;
+
+        Completion(DeferredWrites writes) {
+            this.writes = writes;
+        }
+
+        /** Runs first, because other callbacks may announce the change to readers of the cache. */
+        @Override
+        public int getOrder() {
+            return HIGHEST_PRECEDENCE;
+        }
+
+        @Override
+        public void suspend() {
+            if (current() == writes) {
+                TransactionSynchronizationManager.unbindResource(ThreadCacheTransactions.this);
+            }
+        }
+
+        @Override
+        public void resume() {
+            if (!completing) {
+                TransactionSynchronizationManager.bindResource(ThreadCacheTransactions.this, writes);
+            }
+        }
+
+        @Override
+        public void savepointRollback(Object savepoint) {
+            writes.forgetValues();
+        }
+
+        /** Unbinds the writes early, because JTA may complete the transaction on another thread. */
+        @Override
+        public void beforeCompletion() {
+            completing = true;
+            suspend();
+        }
+
+        @Override
+        public void afterCommit() {
+            try {
+                writes.applyTo(cache);
+            } catch (RuntimeException e) {
+                failure = e;
+            }
+        }
+
+        /** Spring logs an exception from this method. One from afterCommit would make the commit appear to fail. */
+        @Override
+        public void afterCompletion(int status) {
+            suspend();
+            open.decrementAndGet();
+            if (status == STATUS_ROLLED_BACK) {
+                writes.discard();
+            } else if (status == STATUS_UNKNOWN) {
+                writes.forgetValues();
+            }
+            writes.applyTo(cache);
+            if (failure != null) {
+                throw failure;
+            }
+        }
+    }
+}

@@ -1,0 +1,227 @@
+package io.distsync.boot.autoconfigure.cache;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.distsync.boot.autoconfigure.cache.Prices.Form;
+import io.distsync.boot.autoconfigure.cache.Prices.Price;
+import java.util.Objects;
+import java.util.UUID;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.jdbc.datasource.DataSourceTransactionManager;
+import org.springframework.jdbc.datasource.embedded.EmbeddedDatabase;
+import org.springframework.jdbc.datasource.embedded.EmbeddedDatabaseBuilder;
+import org.springframework.jdbc.datasource.embedded.EmbeddedDatabaseType;
+import org.springframework.transaction.TransactionDefinition;
+import org.springframework.transaction.TransactionStatus;
+import org.springframework.transaction.support.TransactionSynchronization;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
+import org.springframework.transaction.support.TransactionTemplate;
+
+/** The cases for caches in database transactions. Each case has its own row, which starts with the old price. */
+abstract class CacheTransactionConformance extends CachingNodes {
+
+    static final Price OLD = new Price(1);
+    static final Price NEW = new Price(2);
+
+    private final EmbeddedDatabase database = new EmbeddedDatabaseBuilder()
+            .setType(EmbeddedDatabaseType.H2)
+            .generateUniqueName(true)
+            .build();
+    private final JdbcTemplate jdbc = new JdbcTemplate(database);
+
+    UUID key;
+
+    @BeforeAll
+    void createTable() {
+        closeLater(database::shutdown);
+        jdbc.execute("create table price (id uuid primary key, cents bigint)");
+    }
+
+    @BeforeEach
+    void insertRow() {
+        key = UUID.randomUUID();
+        jdbc.update("insert into price values (?, ?)", key, OLD.cents());
+    }
+
+    @Test
+    @DisplayName("N13: the value of a transaction that began before the update expires early")
+    void oldSnapshotExpiresEarly() {
+        TransactionTemplate snapshot = transaction(TransactionDefinition.PROPAGATION_REQUIRED);
+        snapshot.setIsolationLevel(TransactionDefinition.ISOLATION_REPEATABLE_READ);
+        snapshot.executeWithoutResult(status -> {
+            select();
+            outside(() -> {
+                update(NEW);
+                prices(1).evictSettling(key);
+                return NEW;
+            });
+            assertThat(prices(0).readSettling(key, this::select)).isEqualTo(OLD);
+        });
+
+        assertAllNodesRead(NEW, prices -> prices.readSettling(key, this::select));
+    }
+
+    @Test
+    @DisplayName("N13: a transaction reads its own writes, and a rollback leaves the cache unchanged")
+    void rollbackChangesNothing() {
+        read(prices(0));
+        inTransaction(status -> {
+            update(NEW);
+            prices(0).evict(key);
+            assertThat(read(prices(0))).isEqualTo(NEW);
+            prices(0).put(key, new Price(3));
+            assertThat(read(prices(0))).isEqualTo(new Price(3));
+            prices(0).clear();
+            assertThat(prices(0).sync(key, this::select)).isEqualTo(NEW);
+            status.setRollbackOnly();
+        });
+
+        assertThat(cache(0).get(key, Price.class)).isEqualTo(OLD);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"evict", "beforeInvocation", "put", "clear"})
+    @DisplayName("N13: a late commit removes the old value that other callers loaded meanwhile")
+    void lateCommitRemovesOldValue(String write) {
+        inTransaction(status -> {
+            update(NEW);
+            switch (write) {
+                case "evict" -> prices(0).evict(key);
+                case "beforeInvocation" -> prices(0).evictFirst(key, () -> {});
+                case "put" -> prices(0).put(key, NEW);
+                default -> prices(0).clear();
+            }
+            assertThat(outside(() -> read(prices(0)))).isEqualTo(OLD);
+            assertThat(outside(() -> read(prices(1)))).isEqualTo(OLD);
+        });
+
+        assertThat(read(prices(0))).isEqualTo(NEW);
+        assertAllNodesRead(NEW, this::read);
+    }
+
+    @Test
+    @DisplayName("N13: an eviction before the invocation is immediate")
+    void evictionBeforeInvocationIsImmediate() {
+        read(prices(0));
+        inTransaction(status -> prices(0)
+                .evictFirst(
+                        key, () -> assertThat(outside(() -> cache(0).get(key))).isNull()));
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    @DisplayName("N13: an uncommitted row never reaches the cache")
+    void uncommittedRowIsNotCached(Form form) {
+        inTransaction(status -> {
+            Price uncommitted = update(NEW);
+            assertThat(form.read(prices(0), key, () -> uncommitted)).isEqualTo(NEW);
+            assertThat(outside(() -> cache(0).get(key))).isNull();
+            status.setRollbackOnly();
+        });
+
+        assertThat(form.read(prices(0), key, this::select)).isEqualTo(OLD);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    @DisplayName("N13: a load is cached at the commit, or at once in a read-only transaction")
+    void committedLoadIsCached(boolean readOnly) {
+        TransactionTemplate transaction = transaction(TransactionDefinition.PROPAGATION_REQUIRED);
+        transaction.setReadOnly(readOnly);
+        transaction.executeWithoutResult(status -> {
+            read(prices(0));
+            assertThat(prices(0).plain(key, () -> NEW)).isEqualTo(OLD);
+            assertThat(outside(() -> cache(0).get(key, Price.class))).isEqualTo(readOnly ? OLD : null);
+        });
+
+        assertThat(cache(0).get(key, Price.class)).isEqualTo(OLD);
+    }
+
+    @Test
+    @DisplayName("N13: a rollback to a savepoint discards the values that were put")
+    void savepointRollbackDiscardsValues() {
+        inTransaction(outer -> transaction(TransactionDefinition.PROPAGATION_NESTED)
+                .executeWithoutResult(nested -> {
+                    prices(0).put(key, update(NEW));
+                    nested.setRollbackOnly();
+                }));
+
+        assertThat(read(prices(0))).isEqualTo(OLD);
+    }
+
+    @Test
+    @DisplayName("N13: an independent inner transaction commits its own writes")
+    void innerTransactionIsIndependent() {
+        inTransaction(outer -> {
+            prices(0).put(key, OLD);
+            inTransaction(inner -> prices(0).put(key, update(NEW)));
+            outer.setRollbackOnly();
+        });
+
+        assertThat(cache(0).get(key, Price.class)).isEqualTo(NEW);
+    }
+
+    @Test
+    @DisplayName("N13: a callback after the commit sees the writes and may add its own")
+    void callbackAfterCommitMayWrite() {
+        inTransaction(status -> {
+            TransactionSynchronizationManager.registerSynchronization(new TransactionSynchronization() {
+                @Override
+                public void afterCommit() {
+                    assertThat(outside(() -> cache(0).get(key, Price.class))).isEqualTo(OLD);
+                    prices(0).evict(key);
+                    inTransaction(inner -> update(NEW));
+                }
+            });
+            prices(0).put(key, OLD);
+        });
+
+        assertThat(read(prices(0))).isEqualTo(NEW);
+        assertThat(TransactionSynchronizationManager.getResourceMap()).isEmpty();
+    }
+
+    Price select() {
+        return new Price(
+                Objects.requireNonNull(jdbc.queryForObject("select cents from price where id = ?", Long.class, key)));
+    }
+
+    Price update(Price price) {
+        jdbc.update("update price set cents = ? where id = ?", price.cents(), key);
+        return price;
+    }
+
+    Price read(Prices prices) {
+        return prices.plain(key, this::select);
+    }
+
+    void assertAllNodesRead(Price expected, Function<Prices, Price> read) {
+        eventually(() -> assertThat(
+                        IntStream.range(0, nodes.size()).mapToObj(this::prices).map(read))
+                .containsOnly(expected));
+    }
+
+    private void inTransaction(Consumer<TransactionStatus> work) {
+        transaction(TransactionDefinition.PROPAGATION_REQUIRES_NEW).executeWithoutResult(work);
+    }
+
+    private TransactionTemplate transaction(int propagation) {
+        TransactionTemplate template = new TransactionTemplate(new DataSourceTransactionManager(database));
+        template.setPropagationBehavior(propagation);
+        return template;
+    }
+
+    private static <T> T outside(Supplier<T> work) {
+        return Prices.start(work).join();
+    }
+}

@@ -1,0 +1,17 @@
+package io.distsync.boot.autoconfigure.cache;
+
+import io.distsync.backend.local.LocalSyncBackend;
+
+class LocalSpringCacheTest extends SpringCacheConformance {
+
+    @Override
+    void start() {
+        LocalSyncBackend backend = closeLater(LocalSyncBackend.create());
+        addNodes(2, node -> node.getBeanFactory().registerSingleton("backend", backend));
+    }
+
+    @Override
+    boolean sharesValues() {
+        return false;
+    }
+}

@@ -1,0 +1,87 @@
+package io.distsync.boot.autoconfigure.cache;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.distsync.boot.autoconfigure.SyncAutoConfiguration;
+import io.distsync.boot.autoconfigure.health.SyncHealthAutoConfiguration;
+import io.distsync.boot.autoconfigure.health.SyncHealthIndicator;
+import io.distsync.cache.CacheMode;
+import io.distsync.testsupport.redis.RedisServer;
+import io.distsync.testsupport.tier.FullBuildTest;
+import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.core.instrument.Tags;
+import io.micrometer.core.instrument.binder.MeterBinder;
+import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import java.util.List;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.beans.factory.support.AbstractBeanDefinition;
+import org.springframework.boot.autoconfigure.AutoConfigurations;
+import org.springframework.boot.data.redis.autoconfigure.DataRedisAutoConfiguration;
+import org.springframework.boot.health.contributor.Health;
+import org.springframework.boot.health.contributor.Status;
+import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.cache.Cache;
+import org.springframework.context.ApplicationContext;
+import org.springframework.data.redis.connection.lettuce.LettuceConnectionFactory;
+
+@FullBuildTest
+class SeparateRedisTest {
+
+    @ParameterizedTest
+    @ValueSource(strings = {"url", "connection-factory"})
+    void cachesUseTheirOwnRedisAndReportItsOutage(String property) {
+        try (RedisServer state = RedisServer.start(RedisServer.Durability.NONE);
+                RedisServer separate = RedisServer.start(RedisServer.Durability.NONE)) {
+            new ApplicationContextRunner()
+                    .withConfiguration(AutoConfigurations.of(
+                            DataRedisAutoConfiguration.class,
+                            SyncAutoConfiguration.class,
+                            SyncCacheAutoConfiguration.class,
+                            SyncHealthAutoConfiguration.class))
+                    .withUserConfiguration(CachingNodes.Caching.class)
+                    .withBean(
+                            "cacheRedis",
+                            LettuceConnectionFactory.class,
+                            () -> new LettuceConnectionFactory("127.0.0.1", separate.port()),
+                            bean -> ((AbstractBeanDefinition) bean).setDefaultCandidate(false))
+                    .withPropertyValues(
+                            "sync.mode=redis",
+                            "sync.cache.enabled=true",
+                            "spring.data.redis.url=" + state.uri(),
+                            "sync.cache.redis." + property + "="
+                                    + (property.equals("url") ? separate.uri() : "cacheRedis"))
+                    .run(context -> {
+                        Cache cache = context.getBean(SyncCacheManager.class).getCache("prices");
+                        awaitMode(context, CacheMode.NORMAL, Status.UP);
+                        cache.put("tea", 1);
+                        CachingNodes.eventually(() -> assertThat((List<?>) separate.call("KEYS", "*tea*"))
+                                .isNotEmpty());
+                        assertThat((List<?>) state.call("KEYS", "*tea*")).isEmpty();
+
+                        separate.kill();
+                        awaitMode(context, CacheMode.LOCAL_ONLY, SyncHealthIndicator.DEGRADED);
+                        cache.evict("tea");
+                        assertThat(cache.get("tea", () -> 2)).isEqualTo(2);
+
+                        separate.start();
+                        awaitMode(context, CacheMode.NORMAL, Status.UP);
+                    });
+        }
+    }
+
+    private static void awaitMode(ApplicationContext context, CacheMode mode, Status status) {
+        MeterRegistry registry = new SimpleMeterRegistry();
+        context.getBean("syncCacheMeters", MeterBinder.class).bindTo(registry);
+        CachingNodes.eventually(() -> {
+            Health health = context.getBean(SyncHealthIndicator.class).health();
+            assertThat(health.getStatus()).isEqualTo(status);
+            assertThat(health.getDetails().get("caches")).asString().contains(mode.name());
+            assertThat(registry.get("sync.cache.mode")
+                            .tags(Tags.of(CacheMeters.MODE.of(mode)))
+                            .gauge()
+                            .value())
+                    .isEqualTo(1);
+        });
+    }
+}

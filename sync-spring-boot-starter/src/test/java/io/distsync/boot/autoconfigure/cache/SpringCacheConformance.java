@@ -1,0 +1,243 @@
+package io.distsync.boot.autoconfigure.cache;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.distsync.boot.autoconfigure.cache.Prices.Form;
+import io.distsync.boot.autoconfigure.cache.Prices.Price;
+import java.io.IOException;
+import java.time.Instant;
+import java.time.LocalDate;
+import java.util.Date;
+import java.util.List;
+import java.util.Locale;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Supplier;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.springframework.cache.Cache;
+import org.springframework.cache.interceptor.SimpleKey;
+import org.springframework.cache.support.SimpleValueWrapper;
+import org.springframework.data.domain.PageRequest;
+import org.springframework.data.domain.Sort;
+
+/** The cases for Spring's cache annotations and its {@link Cache} interface. Every backend passes them. */
+abstract class SpringCacheConformance extends CacheTransactionConformance {
+
+    @ParameterizedTest
+    @EnumSource
+    @DisplayName("N12: the result of a method that an eviction has overtaken is not cached")
+    void overtakenResultIsNotCached(Form form) {
+        Price overtaken = form.read(prices(0), key, () -> {
+            Price row = select();
+            update(NEW);
+            prices(1).evict(key);
+            return row;
+        });
+
+        assertThat(overtaken).isEqualTo(OLD);
+        assertAllNodesRead(NEW, prices -> form.read(prices, key, this::select));
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    @DisplayName("N12: one hundred concurrent callers share one call of the method")
+    void concurrentCallersShareOneCall(Form form) {
+        int nodeCount = sharesValues() ? nodes.size() : 1;
+        AtomicInteger calls = new AtomicInteger();
+        Set<Thread> callers = ConcurrentHashMap.newKeySet();
+        Supplier<Price> body = () -> {
+            calls.incrementAndGet();
+            eventually(() -> assertThat(callers).hasSize(100).noneMatch(it -> it.getState() == Thread.State.RUNNABLE));
+            return OLD;
+        };
+
+        List<CompletableFuture<Price>> results = IntStream.range(0, 100)
+                .mapToObj(i -> Prices.start(() -> {
+                    callers.add(Thread.currentThread());
+                    return form.read(prices(i % nodeCount), key, body);
+                }))
+                .toList();
+
+        assertThat(results.stream().map(CompletableFuture::join)).containsOnly(OLD);
+        assertThat(calls).hasValue(1);
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    @DisplayName("N12: a method that fails does not delay the next caller")
+    void failureEndsTheLoad(Form form) {
+        assertThatThrownBy(() -> form.read(prices(0), key, () -> {
+                    throw new IllegalStateException("no database");
+                }))
+                .hasMessageContaining("no database");
+
+        assertThat(form.read(prices(0), key, this::select)).isEqualTo(OLD);
+        assertThat(form.read(prices(0), key, () -> NEW)).isEqualTo(OLD);
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    @DisplayName("N12: an empty result is cached until its eviction")
+    void emptyResultIsCached(Form form) {
+        assertThat(form.read(prices(0), key, () -> null)).isNull();
+        assertThat(form.read(prices(0), key, this::select)).isNull();
+
+        prices(0).evictReactively(key).block();
+
+        assertThat(form.read(prices(0), key, this::select)).isEqualTo(OLD);
+    }
+
+    @Test
+    @DisplayName("N12: a put after a result that was not cached reaches all nodes")
+    void putAfterVetoedResultIsAWrite() {
+        prices(0).plain(key, () -> new Price(0));
+        assertThat(read(prices(1))).isEqualTo(OLD);
+
+        prices(0).put(key, update(NEW));
+
+        assertAllNodesRead(NEW, this::read);
+    }
+
+    @Test
+    @DisplayName("N12: of two puts in the opposite order to the database, the last to arrive wins until an eviction")
+    void putsInOppositeOrderConverge() {
+        prices(0).putSettling(key, () -> {
+            Price first = update(OLD);
+            prices(1).putSettling(key, () -> update(NEW));
+            eventually(
+                    () -> assertThat(prices(1).readSettling(key, this::select)).isEqualTo(NEW));
+            return first;
+        });
+
+        Cache other = nodes.get(1).getBean(SyncCacheManager.class).getCache(Prices.SETTLING);
+        assertThat(prices(0).readSettling(key, this::select)).isEqualTo(OLD);
+        eventually(() -> assertThat(other.get(key, Price.class)).isEqualTo(sharesValues() ? OLD : null));
+
+        prices(0).evictSettling(key);
+
+        assertAllNodesRead(NEW, prices -> prices.readSettling(key, this::select));
+    }
+
+    @Test
+    @DisplayName("N12: a hand-written put of an overtaken value expires early")
+    void overtakenHandWrittenPutExpiresEarly() {
+        Cache cache = nodes.get(0).getBean(SyncCacheManager.class).getCache(Prices.SETTLING);
+        assertThat(cache.get(key)).isNull();
+        update(NEW);
+        prices(1).evictSettling(key);
+
+        cache.put(key, OLD);
+
+        assertAllNodesRead(NEW, prices -> prices.readSettling(key, this::select));
+    }
+
+    @Test
+    @DisplayName("N12: a hand-written put after a miss reaches all nodes")
+    void handWrittenPutAfterMissIsAWrite() {
+        assertThat(cache(0).get(key)).isNull();
+        read(prices(1));
+
+        cache(0).put(key, update(NEW));
+
+        assertAllNodesRead(NEW, this::read);
+    }
+
+    @Test
+    @DisplayName("N12: composite keys identify the same entry on all nodes")
+    void compositeKeysAreSharedByValue() {
+        Supplier<Object> composite = () -> new SimpleKey(
+                key,
+                new int[] {1},
+                null,
+                OLD,
+                LocalDate.EPOCH,
+                Set.of(1, 2),
+                PageRequest.of(1, 5, Sort.by("name")),
+                Locale.UK,
+                "x".repeat(5_000));
+        prices(0).plain(composite.get(), this::select);
+        assertThat(prices(1).plain(composite.get(), () -> NEW)).isEqualTo(sharesValues() ? OLD : NEW);
+
+        update(NEW);
+        prices(1).evict(composite.get());
+
+        assertAllNodesRead(NEW, prices -> prices.plain(composite.get(), this::select));
+    }
+
+    @Test
+    @DisplayName("N12: keys that print alike have separate entries")
+    void similarKeysDoNotCollide() {
+        List<Object> keys = List.of(
+                "1",
+                1,
+                1L,
+                List.of(1),
+                new int[] {1},
+                SimpleKey.EMPTY,
+                new SimpleKey("a,b", "c"),
+                new SimpleKey("a", "b,c"),
+                Date.from(Instant.ofEpochMilli(1)),
+                Date.from(Instant.ofEpochMilli(2)));
+        for (int i = 0; i < keys.size(); i++) {
+            Price own = new Price(i + 1L);
+            assertThat(prices(0).plain(keys.get(i), () -> own)).isEqualTo(own);
+        }
+    }
+
+    @Test
+    @DisplayName("N12: a value that cannot be encoded is cached in memory")
+    void unencodableValueStaysInMemory() {
+        Object value = new Object();
+
+        assertThat(cache(0).get(key, () -> value)).isSameAs(value);
+        assertThat(cache(0).get(key, Object.class)).isSameAs(value);
+    }
+
+    @Test
+    @DisplayName("N12: the reads of the Cache interface distinguish null from a miss")
+    void readsFollowTheContract() {
+        Cache cache = cache(0);
+        IOException failure = new IOException();
+        assertThat(cache.get(key)).isNull();
+        assertThat(Objects.requireNonNull(cache.retrieve(key)).join()).isNull();
+        assertThatThrownBy(() -> cache.get(key, () -> {
+                    throw failure;
+                }))
+                .isInstanceOf(Cache.ValueRetrievalException.class)
+                .cause()
+                .isSameAs(failure);
+
+        cache.put(key, null);
+        assertThat(cache.get(key)).isEqualTo(new SimpleValueWrapper(null));
+        assertThat(cache.get(key, () -> NEW)).isNull();
+        assertThat(Objects.requireNonNull(cache.retrieve(key)).join()).isEqualTo(new SimpleValueWrapper(null));
+
+        cache.put(key, OLD);
+        assertThat(cache.get(key, Price.class)).isEqualTo(OLD);
+        assertThatIllegalStateException().isThrownBy(() -> cache.get(key, String.class));
+    }
+
+    @Test
+    @DisplayName("N12: the conditional writes of the Cache interface report the previous entry")
+    void conditionalWritesFollowTheContract() {
+        Cache cache = cache(0);
+        assertThat(cache.putIfAbsent(key, OLD)).isNull();
+        assertThat(cache.putIfAbsent(key, NEW)).isEqualTo(new SimpleValueWrapper(OLD));
+        assertThat(cache.evictIfPresent(key)).isTrue();
+        assertThat(cache.evictIfPresent(key)).isFalse();
+
+        cache.put(key, OLD);
+        eventually(() -> assertThat(cache.get(key)).isNotNull());
+        assertThat(cache.invalidate()).isTrue();
+        assertThat(cache.get(key)).isNull();
+    }
+}

@@ -1,0 +1,97 @@
+package io.distsync.boot.docs;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.distsync.SyncService;
+import io.distsync.backend.local.LocalSyncBackend;
+import io.distsync.boot.autoconfigure.SyncAutoConfiguration;
+import io.distsync.boot.autoconfigure.cache.SyncCacheAutoConfiguration;
+import io.distsync.cache.CacheOptions;
+import io.distsync.cache.SyncCache;
+import io.distsync.cache.SyncCaches;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+import org.springframework.boot.autoconfigure.AutoConfigurations;
+import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.cache.annotation.CacheEvict;
+import org.springframework.cache.annotation.Cacheable;
+import org.springframework.cache.annotation.EnableCaching;
+import org.springframework.transaction.annotation.Transactional;
+
+/** Runs the examples of docs/caches.md. */
+class CacheExamplesTest {
+
+    private final ProductRepository repository = new ProductRepository();
+
+    @Test
+    void annotationsCacheAndEvict() {
+        new ApplicationContextRunner()
+                .withConfiguration(AutoConfigurations.of(SyncAutoConfiguration.class, SyncCacheAutoConfiguration.class))
+                .withPropertyValues("sync.cache.enabled=true")
+                .withBean(Catalog.class, repository)
+                .run(context -> {
+                    Catalog catalog = context.getBean(Catalog.class);
+                    catalog.find(1);
+                    catalog.find(1);
+                    assertThat(repository.queries).isEqualTo(1);
+
+                    catalog.save(new Product(1, "green tea"));
+                    assertThat(catalog.find(1)).contains(new Product(1, "green tea"));
+                });
+    }
+
+    @Test
+    void cacheWorksWithoutSpring() {
+        try (LocalSyncBackend backend = LocalSyncBackend.create();
+                SyncService service = SyncService.builder(backend).build()) {
+            try (SyncCaches caches = SyncCaches.using(service)) {
+                CacheOptions options = CacheOptions.defaults().withTimeToLive(Duration.ofMinutes(30));
+                SyncCache<Long, Product> products = caches.cache("products", Product.class, options);
+
+                Product tea = products.get(1L, id -> repository.findById(id).orElse(null));
+                repository.save(new Product(tea.id(), "green tea"));
+                products.evict(1L);
+            }
+        }
+        assertThat(repository.queries).isEqualTo(1);
+    }
+
+    record Product(long id, String name) {}
+
+    @EnableCaching
+    static class Catalog {
+        private final ProductRepository repository;
+
+        Catalog(ProductRepository repository) {
+            this.repository = repository;
+        }
+
+        @Cacheable("products")
+        public Optional<Product> find(long id) {
+            return repository.findById(id);
+        }
+
+        @Transactional
+        @CacheEvict(cacheNames = "products", key = "#product.id")
+        public void save(Product product) {
+            repository.save(product);
+        }
+    }
+
+    static final class ProductRepository {
+        private final Map<Long, Product> rows = new HashMap<>(Map.of(1L, new Product(1, "tea")));
+        private int queries;
+
+        Optional<Product> findById(long id) {
+            queries++;
+            return Optional.ofNullable(rows.get(id));
+        }
+
+        void save(Product product) {
+            rows.put(product.id(), product);
+        }
+    }
+}
