@@ -4,9 +4,9 @@ import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
 import com.github.benmanes.caffeine.cache.Expiry;
 import io.distsync.backend.CacheStore;
+import io.distsync.backend.CacheStore.Address;
 import io.distsync.backend.CacheStore.Claim;
 import io.distsync.backend.CacheStore.Fill;
-import io.distsync.backend.CacheStore.Key;
 import io.distsync.backend.CacheStore.Reply;
 import io.distsync.time.TimeSource;
 import java.time.Duration;
@@ -20,9 +20,9 @@ final class LoadTokens {
     /* Threads. The monitor guards all state. No method calls other code. */
 
     private final TimeSource time;
-    private final Cache<Key, Token> tokens;
+    private final Cache<Address, Token> tokens;
     /** The settling keys, each with the time after which it leaves this table. An empty id stands for a whole cache. */
-    private final Cache<Key, Duration> settling;
+    private final Cache<Address, Duration> settling;
 
     private long position;
 
@@ -32,15 +32,15 @@ final class LoadTokens {
         settling = expiring(time, Function.identity());
     }
 
-    private static <V> Cache<Key, V> expiring(TimeSource time, Function<V, Duration> lifetime) {
+    private static <V> Cache<Address, V> expiring(TimeSource time, Function<V, Duration> lifetime) {
         return Caffeine.newBuilder()
                 .ticker(time::nanos)
                 .executor(Runnable::run)
-                .expireAfter(Expiry.<Key, V>writing((key, value) -> lifetime.apply(value)))
+                .expireAfter(Expiry.<Address, V>writing((key, value) -> lifetime.apply(value)))
                 .build();
     }
 
-    synchronized Reply read(Key key, @Nullable Claim claim) {
+    synchronized Reply read(Address key, @Nullable Claim claim) {
         if (claim == null) {
             return new Reply(position, false);
         }
@@ -58,7 +58,7 @@ final class LoadTokens {
         return new Reply(position, granted, token.id, settles, Duration.ZERO, null);
     }
 
-    synchronized Reply hold(Key key, long id, Duration hold) {
+    synchronized Reply hold(Address key, long id, Duration hold) {
         Token token = tokens.getIfPresent(key);
         if (token != null && token.id == id) {
             token.heldUntilNanos = time.nanos() + hold.toNanos();
@@ -66,7 +66,7 @@ final class LoadTokens {
         return new Reply(position, false);
     }
 
-    synchronized Reply fill(Key key, Fill fill) {
+    synchronized Reply fill(Address key, Fill fill) {
         Token token = tokens.getIfPresent(key);
         if (token != null && token.id == fill.token()) {
             tokens.invalidate(key);
@@ -79,7 +79,7 @@ final class LoadTokens {
     }
 
     /** Returns the position of the eviction. */
-    synchronized long evict(List<Key> keys, Duration settlingTime) {
+    synchronized long evict(List<Address> keys, Duration settlingTime) {
         tokens.invalidateAll(keys);
         if (!settlingTime.isZero()) {
             keys.forEach(key -> settling.put(key, settlingTime));
@@ -96,8 +96,8 @@ final class LoadTokens {
         tokens.invalidateAll();
     }
 
-    private static Key allKeys(String cache) {
-        return new Key(cache, 0, "");
+    private static Address allKeys(String cache) {
+        return new Address(cache, 0, "");
     }
 
     private static final class Token {

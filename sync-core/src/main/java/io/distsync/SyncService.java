@@ -247,8 +247,8 @@ public final class SyncService implements AutoCloseable {
     }
 
     /**
-     * Creates the backend's store for near caches, or else one that sends invalidations through a topic. The caller closes
-     * it. Applications use {@code SyncCaches} instead.
+     * Creates the backend's store for near caches, or else one that sends invalidations through a topic. The caller
+     * closes it. Applications use {@code SyncCaches} instead.
      */
     public CacheStore openCacheStore() {
         return context.backend().openCacheStore().orElseGet(() -> new TopicCacheStore(runtime(TopicCacheStore.TOPIC)));

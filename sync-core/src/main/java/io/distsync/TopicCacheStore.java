@@ -22,8 +22,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The cache store of a backend that has none. It holds no values, and sends the invalidations of all caches through one
- * topic. A message is a value with these lines: the sender, the settling time in milliseconds, the cache and its keys. A
- * message without keys clears the cache.
+ * topic. A message is a value with these lines: the sender, the settling time in milliseconds, the cache and its keys.
+ * A message without keys clears the cache.
  *
  * <p>This class follows the backend directly. A {@link MapListener} would overflow during a burst of this node's own
  * writes, and its reset would empty all caches.
@@ -66,28 +66,28 @@ final class TopicCacheStore implements CacheStore {
     }
 
     @Override
-    public CompletionStage<Reply> read(Key key, @Nullable Claim claim) {
+    public CompletionStage<Reply> read(Address key, @Nullable Claim claim) {
         return reachable ? CompletableFuture.completedFuture(tokens.read(key, claim)) : unreachable();
     }
 
     @Override
-    public CompletionStage<Reply> hold(Key key, long token, Duration time) {
+    public CompletionStage<Reply> hold(Address key, long token, Duration time) {
         return CompletableFuture.completedFuture(tokens.hold(key, token, time));
     }
 
     @Override
-    public CompletionStage<Reply> fill(Key key, Fill fill) {
+    public CompletionStage<Reply> fill(Address key, Fill fill) {
         Reply reply = tokens.fill(key, fill);
         return reachable ? CompletableFuture.completedFuture(reply) : unreachable();
     }
 
     @Override
-    public CompletionStage<Reply> put(Key key, byte[] value, Duration timeToLive) {
+    public CompletionStage<Reply> put(Address key, byte[] value, Duration timeToLive) {
         throw new UnsupportedOperationException("this store holds no values");
     }
 
     @Override
-    public CompletionStage<Reply> evict(List<Key> keys, Duration settlingTime) {
+    public CompletionStage<Reply> evict(List<Address> keys, Duration settlingTime) {
         return send(keys.get(0).cache(), keys, settlingTime, tokens.evict(keys, settlingTime));
     }
 
@@ -96,7 +96,7 @@ final class TopicCacheStore implements CacheStore {
         return send(cache, List.of(), settlingTime, tokens.clear(cache, settlingTime));
     }
 
-    private CompletionStage<Reply> send(String cache, List<Key> keys, Duration settlingTime, long position) {
+    private CompletionStage<Reply> send(String cache, List<Address> keys, Duration settlingTime, long position) {
         if (!reachable) {
             return unreachable();
         }
@@ -160,9 +160,9 @@ final class TopicCacheStore implements CacheStore {
             List<String> lines = message.lines().toList();
             Duration settlingTime = Duration.ofMillis(Long.parseLong(lines.get(1)));
             String cache = lines.get(2);
-            List<Key> keys = lines.stream()
+            List<Address> keys = lines.stream()
                     .skip(HEADER_LINES)
-                    .map(id -> new Key(cache, STRIPE, id))
+                    .map(id -> new Address(cache, STRIPE, id))
                     .toList();
             if (keys.isEmpty()) {
                 listener.onClear(cache, STRIPE, tokens.clear(cache, settlingTime));

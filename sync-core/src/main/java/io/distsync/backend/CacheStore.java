@@ -28,8 +28,8 @@ public interface CacheStore extends AutoCloseable {
     int stripes();
 
     /**
-     * Returns whether the store keeps values. If not, it receives none, its tokens are valid on this node only, and {@link
-     * #read} and {@link #fill} complete before they return.
+     * Returns whether the store keeps values. If not, it receives none, its tokens are valid on this node only, and
+     * {@link #read} and {@link #fill} complete before they return.
      */
     boolean holdsValues();
 
@@ -37,25 +37,25 @@ public interface CacheStore extends AutoCloseable {
     void start(Listener listener);
 
     /** Reads an entry. The reply is granted if the caller made a claim and should load the key now. */
-    CompletionStage<Reply> read(Key key, @Nullable Claim claim);
+    CompletionStage<Reply> read(Address key, @Nullable Claim claim);
 
     /** Holds a valid token for the given time from now. Zero releases the hold, but leaves the token valid. */
-    CompletionStage<Reply> hold(Key key, long token, Duration time);
+    CompletionStage<Reply> hold(Address key, long token, Duration time);
 
     /**
      * Stores a loaded value and ends the token. A fill that replaces a value is broadcast. If the token is void, the
      * reply is not granted and carries the current entry.
      */
-    CompletionStage<Reply> fill(Key key, Fill fill);
+    CompletionStage<Reply> fill(Address key, Fill fill);
 
     /**
-     * Overwrites an entry. If the reply is not granted, the store had no room and evicted the entry instead. A failed put
-     * must not take effect after a later eviction or clear by this node.
+     * Overwrites an entry. If the reply is not granted, the store had no room and evicted the entry instead. A failed
+     * put must not take effect after a later eviction or clear by this node.
      */
-    CompletionStage<Reply> put(Key key, byte[] value, Duration timeToLive);
+    CompletionStage<Reply> put(Address key, byte[] value, Duration timeToLive);
 
     /** Removes 1 to 32 keys of one cache and stripe, which then settle for the given time. Works on a full store. */
-    CompletionStage<Reply> evict(List<Key> keys, Duration settlingTime);
+    CompletionStage<Reply> evict(List<Address> keys, Duration settlingTime);
 
     /** Evicts all keys of a cache in one stripe. */
     CompletionStage<Reply> clear(String cache, int stripe, Duration settlingTime);
@@ -69,7 +69,7 @@ public interface CacheStore extends AutoCloseable {
      * @param cache the name of the cache, in the alphabet of topic names
      * @param id the encoded key: 1 to 200 printable ASCII characters
      */
-    record Key(String cache, int stripe, String id) {}
+    record Address(String cache, int stripe, String id) {}
 
     /**
      * A request for the token of a key. It is granted unless the key has a value or its token is held.
@@ -86,8 +86,8 @@ public interface CacheStore extends AutoCloseable {
      * The result of a load.
      *
      * @param value the value, or {@code null} to store nothing
-     * @param exclusive whether a rejection of this fill also rejects the load in progress, if the key has no value. That
-     *     load may have read an older value than the one that the caller is about to use
+     * @param exclusive whether a rejection of this fill also rejects the load in progress, if the key has no value.
+     *     That load may have read an older value than the one that the caller is about to use
      * @param broadcast whether a store that holds values broadcasts the fill even if it replaces none
      */
     @SuppressWarnings("ArrayRecordComponent") // values are neither copied nor compared
@@ -128,7 +128,7 @@ public interface CacheStore extends AutoCloseable {
     /** Receives the feed, which may omit the writes of this node. Calls do not overlap and must not block. */
     interface Listener {
 
-        void onInvalidation(Key key, long position);
+        void onInvalidation(Address key, long position);
 
         void onClear(String cache, int stripe, long position);
 

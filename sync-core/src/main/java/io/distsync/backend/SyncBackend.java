@@ -75,8 +75,8 @@ public interface SyncBackend extends AutoCloseable {
     }
 
     /**
-     * Creates a shared level for near caches, which the caller closes. Without one, caches keep values in memory only and
-     * send invalidations through a topic. A backend that wraps another one must forward this method.
+     * Creates a shared level for near caches, which the caller closes. Without one, caches keep values in memory only
+     * and send invalidations through a topic. A backend that wraps another one must forward this method.
      */
     default Optional<CacheStore> openCacheStore() {
         return Optional.empty();

@@ -21,8 +21,8 @@ final class CacheContext {
 
     /*
      * Threads. The scheduler advances the coarse clock and never runs application code. Workers run the steps of
-     * asynchronous calls; their pool adds a thread if a dependent action waits for a future. Blocking loaders that cannot
-     * use their caller's thread get one of their own.
+     * asynchronous calls; their pool adds a thread if a dependent action waits for a future. Blocking loaders that
+     * cannot use their caller's thread get one of their own.
      */
 
     /** The resolution of the clock that memory hits use. Reading the system clock would take longer than the hit. */
@@ -114,6 +114,7 @@ final class CacheContext {
     }
 
     /** Returns a future that completes on the executor after the delay, or fails when the caches close. */
+    @SuppressWarnings("CollectionUndefinedEquality") // futures are compared by identity
     CompletableFuture<Void> delay(Duration delay, Executor executor) {
         CompletableFuture<Void> elapsed = new CompletableFuture<>();
         delays.add(elapsed);

@@ -1,11 +1,11 @@
 package io.distsync.cache;
 
-import io.distsync.backend.CacheStore.Key;
+import io.distsync.backend.CacheStore.Address;
 
 /** A key as the application gave it, its hash code at that time, and its address in the store. */
-record CacheKey(Object given, int hash, Key address) {
+record CacheKey(Object given, int hash, Address address) {
 
-    CacheKey(Object given, Key address) {
+    CacheKey(Object given, Address address) {
         this(given, given.hashCode(), address);
     }
 

@@ -11,8 +11,8 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The settings of a {@link SyncCache}. Instances are immutable. The {@code with} methods return copies, and throw {@link
- * IllegalArgumentException} for a value out of range. No duration may exceed ten years.
+ * The settings of a {@link SyncCache}. Instances are immutable. The {@code with} methods return copies, and throw
+ * {@link IllegalArgumentException} for a value out of range. No duration may exceed ten years.
  */
 public final class CacheOptions {
 

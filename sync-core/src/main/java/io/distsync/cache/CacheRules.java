@@ -25,7 +25,9 @@ final class CacheRules {
         return Duration.ofMillis(millis - (long) (millis * options.jitter() * random));
     }
 
-    /** Returns the remaining time to live at which a refresh is due. Even the shortest jittered entry starts above it. */
+    /**
+     * Returns the remaining time to live at which a refresh is due. Even the shortest jittered entry starts above it.
+     */
     static Duration refreshWindow(CacheOptions options) {
         double fraction = options.refreshAhead() == 0 ? 0 : (1 - options.refreshAhead()) * (1 - options.jitter());
         return Duration.ofMillis((long) (options.timeToLive().toMillis() * fraction));

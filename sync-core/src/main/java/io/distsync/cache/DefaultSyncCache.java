@@ -1,7 +1,7 @@
 package io.distsync.cache;
 
 import io.distsync.backend.CacheStore;
-import io.distsync.backend.CacheStore.Key;
+import io.distsync.backend.CacheStore.Address;
 import io.distsync.backend.PayloadFormat;
 import io.distsync.cache.CacheLookup.Hit;
 import io.distsync.cache.Levels.Answer;
@@ -232,14 +232,15 @@ final class DefaultSyncCache<K, V> implements SyncCache<K, V> {
     }
 
     private CompletableFuture<Void> startEviction(K key) {
-        Key address = encode(key).address();
+        Address address = encode(key).address();
         levels.counters.removals.increment();
         return levels.invalidations.evict(List.of(address));
     }
 
     @Override
     public void evictAll(Collection<? extends K> keys) {
-        List<Key> addresses = keys.stream().map(key -> encode(key).address()).toList();
+        List<Address> addresses =
+                keys.stream().map(key -> encode(key).address()).toList();
         levels.counters.removals.add(addresses.size());
         levels.invalidations.evictAll(addresses).join();
     }
@@ -294,7 +295,7 @@ final class DefaultSyncCache<K, V> implements SyncCache<K, V> {
         }
         Object mapped = levels.options.keyMapper().apply(key);
         String id = KeyIds.of(Objects.requireNonNull(mapped, "the key mapper returned null"));
-        return new CacheKey(key, new Key(storedName, KeyIds.stripe(id, levels.memory.stripes.size()), id));
+        return new CacheKey(key, new Address(storedName, KeyIds.stripe(id, levels.memory.stripes.size()), id));
     }
 
     private CacheKey forRead(K key) {
@@ -307,6 +308,7 @@ final class DefaultSyncCache<K, V> implements SyncCache<K, V> {
         return encoded;
     }
 
+    @SuppressWarnings("CollectionUndefinedEquality") // futures are compared by identity
     private CompletableFuture<Void> writeAsync(Supplier<CompletableFuture<Void>> write) {
         CompletableFuture<Void> written = async(write);
         writesInFlight.add(written);

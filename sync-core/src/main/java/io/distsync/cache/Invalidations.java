@@ -1,7 +1,7 @@
 package io.distsync.cache;
 
 import io.distsync.backend.CacheStore;
-import io.distsync.backend.CacheStore.Key;
+import io.distsync.backend.CacheStore.Address;
 import io.distsync.backend.CacheStore.Reply;
 import java.time.Duration;
 import java.util.List;
@@ -20,8 +20,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Sends the evictions and clears of one cache, and keeps those that fail until the store accepts them. A stripe with too
- * many pending keys is cleared instead.
+ * Sends the evictions and clears of one cache, and keeps those that fail until the store accepts them. A stripe with
+ * too many pending keys is cleared instead.
  */
 final class Invalidations {
 
@@ -57,13 +57,13 @@ final class Invalidations {
     }
 
     /** Evicts keys of any stripes. The result never fails. */
-    CompletableFuture<Void> evictAll(List<Key> keys) {
-        return all(keys.stream().collect(Collectors.groupingBy(Key::stripe)).values().stream()
+    CompletableFuture<Void> evictAll(List<Address> keys) {
+        return all(keys.stream().collect(Collectors.groupingBy(Address::stripe)).values().stream()
                 .map(ofStripe -> inBatches(ofStripe, this::evict)));
     }
 
     /** Evicts keys that fit into one message. The result never fails. */
-    CompletableFuture<Void> evict(List<Key> keys) {
+    CompletableFuture<Void> evict(List<Address> keys) {
         keys.forEach(memory::discard);
         return sendEviction(keys).exceptionally(failure -> {
             countFailure(failure);
@@ -74,7 +74,7 @@ final class Invalidations {
     }
 
     /** Evicts a key on the other nodes of a store without values. The result never fails. */
-    CompletableFuture<Void> evictElsewhere(Key key) {
+    CompletableFuture<Void> evictElsewhere(Address key) {
         return store.evict(List.of(key), Duration.ZERO)
                 .toCompletableFuture()
                 .thenRun(() -> {})
@@ -98,7 +98,7 @@ final class Invalidations {
         }));
     }
 
-    void evictLater(Key key) {
+    void evictLater(Address key) {
         boolean hasRoom = pending.get(key.stripe()).size() < MAX_PENDING_KEYS / pending.size();
         mark(key.stripe(), hasRoom ? key.id() : ALL);
     }
@@ -113,7 +113,7 @@ final class Invalidations {
     }
 
     /** Sends a request after the pending invalidations of its key, so that it cannot find an outdated entry. */
-    CompletionStage<Reply> afterPending(Key key, Supplier<CompletionStage<Reply>> request) {
+    CompletionStage<Reply> afterPending(Address key, Supplier<CompletionStage<Reply>> request) {
         Map<String, Long> marks = pending.get(key.stripe());
         if (marks.containsKey(ALL)) {
             return deliverClear(key.stripe()).thenCompose(delivered -> request.get());
@@ -140,7 +140,8 @@ final class Invalidations {
         List<String> ids = List.copyOf(pending.get(stripe).keySet());
         return ids.contains(ALL)
                 ? deliverClear(stripe)
-                : inBatches(ids.stream().map(id -> new Key(cache, stripe, id)).toList(), this::deliverKeys);
+                : inBatches(
+                        ids.stream().map(id -> new Address(cache, stripe, id)).toList(), this::deliverKeys);
     }
 
     private CompletableFuture<Void> deliverClear(int stripe) {
@@ -148,7 +149,7 @@ final class Invalidations {
         return sendClear(stripe).thenRun(() -> pending.get(stripe).values().removeIf(mark -> mark <= sentAt));
     }
 
-    private CompletableFuture<Void> deliverKeys(List<Key> keys) {
+    private CompletableFuture<Void> deliverKeys(List<Address> keys) {
         long sentAt = clock.get();
         return sendEviction(keys)
                 .thenRun(() -> keys.forEach(key -> pending.get(key.stripe())
@@ -159,7 +160,7 @@ final class Invalidations {
         pending.get(stripe).merge(id, clock.incrementAndGet(), Math::max);
     }
 
-    private CompletableFuture<Void> sendEviction(List<Key> keys) {
+    private CompletableFuture<Void> sendEviction(List<Address> keys) {
         return store.evict(keys, settlingTime)
                 .thenAccept(reply -> keys.forEach(key -> memory.invalidate(key, reply.position())))
                 .toCompletableFuture();
@@ -173,10 +174,10 @@ final class Invalidations {
 
     /** Sends one message at a time, and stops at the first failure. */
     private static CompletableFuture<Void> inBatches(
-            List<Key> keys, Function<List<Key>, CompletableFuture<Void>> send) {
+            List<Address> keys, Function<List<Address>, CompletableFuture<Void>> send) {
         CompletableFuture<Void> sent = CompletableFuture.completedFuture(null);
         for (int from = 0; from < keys.size(); from += KEYS_PER_MESSAGE) {
-            List<Key> batch = keys.subList(from, Math.min(keys.size(), from + KEYS_PER_MESSAGE));
+            List<Address> batch = keys.subList(from, Math.min(keys.size(), from + KEYS_PER_MESSAGE));
             sent = sent.thenCompose(previous -> send.apply(batch));
         }
         return sent;

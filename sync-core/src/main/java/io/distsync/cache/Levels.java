@@ -1,9 +1,9 @@
 package io.distsync.cache;
 
 import io.distsync.backend.CacheStore;
+import io.distsync.backend.CacheStore.Address;
 import io.distsync.backend.CacheStore.Claim;
 import io.distsync.backend.CacheStore.Fill;
-import io.distsync.backend.CacheStore.Key;
 import io.distsync.backend.CacheStore.Reply;
 import io.distsync.backend.PayloadFormat;
 import io.distsync.cache.CacheLookup.Hit;
@@ -105,6 +105,7 @@ final class Levels<V> {
         return read(key, intent, window, executor);
     }
 
+    @SuppressWarnings("FutureReturnValueIgnored") // thenCompose flattens the nested future
     private CompletableFuture<Answer<V>> read(CacheKey key, Intent intent, Duration window, Executor executor) {
         Exchange exchange = new Exchange(key);
         return exchange.query(() -> store.read(key.address(), claim(intent, window)), executor, (reply, failure) -> {
@@ -168,7 +169,7 @@ final class Levels<V> {
                 ? CompletableFuture.completedFuture(new Filled<>(false, null, ticket.failure()))
                 : sendFill(ticket, value, timeToLive, executor);
         return confirmed.thenApply(filled -> {
-            Key address = ticket.key().address();
+            Address address = ticket.key().address();
             if (filled.failure() != null && store.holdsValues()) {
                 invalidations.evictLater(address); // the store may have an older value than the caller has seen
             }
@@ -253,7 +254,7 @@ final class Levels<V> {
     }
 
     private CompletableFuture<Void> put(CacheKey key, @Nullable V value, Duration timeToLive) {
-        Key address = key.address();
+        Address address = key.address();
         byte[] encoded = encode(value, timeToLive);
         counters.puts.increment();
         memory.loads.remove(address);
@@ -262,18 +263,19 @@ final class Levels<V> {
         CompletionStage<Reply> sent = encoded == null
                 ? store.evict(List.of(address), options.settlingTime())
                 : store.put(address, encoded, timeToLive);
-        return exchange.<Void>handle(sent.toCompletableFuture(), (reply, failure) -> {
-            if (reply == null) {
-                invalidations.evictLater(address);
-                memory.discard(address);
-            } else if (reply.granted() || encoded == null) {
-                exchange.keep(reply, value, timeToLive, false);
-            } else {
-                counters.storeFailures.increment();
-                memory.invalidate(address, reply.position());
-            }
-            return null;
-        });
+        return exchange.handle(sent.toCompletableFuture(), (reply, failure) -> {
+                    if (reply == null) {
+                        invalidations.evictLater(address);
+                        memory.discard(address);
+                    } else if (reply.granted() || encoded == null) {
+                        exchange.keep(reply, value, timeToLive, false);
+                    } else {
+                        counters.storeFailures.increment();
+                        memory.invalidate(address, reply.position());
+                    }
+                    return address;
+                })
+                .thenRun(() -> {});
     }
 
     private Duration timeToLive(@Nullable V value) {
@@ -289,7 +291,7 @@ final class Levels<V> {
     }
 
     /** Receives either a reply or the reason for its absence. */
-    private interface ReplyHandler<R extends @Nullable Object> {
+    private interface ReplyHandler<R> {
         R apply(@Nullable Reply reply, @Nullable Throwable failure);
     }
 
@@ -318,8 +320,7 @@ final class Levels<V> {
             }
         }
 
-        <R extends @Nullable Object> CompletableFuture<R> handle(
-                CompletableFuture<Reply> sent, ReplyHandler<R> handler) {
+        <R> CompletableFuture<R> handle(CompletableFuture<Reply> sent, ReplyHandler<R> handler) {
             return sent.handle((reply, failure) -> {
                 try {
                     if (failure != null) {

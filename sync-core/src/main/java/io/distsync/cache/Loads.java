@@ -1,7 +1,7 @@
 package io.distsync.cache;
 
 import io.distsync.backend.CacheStore;
-import io.distsync.backend.CacheStore.Key;
+import io.distsync.backend.CacheStore.Address;
 import io.distsync.cache.CacheLookup.Hit;
 import io.distsync.cache.Levels.Intent;
 import io.distsync.cache.Levels.Ticket;
@@ -45,7 +45,7 @@ final class Loads<V> {
     private final Counters counters;
     private final MemoryLevel<V> memory;
     private final AtomicLong logicalClock = new AtomicLong();
-    private final Set<Key> refreshing = ConcurrentHashMap.newKeySet();
+    private final Set<Address> refreshing = ConcurrentHashMap.newKeySet();
 
     /** Calls the application's loader for one key. */
     interface Loader<V> {

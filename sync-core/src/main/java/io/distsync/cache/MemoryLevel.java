@@ -1,6 +1,6 @@
 package io.distsync.cache;
 
-import io.distsync.backend.CacheStore.Key;
+import io.distsync.backend.CacheStore.Address;
 import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.ConcurrentHashMap;
@@ -13,7 +13,7 @@ final class MemoryLevel<V> {
 
     final EntryTable<V> table;
     /** An invalidation removes the load of its key, so that later callers do not wait for an outdated value. */
-    final ConcurrentHashMap<Key, SharedLoad<V>> loads = new ConcurrentHashMap<>();
+    final ConcurrentHashMap<Address, SharedLoad<V>> loads = new ConcurrentHashMap<>();
 
     final List<MemoryStripe<V>> stripes;
 
@@ -26,16 +26,16 @@ final class MemoryLevel<V> {
                 .toList();
     }
 
-    MemoryStripe<V> stripe(Key key) {
+    MemoryStripe<V> stripe(Address key) {
         return stripes.get(key.stripe());
     }
 
-    void invalidate(Key key, long position) {
+    void invalidate(Address key, long position) {
         loads.remove(key);
         stripe(key).invalidate(key.id(), position);
     }
 
-    void discard(Key key) {
+    void discard(Address key) {
         loads.remove(key);
         stripe(key).discard(key.id());
     }

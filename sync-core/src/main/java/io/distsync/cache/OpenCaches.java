@@ -1,7 +1,7 @@
 package io.distsync.cache;
 
 import io.distsync.backend.CacheStore;
-import io.distsync.backend.CacheStore.Key;
+import io.distsync.backend.CacheStore.Address;
 import io.distsync.backend.CacheStore.State;
 import io.distsync.backend.PayloadFormat;
 import io.distsync.lease.CloseAwaiter;
@@ -72,7 +72,7 @@ final class OpenCaches implements CacheStore.Listener {
     }
 
     @Override
-    public void onInvalidation(Key key, long position) {
+    public void onInvalidation(Address key, long position) {
         DefaultSyncCache<?, ?> cache = byStoredName.get(key.cache());
         if (cache != null) {
             cache.levels().memory.invalidate(key, position);

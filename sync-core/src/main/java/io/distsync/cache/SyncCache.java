@@ -21,12 +21,12 @@ import org.jspecify.annotations.Nullable;
  * because its caller has already changed the source. The node drops the entry and invalidates the key as soon as the
  * store answers. {@link #mode()} reports both conditions.
  *
- * <p><b>Keys</b> are compared by value: strings, numbers, enums, value types of the JDK, records, collections, and other
- * classes that override {@code equals} or {@code toString}. Nodes identify an object of such a class by its non-transient fields. Other keys
- * cause an {@link IllegalArgumentException}; see {@link CacheOptions#withKeyMapper}.
+ * <p><b>Keys</b> are compared by value: strings, numbers, enums, value types of the JDK, records, collections, and
+ * other classes that override {@code equals} or {@code toString}. Nodes identify an object of such a class by its
+ * non-transient fields. Other keys cause an {@link IllegalArgumentException}; see {@link CacheOptions#withKeyMapper}.
  *
- * <p><b>Values</b> may be {@code null}. All readers of a node receive the same object, so neither keys nor values may be
- * modified. A value that is too large or cannot be encoded stays in the memory of its node, with a warning.
+ * <p><b>Values</b> may be {@code null}. All readers of a node receive the same object, so neither keys nor values may
+ * be modified. A value that is too large or cannot be encoded stays in the memory of its node, with a warning.
  *
  * @param <K> the type of the keys
  * @param <V> the type of the values
@@ -45,8 +45,9 @@ public interface SyncCache<K, V> {
     CacheLookup.@Nullable Hit<V> getEntry(K key);
 
     /**
-     * Returns the cached value, or loads and stores it. Concurrent callers on all nodes that share the store wait for one
-     * load. If writers use {@link #evict}, successive calls on one node never return an older value after a newer one.
+     * Returns the cached value, or loads and stores it. Concurrent callers on all nodes that share the store wait for
+     * one load. If writers use {@link #evict}, successive calls on one node never return an older value after a newer
+     * one.
      *
      * <p>The loader runs on the calling thread, unless a timeout applies or it refreshes an entry ahead of its expiry.
      * Its exception reaches the waiting callers of this node unwrapped, and is not cached.
@@ -63,16 +64,16 @@ public interface SyncCache<K, V> {
             K key, Function<? super K, ? extends CompletionStage<? extends @Nullable V>> loader);
 
     /**
-     * Returns the non-null values of the keys, in the order of the keys. The loader receives all missing keys at once, on
-     * the calling thread and without a timeout. A key that it omits is cached as null. It runs a second time if other
-     * callers began to load some of the keys and did not finish within {@link CacheOptions#loadWait()}.
+     * Returns the non-null values of the keys, in the order of the keys. The loader receives all missing keys at once,
+     * on the calling thread and without a timeout. A key that it omits is cached as null. It runs a second time if
+     * other callers began to load some of the keys and did not finish within {@link CacheOptions#loadWait()}.
      */
     Map<K, V> getAll(
             Collection<? extends K> keys, Function<? super Set<K>, ? extends Map<? extends K, ? extends V>> loader);
 
     /**
-     * Reads a key for a caller that loads the value itself. If another caller has just begun to load the key, this method
-     * waits at most {@link CacheOptions#loadWait()} for that value.
+     * Reads a key for a caller that loads the value itself. If another caller has just begun to load the key, this
+     * method waits at most {@link CacheOptions#loadWait()} for that value.
      */
     CacheLookup<V> lookup(K key);
 
@@ -90,8 +91,8 @@ public interface SyncCache<K, V> {
     CompletableFuture<Void> putAsync(K key, @Nullable V value);
 
     /**
-     * Stores the value unless the key has an entry. The shared level decides; without one, each node decides alone. This
-     * is not a lock, because an entry may vanish at any time.
+     * Stores the value unless the key has an entry. The shared level decides; without one, each node decides alone.
+     * This is not a lock, because an entry may vanish at any time.
      *
      * @return the existing entry, or {@code null} if there was none
      * @throws io.distsync.error.NotAppliedException if the store is unreachable or full

@@ -17,11 +17,11 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Provides the {@linkplain SyncCache near caches} of a node. Caches with the same name on different nodes form one cache.
- * A name is any non-empty string.
+ * Provides the {@linkplain SyncCache near caches} of a node. Caches with the same name on different nodes form one
+ * cache. A name is any non-empty string.
  *
- * <p>The first cache starts the threads and the feed. Its caller waits for the first connection attempt, at most for the
- * timeout of the service. If the store is unreachable, caches start in mode {@link CacheMode#LOCAL_ONLY}.
+ * <p>The first cache starts the threads and the feed. Its caller waits for the first connection attempt, at most for
+ * the timeout of the service. If the store is unreachable, caches start in mode {@link CacheMode#LOCAL_ONLY}.
  */
 public final class SyncCaches implements AutoCloseable {
 

@@ -117,8 +117,9 @@ final class CacheFeed {
             LogEvent.CACHE_EVICTION_POLICY
                     .on(log)
                     .log(
-                            "Caches share Redis with locks and state, which fail if the caches fill it (maxmemory-policy {});"
-                                    + " set maxmemory with volatile-lru or volatile-lfu, or give the caches their own Redis",
+                            "Caches share Redis with locks and state, which fail if the caches fill it"
+                                    + " (maxmemory-policy {}); set maxmemory with volatile-lru or volatile-lfu,"
+                                    + " or give the caches their own Redis",
                             policy);
         }
     }

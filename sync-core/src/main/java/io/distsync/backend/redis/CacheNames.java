@@ -2,7 +2,7 @@ package io.distsync.backend.redis;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
-import io.distsync.backend.CacheStore.Key;
+import io.distsync.backend.CacheStore.Address;
 import io.lettuce.core.cluster.SlotHash;
 import java.util.HashMap;
 import java.util.List;
@@ -51,11 +51,11 @@ final class CacheNames {
     }
 
     /** Returns the keys of a script: the common stripe, followed by the entries. */
-    byte[][] keys(List<Key> entries) {
+    byte[][] keys(List<Address> entries) {
         byte[][] keys = new byte[entries.size() + 1][];
         keys[0] = stripe(entries.get(0).stripe());
         for (int i = 0; i < entries.size(); i++) {
-            Key entry = entries.get(i);
+            Address entry = entries.get(i);
             keys[i + 1] = (names[entry.stripe()] + ":" + entry.cache() + "#" + entry.id()).getBytes(US_ASCII);
         }
         return keys;
@@ -63,9 +63,11 @@ final class CacheNames {
 
     /** Parses the key of an entry, or returns {@code null} if it is malformed. */
     @Nullable
-    Key parse(int stripe, String key) {
+    Address parse(int stripe, String key) {
         int start = names[stripe].length() + 1;
         int separator = key.indexOf('#', start);
-        return separator < 0 ? null : new Key(key.substring(start, separator), stripe, key.substring(separator + 1));
+        return separator < 0
+                ? null
+                : new Address(key.substring(start, separator), stripe, key.substring(separator + 1));
     }
 }

@@ -82,7 +82,7 @@ final class RedisCacheStore implements CacheStore {
     }
 
     @Override
-    public CompletionStage<Reply> read(Key key, @Nullable Claim claim) {
+    public CompletionStage<Reply> read(Address key, @Nullable Claim claim) {
         return claim == null
                 ? run(key, "read", key.cache())
                 : run(
@@ -97,12 +97,12 @@ final class RedisCacheStore implements CacheStore {
     }
 
     @Override
-    public CompletionStage<Reply> hold(Key key, long token, Duration hold) {
+    public CompletionStage<Reply> hold(Address key, long token, Duration hold) {
         return run(key, "hold", key.cache(), token, hold);
     }
 
     @Override
-    public CompletionStage<Reply> fill(Key key, Fill fill) {
+    public CompletionStage<Reply> fill(Address key, Fill fill) {
         return run(
                 key,
                 "fill",
@@ -115,7 +115,7 @@ final class RedisCacheStore implements CacheStore {
     }
 
     @Override
-    public CompletionStage<Reply> put(Key key, byte[] value, Duration timeToLive) {
+    public CompletionStage<Reply> put(Address key, byte[] value, Duration timeToLive) {
         long lastValid = positions.get(key.stripe()) + PUT_WINDOW;
         return put(key, value, timeToLive, lastValid)
                 .thenCompose(reply -> reply.position() > lastValid
@@ -123,7 +123,7 @@ final class RedisCacheStore implements CacheStore {
                         : CompletableFuture.completedFuture(reply));
     }
 
-    private CompletionStage<Reply> put(Key key, byte[] value, Duration timeToLive, long lastValid) {
+    private CompletionStage<Reply> put(Address key, byte[] value, Duration timeToLive, long lastValid) {
         return send(
                 key,
                 scripts -> scripts.write(names.keys(List.of(key)), timeToLive, value, lastValid)
@@ -135,21 +135,21 @@ final class RedisCacheStore implements CacheStore {
     }
 
     @Override
-    public CompletionStage<Reply> evict(List<Key> keys, Duration settlingTime) {
+    public CompletionStage<Reply> evict(List<Address> keys, Duration settlingTime) {
         return send(keys.get(0), scripts -> scripts.write(names.keys(keys), settlingTime));
     }
 
     @Override
     public CompletionStage<Reply> clear(String cache, int stripe, Duration settlingTime) {
-        return run(new Key(cache, stripe, ""), "clear", cache, settlingTime);
+        return run(new Address(cache, stripe, ""), "clear", cache, settlingTime);
     }
 
-    private CompletionStage<Reply> run(Key key, @Nullable Object... arguments) {
+    private CompletionStage<Reply> run(Address key, @Nullable Object... arguments) {
         return send(key, scripts -> scripts.run(names.keys(List.of(key)), arguments));
     }
 
     /** Sends a request without waiting for a connection, because a cache can do without the store. */
-    private CompletionStage<Reply> send(Key key, Function<CacheScripts, CompletionStage<Reply>> request) {
+    private CompletionStage<Reply> send(Address key, Function<CacheScripts, CompletionStage<Reply>> request) {
         int slot = names.slot(key.stripe());
         Server server = topology.at(slot);
         if (server == null || closed.get()) {

@@ -3,7 +3,7 @@ package io.distsync.backend.redis;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import io.distsync.backend.CacheStore;
-import io.distsync.backend.CacheStore.Key;
+import io.distsync.backend.CacheStore.Address;
 import io.distsync.backend.CacheStore.State;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -60,7 +60,7 @@ final class StripeTracker {
         long position = (long) ByteBuffer.wrap(message).getDouble(header - Double.BYTES);
         advance(stripe, positions[stripe] + 1, position);
         for (String name : new String(message, header, message.length - header, US_ASCII).split("\n", -1)) {
-            Key key = names.parse(stripe, name);
+            Address key = names.parse(stripe, name);
             if (key == null) {
                 listener.onGap(stripe);
             } else if (key.id().isEmpty()) {

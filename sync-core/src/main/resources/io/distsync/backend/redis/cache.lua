@@ -7,8 +7,8 @@
 --   floor      the first position
 --   #CACHE     the position of the last clear of a cache, and the end of its settling time
 --
--- An entry is a string that starts with its kind, the incarnation of the server and the position of its write. It counts
--- as absent if another incarnation wrote it, or if it precedes the floor or the last clear.
+-- An entry is a string that starts with its kind, the incarnation of the server and the position of its write. It
+-- counts as absent if another incarnation wrote it, or if it precedes the floor or the last clear.
 --   V   a value, which lives as long as the key
 --   M   the marker of an eviction, which settles as long as the key lives
 --   L   a key that is loading or settling: its deadlines, its token and possibly a value
@@ -98,7 +98,8 @@ local function save()
   if token == 0 and settlesAt <= now then
     record = header('V') .. value
   else
-    record = header('L') .. struct.pack(LOAD, expiresAt, settlesAt, token, tokenEndsAt, heldUntil, doomed) .. (value or '')
+    record = header('L') .. struct.pack(LOAD, expiresAt, settlesAt, token, tokenEndsAt, heldUntil, doomed)
+      .. (value or '')
   end
   return not redis.pcall('PSETEX', key, string.format('%d', lifetime), record).err
 end
@@ -123,7 +124,7 @@ elseif operation == 'hold' then -- the token, the hold
     save()
   end
   return {position}
-elseif operation == 'fill' then -- the token, whether it is exclusive, the time to live, whether to broadcast, the value if any
+elseif operation == 'fill' then -- the token, exclusive or not, the time to live, broadcast or not, any value
   local own = token == tonumber(ARGV[3])
   if own and doomed == 0 then
     if value or ARGV[6] == '1' then broadcast() end
