@@ -48,7 +48,6 @@ public final class RaftCapacity {
             capacity.addEntries(unit, 100);
             capacity.step(unit + " topics", "topics " + unit);
             capacity.addEntries(9 * unit, 100);
-            capacity.addEntries(unit / 4, 10_000);
         }
     }
 

@@ -9,6 +9,7 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -19,13 +20,16 @@ import org.springframework.util.FileSystemUtils;
 /**
  * Measures a hot key in Raft mode, etcd and Hazelcast in alternating rounds. Then measures the failover and the restart
  * of Raft mode. Prints a Markdown table. The argument {@code --quick} selects a smoke run.
+ *
+ * <p>Six JVMs share the processors. On a small machine, {@code JAVA_TOOL_OPTIONS=-XX:TieredStopAtLevel=1} keeps their
+ * optimising compilers from competing with the measurement.
  */
 public final class RaftComparison {
 
     /** The size of a run. */
     record Plan(int rounds, int warmUpMillis, int millis, int threads, int entries, List<String> options) {
         static final Plan FULL =
-                new Plan(5, 8_000, 1_000, 50, 100_000, List.of("-Xms384m", "-Xmx384m", "-XX:+AlwaysPreTouch"));
+                new Plan(5, 8_000, 1_000, 50, 100_000, List.of("-Xms256m", "-Xmx256m", "-XX:+AlwaysPreTouch"));
         static final Plan QUICK = new Plan(1, 0, 100, 3, 500, List.of("-Xmx256m", "-XX:TieredStopAtLevel=1"));
     }
 
@@ -80,6 +84,7 @@ public final class RaftComparison {
             Load unused = contender.updates().apply(plan.threads(), plan.warmUpMillis());
         }
         for (int round = 0; round < plan.rounds(); round++) {
+            record("Busy processors before a round", busyProcessors());
             double base = measureThroughput(baseline);
             for (Contender contender : List.of(leader, follower, spread, inMemory)) {
                 record(
@@ -95,6 +100,22 @@ public final class RaftComparison {
             record("fetchLatest on a follower, median ms", raft.follower().measure("fetch " + plan.millis() / 4));
             record("Read of a handle, ns", raft.follower().measure("read"));
         }
+    }
+
+    /** Measures the load of the idle members. A high value, as during compilation, distorts the comparison. */
+    private static double busyProcessors() {
+        long start = System.nanoTime();
+        long before = cpuMillisOfMembers();
+        Checks.eventually("the sampling interval ends", () -> Load.millisSince(start) >= 250);
+        return (cpuMillisOfMembers() - before) / Load.millisSince(start);
+    }
+
+    private static long cpuMillisOfMembers() {
+        return ProcessHandle.current()
+                .children()
+                .flatMap(child -> child.info().totalCpuDuration().stream())
+                .mapToLong(Duration::toMillis)
+                .sum();
     }
 
     private double measureThroughput(Contender contender) {
