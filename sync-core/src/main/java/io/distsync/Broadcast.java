@@ -4,6 +4,8 @@ import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.NavigableMap;
+import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicReferenceArray;
 import org.jspecify.annotations.Nullable;
 
@@ -20,24 +22,19 @@ final class Broadcast<E> {
      * the item's sequence number. (This is a lossy variant of the Disruptor: Thompson, Farley, Barker, Gee, Stewart,
      * 2011.)
      *
-     * Memory. Each item counts its remaining readers, and the last reader removes it from the ring. A reader that skips
-     * items or leaves also decrements their counts.
+     * Memory. A reader reads all items that are available and then records a checkpoint. The ring clears the items
+     * before the lowest checkpoint. A reference count per item would cost an atomic operation per delivery.
      *
-     * Threads. The writer's lock guards append, publish, add, remove and skip. Readers need no lock: they read `tail`
-     * and then the node, which the writer stores in the opposite order. A cursor moves by compare-and-set, because the
-     * writer may remove a reader during a read.
+     * Threads. The writer's lock guards append, publish, add, remove and skip. Reading an item needs no lock: a reader
+     * reads `tail` and then the node, which the writer stores in the opposite order. The ring's monitor guards the
+     * checkpoints, and appending never takes it.
      */
 
     private static final VarHandle TAIL;
-    private static final VarHandle NEXT;
-    private static final VarHandle UNREAD;
 
     static {
         try {
-            MethodHandles.Lookup lookup = MethodHandles.lookup();
-            TAIL = lookup.findVarHandle(Broadcast.class, "tail", long.class);
-            NEXT = lookup.findVarHandle(Cursor.class, "next", long.class);
-            UNREAD = lookup.findVarHandle(Node.class, "unread", int.class);
+            TAIL = MethodHandles.lookup().findVarHandle(Broadcast.class, "tail", long.class);
         } catch (ReflectiveOperationException e) {
             throw new ExceptionInInitializerError(e);
         }
@@ -48,7 +45,7 @@ final class Broadcast<E> {
     /** The tasks to wake, in insertion order. A task that reads items maps to its cursor. */
     private @Nullable Map<SerialTask, @Nullable Cursor<E>> tasks; // created for the first task
 
-    private @Nullable AtomicReferenceArray<Node<E>> ring; // created for the first reader
+    private @Nullable Ring<E> ring; // created for the first reader
     private int readers;
     private long appended;
 
@@ -70,9 +67,9 @@ final class Broadcast<E> {
 
     /** Appends an item, which readers see after the next {@link #publish()}. */
     void append(E item) {
-        AtomicReferenceArray<Node<E>> nodes = ring;
+        Ring<E> nodes = ring;
         if (nodes != null && readers > 0) {
-            nodes.setRelease((int) appended & (capacity - 1), new Node<>(appended, item, readers));
+            nodes.set(appended, item);
             appended++;
         }
     }
@@ -98,9 +95,9 @@ final class Broadcast<E> {
      * Creates a cursor at the end of the stream. The caller must add its reader before it releases the writer's lock.
      */
     Cursor<E> cursor() {
-        AtomicReferenceArray<Node<E>> nodes = ring;
+        Ring<E> nodes = ring;
         if (nodes == null) {
-            nodes = new AtomicReferenceArray<>(capacity);
+            nodes = new Ring<>(capacity);
             ring = nodes;
         }
         return new Cursor<>(this, nodes, appended);
@@ -114,6 +111,7 @@ final class Broadcast<E> {
     /** Adds a task that reads every item through the cursor. */
     void addReader(SerialTask task, Cursor<E> cursor) {
         add(task, cursor);
+        cursor.ring.add(cursor);
         readers++;
     }
 
@@ -134,7 +132,7 @@ final class Broadcast<E> {
         }
         Cursor<E> cursor = registered.remove(task);
         if (cursor != null) {
-            cursor.moveTo(Cursor.REMOVED);
+            cursor.ring.remove(cursor, appended);
             readers--;
         }
         if (registered.isEmpty()) {
@@ -146,78 +144,106 @@ final class Broadcast<E> {
     /** The position of one reader. Only one thread at a time may read through it. */
     static final class Cursor<E> {
 
-        private static final long REMOVED = Long.MAX_VALUE;
-
         private final Broadcast<E> source;
-        private final AtomicReferenceArray<Node<E>> nodes;
+        private final Ring<E> ring;
         private long next; // lag() may read an older value
+        private long checkpoint; // written under the ring's monitor
+        private long nextCheckpoint;
+        private volatile boolean removed;
 
-        private Cursor(Broadcast<E> source, AtomicReferenceArray<Node<E>> nodes, long next) {
+        private Cursor(Broadcast<E> source, Ring<E> ring, long next) {
             this.source = source;
-            this.nodes = nodes;
+            this.ring = ring;
             this.next = next;
+            this.checkpoint = next;
         }
 
         boolean hasNext() {
-            return next < source.tail();
+            return next < source.tail() && !removed;
         }
 
         /** Returns the number of published items that are still unread. */
         long lag() {
-            return Math.max(0, source.tail() - next);
+            return removed ? 0 : Math.max(0, source.tail() - next);
         }
 
         /** Returns the next item, or {@code null} if it was overwritten. Requires {@link #hasNext()}. */
         @Nullable
         E next() {
-            long sequence = next;
-            Node<E> node = nodes.getAcquire((int) sequence & (nodes.length() - 1));
-            if (node == null || node.sequence != sequence || !NEXT.compareAndSet(this, sequence, sequence + 1)) {
+            Node<E> node = ring.get(next);
+            if (node == null) {
                 return null;
             }
-            node.release(nodes);
+            if (next == checkpoint) {
+                nextCheckpoint = source.tail();
+            }
+            if (++next == nextCheckpoint) {
+                ring.advance(this);
+            }
             return node.item;
         }
 
         /** Skips to the end of the stream. Requires the writer's lock. */
         void skip() {
-            if (next != REMOVED) {
-                moveTo(source.appended);
+            next = source.appended;
+            ring.advance(this);
+        }
+    }
+
+    /** Holds the items from the lowest checkpoint onwards. */
+    private static final class Ring<E> {
+
+        private final AtomicReferenceArray<Node<E>> nodes;
+        private final NavigableMap<Long, Integer> readersByCheckpoint = new TreeMap<>();
+
+        Ring(int capacity) {
+            this.nodes = new AtomicReferenceArray<>(capacity);
+        }
+
+        void set(long sequence, E item) {
+            nodes.setRelease(index(sequence), new Node<>(sequence, item));
+        }
+
+        @Nullable
+        Node<E> get(long sequence) {
+            Node<E> node = nodes.getAcquire(index(sequence));
+            return node != null && node.sequence == sequence ? node : null;
+        }
+
+        synchronized void add(Cursor<E> cursor) {
+            readersByCheckpoint.merge(cursor.checkpoint, 1, Integer::sum);
+        }
+
+        synchronized void advance(Cursor<E> cursor) {
+            if (!cursor.removed) {
+                long previous = cursor.checkpoint;
+                cursor.checkpoint = cursor.next;
+                add(cursor);
+                release(previous, cursor.next);
             }
         }
 
-        /** Moves the cursor and releases its unread items. Requires the writer's lock. */
-        private void moveTo(long position) {
-            long from = (long) NEXT.getAndSet(this, position);
-            long end = source.appended;
-            for (long sequence = Math.max(from, end - nodes.length()); sequence < end; sequence++) {
-                Node<E> node = nodes.getAcquire((int) sequence & (nodes.length() - 1));
-                if (node != null && node.sequence == sequence) {
-                    node.release(nodes);
+        synchronized void remove(Cursor<E> cursor, long end) {
+            cursor.removed = true;
+            release(cursor.checkpoint, end);
+        }
+
+        /** Removes one reader from a checkpoint, and clears the items before {@code end} that no reader needs. */
+        private void release(long checkpoint, long end) {
+            readersByCheckpoint.computeIfPresent(checkpoint, (same, count) -> count == 1 ? null : count - 1);
+            long lowest = readersByCheckpoint.isEmpty() ? end : readersByCheckpoint.firstKey();
+            for (long sequence = Math.max(checkpoint, lowest - nodes.length()); sequence < lowest; sequence++) {
+                Node<E> node = get(sequence);
+                if (node != null) {
+                    nodes.compareAndSet(index(sequence), node, null); // the writer may have overwritten it
                 }
             }
         }
-    }
 
-    private static final class Node<E> {
-
-        private final long sequence;
-        private final E item;
-
-        @SuppressWarnings("UnusedVariable") // accessed through a VarHandle
-        private int unread;
-
-        Node(long sequence, E item, int readers) {
-            this.sequence = sequence;
-            this.item = item;
-            this.unread = readers;
-        }
-
-        /** Decrements the reader count. The last reader removes the item, unless the writer has overwritten it. */
-        void release(AtomicReferenceArray<Node<E>> nodes) {
-            if ((int) UNREAD.getAndAdd(this, -1) == 1) {
-                nodes.compareAndSet((int) sequence & (nodes.length() - 1), this, null);
-            }
+        private int index(long sequence) {
+            return (int) sequence & (nodes.length() - 1);
         }
     }
+
+    private record Node<E>(long sequence, E item) {}
 }

@@ -26,16 +26,18 @@ class BroadcastTest {
     }
 
     @Test
-    void itemIsKeptUntilTheLastReaderHasReadIt() {
+    void readerThatNeverCatchesUpStillReleasesItems() {
         Reader quick = new Reader();
         Reader slow = new Reader();
-        List<WeakReference<Object>> items = publish(3);
-        quick.read(3);
+        List<WeakReference<Object>> first = publish(2);
         slow.read(1);
-        awaitReleased(items.get(0));
-        assertThat(items.get(1).get()).isNotNull();
+        List<WeakReference<Object>> second = publish(2);
+        quick.read(4);
+        slow.read(1);
+        first.forEach(BroadcastTest::awaitReleased);
+        assertThat(second).allMatch(item -> item.get() != null);
         slow.read(2);
-        items.forEach(BroadcastTest::awaitReleased);
+        second.forEach(BroadcastTest::awaitReleased);
     }
 
     @Test
@@ -111,7 +113,9 @@ class BroadcastTest {
 
     private static void awaitReleased(WeakReference<Object> item) {
         Nodes.eventually(() -> {
-            System.gc();
+            if (!item.refersTo(null)) {
+                System.gc();
+            }
             assertThat(item.get()).isNull();
         });
     }
