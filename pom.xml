@@ -82,7 +82,7 @@
     <lint.jdk/>
     <error-prone.args>-XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/generated-(test-)?sources/.* -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true</error-prone.args>
 
-    <!-- Filled in by JaCoCo, which measures with -Pfull. -->
+    <!-- Filled in by JaCoCo, which measures with -Pcoverage. -->
     <argLine/>
     <jacoco.skip>true</jacoco.skip>
     <!-- Test JVMs live too short for the optimizing compiler and a concurrent collector to pay off. -->
@@ -538,11 +538,15 @@
       </properties>
     </profile>
     <profile>
-      <!-- Runs every test with default JVM options, and measures coverage. -->
-      <id>full</id>
+      <id>coverage</id>
       <properties>
         <jacoco.skip>false</jacoco.skip>
-        <test.jvm.args/>
+      </properties>
+    </profile>
+    <profile>
+      <!-- Runs every test. -->
+      <id>full</id>
+      <properties>
         <test.with-servers>server | full</test.with-servers>
         <!-- The fault tests start up to ten JVMs each. -->
         <test.server-forks>2</test.server-forks>
