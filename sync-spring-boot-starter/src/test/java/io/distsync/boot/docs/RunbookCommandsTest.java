@@ -13,7 +13,7 @@ import io.distsync.testsupport.docs.Repository;
 import io.distsync.testsupport.redis.RedisServer;
 import io.distsync.testsupport.redis.RedisServer.Durability;
 import io.distsync.testsupport.redis.RespClient;
-import io.distsync.testsupport.tier.ServerTest;
+import io.distsync.testsupport.tier.FullBuildTest;
 import io.lettuce.core.RedisURI;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 /** Runs the runbook's commands against a real Redis. */
-@ServerTest
+@FullBuildTest
 class RunbookCommandsTest {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(90);

@@ -6,7 +6,7 @@ import static org.awaitility.Awaitility.await;
 import io.distsync.testsupport.docs.Repository;
 import io.distsync.testsupport.redis.RedisServer;
 import io.distsync.testsupport.redis.RedisServer.Durability;
-import io.distsync.testsupport.tier.ServerTest;
+import io.distsync.testsupport.tier.FullBuildTest;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -31,7 +31,7 @@ import org.springframework.context.ConfigurableApplicationContext;
 
 /** Runs the guide's tutorial on two nodes, with the settings, commands and responses from the document. */
 @ExtendWith(OutputCaptureExtension.class)
-@ServerTest
+@FullBuildTest
 class FirstStepsTest {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
