@@ -30,6 +30,9 @@ class StrategiesTest {
     private final SplittableRandom random = new SplittableRandom(SEED);
     private final JobCounts counts = JobCounts.inProcess();
 
+    /** Keeps the weakly referenced counters alive. */
+    private final List<JobCounts.Job> runningJobs = new ArrayList<>();
+
     record Named(String name, LoadBalancer strategy) {
 
         @Override
@@ -233,7 +236,7 @@ class StrategiesTest {
     }
 
     private void begin(ServiceInstance instance, int jobs) {
-        IntStream.range(0, jobs).forEach(i -> counts.begin(instance));
+        IntStream.range(0, jobs).forEach(i -> runningJobs.add(counts.begin(instance)));
     }
 
     private static String chosen(LoadBalancer strategy, Candidates candidates) {
