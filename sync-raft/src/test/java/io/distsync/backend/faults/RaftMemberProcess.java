@@ -1,0 +1,230 @@
+package io.distsync.backend.faults;
+
+import io.distsync.CasResult;
+import io.distsync.Delivery;
+import io.distsync.DistributedSync;
+import io.distsync.LeaseOptions;
+import io.distsync.SyncListenerCallbacks;
+import io.distsync.SyncMap;
+import io.distsync.SyncService;
+import io.distsync.Topic;
+import io.distsync.Versioned;
+import io.distsync.backend.TopicOptions;
+import io.distsync.backend.faults.LedgerChecker.LoggedChange;
+import io.distsync.backend.raft.RaftStatus;
+import io.distsync.backend.raft.RaftSyncBackend;
+import io.distsync.backend.raft.StateHash;
+import io.distsync.error.NotAppliedException;
+import io.distsync.error.OutcomeUnknownException;
+import io.distsync.time.TimeSource;
+import io.distsync.version.Version;
+import java.io.BufferedReader;
+import java.io.InputStreamReader;
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Method;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+import java.util.concurrent.Executors;
+import java.util.stream.Stream;
+import org.slf4j.LoggerFactory;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
+
+/** A process with one Raft member and its service. It runs the calls that arrive on its input, until the input closes. */
+public final class RaftMemberProcess implements MemberOperations {
+
+    /* Threads. Each call has its own thread. */
+
+    static final Duration CALL_TIMEOUT = Duration.ofSeconds(3);
+    static final int SNAPSHOT_THRESHOLD_BYTES = 64 << 10;
+    static final JsonMapper JSON = JsonMapper.shared();
+
+    private final ShiftedTime time = new ShiftedTime();
+    private final Map<String, DistributedSync<Ledger>> handles = new ConcurrentHashMap<>();
+    private final RaftSyncBackend backend;
+    private final SyncService service;
+    private final SyncMap<String> entries;
+
+    private RaftMemberProcess(RaftSyncBackend.Builder builder) {
+        backend = builder.snapshotThresholdBytes(SNAPSHOT_THRESHOLD_BYTES)
+                .time(time)
+                .build();
+        service = SyncService.builder(backend)
+                .timeout(CALL_TIMEOUT)
+                .defaultRetention(TopicOptions.Retention.everything())
+                .listenerBuffer(1 << 16)
+                .build();
+        entries = service.map(Topic.of("entries", String.class));
+    }
+
+    /** Arguments: the name, the directory, and the addresses of all members as JSON. */
+    public static void main(String[] arguments) {
+        try {
+            Map<String, String> members = JSON.readerForMapOf(String.class).readValue(arguments[2]);
+            new RaftMemberProcess(RaftSyncBackend.builder(Path.of(arguments[1]))
+                            .name(arguments[0])
+                            .members(members))
+                    .serve();
+        } catch (RuntimeException e) {
+            LoggerFactory.getLogger(RaftMemberProcess.class).error("The member failed", e);
+        } finally {
+            Runtime.getRuntime().halt(0);
+        }
+    }
+
+    private void serve() {
+        Runtime.getRuntime().addShutdownHook(new Thread(() -> {
+            service.close();
+            backend.close();
+        }));
+        Executor calls = Executors.newCachedThreadPool();
+        new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8))
+                .lines()
+                .map(line -> line.split(" ", 3))
+                .forEach(words -> calls.execute(() -> answer(words[0], words[1], JSON.readTree(words[2]))));
+    }
+
+    private void answer(String id, String operation, JsonNode json) {
+        try {
+            Method method = Stream.of(MemberOperations.class.getMethods())
+                    .filter(each -> each.getName().equals(operation))
+                    .findAny()
+                    .orElseThrow();
+            Object[] arguments = new Object[method.getParameterCount()];
+            Arrays.setAll(arguments, i -> JSON.treeToValue(json.get(i), method.getParameterTypes()[i]));
+            Processes.report("RESULT", id, JSON.writeValueAsString(method.invoke(this, arguments)));
+        } catch (InvocationTargetException e) {
+            Processes.report(outcome(e.getTargetException()), id, e.getTargetException());
+        } catch (IllegalAccessException | RuntimeException e) {
+            Processes.report("UNTYPED", id, e);
+        }
+    }
+
+    private static String outcome(Throwable failure) {
+        if (failure instanceof NotAppliedException) {
+            return "NOT_APPLIED";
+        }
+        return failure instanceof OutcomeUnknownException ? "UNKNOWN" : "UNTYPED";
+    }
+
+    @Override
+    public Result update(String topic, String worker, String id) {
+        return new Result(true, service.optimisticUpdate(ledger(topic), ledger -> ledger.plus(worker, id)));
+    }
+
+    @Override
+    public Result send(String topic, String id) {
+        return new Result(true, service.send(ledger(topic), new Ledger(id, Map.of())));
+    }
+
+    @Override
+    public Result compareAndSet(String topic, Version expected, String id) {
+        CasResult<Ledger> result = service.compareAndSet(ledger(topic), expected, new Ledger(id, Map.of()));
+        return new Result(result.isCommitted(), result.current());
+    }
+
+    @Override
+    public Result read(String topic) {
+        return new Result(
+                false, service.fetchLatest(ledger(topic)).orElse(new Versioned<>(Ledger.EMPTY, Version.ABSENT, false)));
+    }
+
+    @Override
+    public void listen(String topic) {
+        handle(topic).onChange(Delivery.EVERY, new ReportingListener(topic));
+    }
+
+    @Override
+    public Versioned<Ledger> view(String topic) {
+        return handle(topic).versioned();
+    }
+
+    @Override
+    public boolean isCurrent(String topic) {
+        return handle(topic).status().isCurrent();
+    }
+
+    @Override
+    public List<LoggedChange> log(String topic) {
+        return LedgerChecker.log(backend, topic);
+    }
+
+    @Override
+    public void putLeased(String key, Duration timeToLive) {
+        entries.put(key, "", LeaseOptions.ttl(timeToLive));
+    }
+
+    @Override
+    public boolean exists(String key) {
+        return entries.get(key).isPresent();
+    }
+
+    /** The commit fails its check, so the log grows but the state does not. */
+    @Override
+    public void pad(int bytes) {
+        var unused = entries.commit(commit -> commit.expectExists("padding").put("padding", "x".repeat(bytes)));
+    }
+
+    @Override
+    public void shiftClock(Duration offset) {
+        time.offsetMillis = offset.toMillis();
+    }
+
+    @Override
+    public RaftStatus status() {
+        return backend.status();
+    }
+
+    @Override
+    public StateHash stateHash() {
+        return StateHash.of(backend);
+    }
+
+    private DistributedSync<Ledger> handle(String topic) {
+        return handles.computeIfAbsent(topic, absent -> service.sync(ledger(topic)));
+    }
+
+    private static Topic<Ledger> ledger(String topic) {
+        return Topic.of(topic, Ledger.class).withInitial(() -> Ledger.EMPTY);
+    }
+
+    private record ReportingListener(String topic) implements SyncListenerCallbacks<Ledger> {
+
+        @Override
+        public void onChange(Versioned<Ledger> state) {
+            Processes.report("CHANGE", topic, JSON.writeValueAsString(new StateRecorder.Event.Change(state)));
+        }
+
+        @Override
+        public void onReset(Version from, Version to, Versioned<Ledger> current) {
+            Processes.report("RESET", topic, JSON.writeValueAsString(new StateRecorder.Event.Reset(from, to, current)));
+        }
+
+        @Override
+        public void onError(Throwable error) {
+            Processes.report("ERROR", topic, error);
+        }
+    }
+
+    private static final class ShiftedTime implements TimeSource {
+
+        private final TimeSource system = TimeSource.system();
+        private volatile long offsetMillis;
+
+        @Override
+        public long nanos() {
+            return system.nanos();
+        }
+
+        @Override
+        public long epochMillis() {
+            return system.epochMillis() + offsetMillis;
+        }
+    }
+}
