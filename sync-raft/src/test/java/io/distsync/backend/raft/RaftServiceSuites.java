@@ -1,0 +1,82 @@
+package io.distsync.backend.raft;
+
+import io.distsync.ServiceFixture;
+import io.distsync.SyncServiceConformance;
+import io.distsync.config.ConfigConformance;
+import io.distsync.counter.CounterConformance;
+import io.distsync.election.ElectionConformance;
+import io.distsync.lock.LockConformance;
+import io.distsync.registry.RegistryConformance;
+import io.distsync.semaphore.SemaphoreConformance;
+import io.distsync.shard.ShardConformance;
+import org.junit.jupiter.api.Nested;
+
+/** The conformance suites of the service and of each recipe. A subclass supplies the cluster. */
+abstract class RaftServiceSuites {
+
+    abstract SharedCluster cluster();
+
+    @Nested
+    class Service extends SyncServiceConformance {
+        @Override
+        protected ServiceFixture createFixture() {
+            return cluster().serviceFixture();
+        }
+    }
+
+    @Nested
+    class Locks extends LockConformance {
+        @Override
+        protected ServiceFixture createFixture() {
+            return cluster().serviceFixture();
+        }
+    }
+
+    @Nested
+    class Semaphores extends SemaphoreConformance {
+        @Override
+        protected ServiceFixture createFixture() {
+            return cluster().serviceFixture();
+        }
+    }
+
+    @Nested
+    class Counters extends CounterConformance {
+        @Override
+        protected ServiceFixture createFixture() {
+            return cluster().serviceFixture();
+        }
+    }
+
+    @Nested
+    class Elections extends ElectionConformance {
+        @Override
+        protected ServiceFixture createFixture() {
+            return cluster().serviceFixture();
+        }
+    }
+
+    @Nested
+    class Registry extends RegistryConformance {
+        @Override
+        protected ServiceFixture createFixture() {
+            return cluster().serviceFixture();
+        }
+    }
+
+    @Nested
+    class Configuration extends ConfigConformance {
+        @Override
+        protected ServiceFixture createFixture() {
+            return cluster().serviceFixture();
+        }
+    }
+
+    @Nested
+    class Shards extends ShardConformance {
+        @Override
+        protected ServiceFixture createStore() {
+            return cluster().serviceFixture();
+        }
+    }
+}

@@ -1,0 +1,194 @@
+package io.distsync.backend.raft;
+
+import static io.distsync.backend.raft.TestCluster.answer;
+import static io.distsync.backend.raft.TestCluster.apply;
+import static io.distsync.backend.raft.TestCluster.commit;
+import static io.distsync.backend.raft.TestCluster.eventually;
+import static io.distsync.backend.raft.TestCluster.put;
+import static io.distsync.backend.raft.TestCluster.value;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.distsync.backend.Commit;
+import io.distsync.backend.CommitResult;
+import io.distsync.backend.Mutation;
+import io.distsync.backend.Page;
+import io.distsync.backend.Payload;
+import io.distsync.backend.Selection;
+import io.distsync.backend.TopicOptions;
+import io.distsync.error.OutcomeUnknownException;
+import io.distsync.testsupport.tier.FullBuildTest;
+import io.distsync.version.Version;
+import java.io.File;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.Collections;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletionStage;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Test;
+
+@FullBuildTest
+class RaftSnapshotTest {
+
+    private static final TopicOptions SHORT_LOG =
+            TopicOptions.defaults().withRetention(TopicOptions.Retention.changes(256));
+
+    @Test
+    @DisplayName("A4: a retry after a snapshot and a restart returns the original outcome")
+    void requestMemorySurvivesSnapshotAndRestart() {
+        try (TestCluster cluster = cluster()) {
+            RaftSyncBackend before = cluster.start("a");
+            Commit commit = commit(before, Mutation.add("counter", 1));
+            Version original = apply(before, commit);
+            writeUntilSnapshot(before);
+            Version head = put(before, "tail", "only in the log");
+            StateDigest digest = before.digest();
+            cluster.stop("a");
+
+            RaftSyncBackend after = cluster.start("a");
+
+            assertThat(after.digest()).isEqualTo(digest);
+            assertThat(apply(after, commit)).isEqualTo(original);
+            Page page = answer(after.read(TestCluster.TOPIC, Selection.first("", 10)));
+            assertThat(page.head()).isEqualTo(head);
+            cluster.stop("a");
+            assertThat(RaftSyncBackend.readOffline(cluster.directory("a"), TestCluster.TOPIC))
+                    .isEqualTo(page);
+        }
+    }
+
+    @Test
+    @DisplayName("A4: the log stays bounded while a member is away, and its listeners are reset when it returns")
+    void absentMemberCatchesUpFromASnapshot() {
+        try (TestCluster cluster = cluster("a", "b", "c").proxied().startAll()) {
+            String name = cluster.leader();
+            RaftSyncBackend leader = cluster.member(name);
+            String away = cluster.others(name).get(0);
+            FeedRecorder feed = FeedRecorder.following(cluster.member(away));
+            feed.awaitAt(put(leader, "key", "seen"));
+            cluster.proxy(away).refuse(true);
+            cluster.proxy(away).cut();
+            answer(cluster.member(away).node().router().handOver()); // in case it has become the leader
+
+            Mutation[] tenKilobytes = Collections.nCopies(100, Mutation.put("key", Payload.ofBytes(new byte[100])))
+                    .toArray(Mutation[]::new);
+            Runnable write = () -> apply(leader, commit(leader, SHORT_LOG, tenKilobytes));
+            IntStream.range(0, 150).forEach(i -> write.run());
+
+            eventually().ignoreException(UncheckedIOException.class).untilAsserted(() -> {
+                write.run();
+                assertThat(cluster.files(name, "log_.*").stream()
+                                .mapToLong(File::length)
+                                .sum())
+                        .isLessThan(600_000);
+                assertThat(cluster.files(name, "snapshot\\.\\d+_\\d+")).hasSize(2);
+            });
+            assertThat(leader.status().members())
+                    .anyMatch(member -> member.name().equals(away) && member.lag() >= 150);
+            cluster.proxy(away).refuse(false);
+
+            feed.awaitAt(put(leader, "key", "last"));
+            assertThat(feed.resets).hasValue(1);
+            cluster.awaitConvergence();
+            cluster.stop(away);
+            cluster.start(away);
+            cluster.awaitConvergence();
+        }
+    }
+
+    @Test
+    @DisplayName("A7: a member refuses to start from a damaged or missing snapshot")
+    void damagedSnapshotIsRefused() throws IOException {
+        try (TestCluster cluster = cluster()) {
+            writeUntilSnapshot(cluster.start("a"));
+            cluster.stop("a");
+            List<File> snapshots = cluster.files("a", "snapshot\\.\\d+_\\d+");
+            for (File snapshot : snapshots) {
+                byte[] bytes = Files.readAllBytes(snapshot.toPath());
+                bytes[bytes.length / 2] ^= 1;
+                Files.write(snapshot.toPath(), bytes);
+            }
+
+            assertThatThrownBy(() -> cluster.start("a"))
+                    .isInstanceOf(RaftStartupException.class)
+                    .hasMessageContaining("checksum");
+            assertThatThrownBy(() -> RaftSyncBackend.readOffline(cluster.directory("a"), "topic"))
+                    .isInstanceOf(UncheckedIOException.class);
+
+            snapshots.forEach(snapshot -> TestCluster.delete(snapshot.toPath()));
+            assertThatThrownBy(() -> cluster.start("a"))
+                    .isInstanceOf(RaftStartupException.class)
+                    .hasMessageContaining("is missing");
+            assertThatThrownBy(() -> RaftSyncBackend.readOffline(cluster.directory("a"), "topic"))
+                    .hasMessageContaining("is missing");
+        }
+    }
+
+    @Test
+    @DisplayName("A4: a member whose log fails is down until its disk works again, and loses nothing")
+    void supervisorRestartsAFailedServer() throws IOException {
+        try (TestCluster cluster = cluster()) {
+            RaftSyncBackend a = cluster.start("a");
+            FeedRecorder feed = FeedRecorder.following(a);
+            put(a, "key", "before");
+            Commit needsNewSegment = commit(a, Mutation.put("large", Payload.ofBytes(new byte[3_900])));
+            Path unmounted = Files.move(cluster.directory("a"), cluster.directory("unmounted"));
+
+            CompletionStage<CommitResult> interrupted = a.commit(needsNewSegment);
+            eventually().until(() -> a.status().role() == RaftStatus.Role.DOWN);
+            cluster.awaitProblem("a", "the Raft log is missing");
+            Files.move(unmounted, cluster.directory("a"));
+
+            assertThatThrownBy(() -> answer(interrupted)).isInstanceOf(OutcomeUnknownException.class);
+            assertThat(value(a, "key")).isEqualTo("before");
+            feed.awaitAt(put(a, "key", "after"));
+            assertThat(feed.resets).hasValue(0);
+            assertThat(a.status().problem()).isNull();
+        }
+    }
+
+    @Test
+    @DisplayName("A4: a member discards a half-written last entry, but refuses a log with other damage")
+    void tornEntryIsDiscarded() throws IOException {
+        try (TestCluster cluster = new TestCluster()) {
+            RaftSyncBackend a = cluster.start("a");
+            put(a, "key", "complete");
+            put(a, "key", "torn in the middle");
+            cluster.stop("a");
+            Path file = cluster.openSegmentFile("a");
+            String content = cluster.openSegment("a");
+            byte[] torn = Arrays.copyOf(Arrays.copyOf(Files.readAllBytes(file), content.indexOf("middle")), 1 << 20);
+            byte[] damaged = Files.readAllBytes(file);
+            damaged[content.indexOf("complete")] = 0;
+
+            Files.write(file, damaged);
+            assertThatThrownBy(() -> cluster.start("a"))
+                    .isInstanceOf(RaftStartupException.class)
+                    .hasMessageContaining("checksum");
+
+            Files.write(file, torn);
+            assertThat(value(cluster.start("a"), "key")).isEqualTo("complete");
+        }
+    }
+
+    private static TestCluster cluster(String... names) {
+        return new TestCluster(names).with(builder -> builder.snapshotThresholdBytes(16 << 10));
+    }
+
+    /** Waits for a second snapshot, which implies that the first one has purged the start of the log. */
+    private static void writeUntilSnapshot(RaftSyncBackend member) {
+        Set<Long> snapshots = new HashSet<>(Set.of(-1L));
+        eventually().until(() -> {
+            IntStream.range(0, 5).forEach(i -> put(member, "filler", "x".repeat(100)));
+            snapshots.add(member.status().snapshotIndex());
+            return snapshots.size() > 2;
+        });
+    }
+}

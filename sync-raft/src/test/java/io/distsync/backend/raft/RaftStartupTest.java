@@ -1,0 +1,125 @@
+package io.distsync.backend.raft;
+
+import static io.distsync.backend.raft.TestCluster.put;
+import static io.distsync.backend.raft.TestCluster.value;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.distsync.NothingLeftBehind;
+import io.distsync.backend.raft.RaftStartupException.Reason;
+import io.distsync.testsupport.tier.ServerTest;
+import io.distsync.version.Version;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Map;
+import java.util.function.Consumer;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+
+@ServerTest
+class RaftStartupTest {
+
+    @RegisterExtension
+    final NothingLeftBehind nothingLeftBehind = new NothingLeftBehind();
+
+    private final TestCluster cluster = new TestCluster();
+
+    @AfterEach
+    void close() {
+        cluster.close();
+    }
+
+    @Test
+    @DisplayName("A4: a single node needs only a directory and keeps its state across a restart")
+    void singleNodeNeedsNoSetup() {
+        Path directory = cluster.directory("new/nested");
+        assertThat(RaftSyncBackend.readOffline(directory, "topic").head()).isEqualTo(Version.ABSENT);
+        assertThat(directory).doesNotExist();
+        try (RaftSyncBackend node = RaftSyncBackend.builder(directory).build()) {
+            assertThat(node.status().ready()).isTrue();
+            put(node, "key", "1");
+        }
+        try (RaftSyncBackend node = RaftSyncBackend.builder(directory).build()) {
+            assertThat(value(node, "key")).isEqualTo("1");
+        }
+        assertThat(String.valueOf(Thread.getDefaultUncaughtExceptionHandler())).doesNotContain("ratis");
+    }
+
+    @Test
+    @DisplayName("A7: a member refuses a directory that is in use, foreign, incomplete or of an unknown format")
+    void unsuitableDirectoryIsRefused() throws IOException {
+        cluster.start("a");
+        assertRefused(
+                cluster.builder("a"),
+                Reason.DIRECTORY_LOCKED,
+                cluster.directory("a").toRealPath().toString());
+        cluster.stop("a");
+
+        assertRefused(cluster.builder("a").cluster("other"), Reason.OTHER_CLUSTER, "'distsync', not to 'other'");
+        assertRefused(cluster.builder("a").name("b"), Reason.OTHER_MEMBER, "'a', not to 'b'");
+
+        Path identity = cluster.directory("a").resolve("identity");
+        byte[] original = Files.readAllBytes(identity);
+        Files.write(identity, new byte[] {99});
+        assertRefused(cluster.builder("a"), Reason.DIRECTORY_UNUSABLE, "unknown directory format 99");
+        Files.delete(identity);
+        assertRefused(cluster.builder("a"), Reason.DIRECTORY_UNUSABLE, "'identity' is missing");
+        Files.write(identity, original);
+        cluster.erase("a/ratis");
+        assertRefused(cluster.builder("a"), Reason.DIRECTORY_UNUSABLE, "the Raft log is missing");
+    }
+
+    @Test
+    @DisplayName("A7: a port in use fails the start and leaves the first member running")
+    void portInUseIsRefused() {
+        String address = cluster.assignAddress("a");
+        RaftSyncBackend first = cluster.start("a");
+
+        assertRefused(cluster.builder("b").members(Map.of("b", address)), Reason.ADDRESS_UNAVAILABLE, address);
+
+        put(first, "key", "1");
+    }
+
+    @Test
+    @DisplayName("A8: a member refuses to listen beyond loopback without TLS")
+    void exposedPortNeedsTls() {
+        String bind = "0.0.0.0:" + Address.parse(cluster.assignAddress("a")).port();
+
+        assertRefused(cluster.builder("a").bindAddress(bind), Reason.TLS_REQUIRED, bind);
+        assertThat(cluster.directory("a")).doesNotExist();
+    }
+
+    @Test
+    void invalidSettingsAreRejectedBeforeAnyIo() {
+        assertInvalid(builder -> builder.name("a~b"), "'a~b'");
+        assertInvalid(builder -> builder.members(Map.of("a", "localhost")), "host:port");
+        assertInvalid(builder -> builder.members(Map.of("a", "localhost:65536")), "65535");
+        assertInvalid(builder -> builder.members(Map.of("a", "localhost:1", "b", "LOCALHOST:1")), "own address");
+        assertInvalid(
+                builder ->
+                        builder.members(Map.of("b", TestCluster.freeAddress())).build(),
+                "[b], but is 'a'");
+        assertInvalid(builder -> builder.listener(TestCluster.freeAddress()).build(), "needs members");
+        assertInvalid(builder -> builder.maxPayloadBytes((8 << 20) + 1), "8388608");
+        assertInvalid(builder -> builder.electionTimeout(Duration.ZERO), "electionTimeout");
+        assertThat(cluster.directory("a")).doesNotExist();
+    }
+
+    private void assertInvalid(Consumer<RaftSyncBackend.Builder> setting, String message) {
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> setting.accept(cluster.builder("a")))
+                .withMessageContaining(message);
+    }
+
+    private void assertRefused(RaftSyncBackend.Builder builder, Reason reason, String message) {
+        assertThatThrownBy(() -> cluster.start(builder))
+                .hasMessageContaining(message)
+                .isInstanceOfSatisfying(
+                        RaftStartupException.class, e -> assertThat(e.reason()).isEqualTo(reason));
+    }
+}

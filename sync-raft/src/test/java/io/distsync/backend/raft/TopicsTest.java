@@ -1,0 +1,167 @@
+package io.distsync.backend.raft;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.distsync.backend.Check;
+import io.distsync.backend.Commit;
+import io.distsync.backend.Lease;
+import io.distsync.backend.LeaseRule;
+import io.distsync.backend.Mutation;
+import io.distsync.backend.Payload;
+import io.distsync.backend.RequestId;
+import io.distsync.backend.Selection;
+import io.distsync.backend.TopicOptions;
+import io.distsync.error.RejectedException;
+import io.distsync.testsupport.random.RandomTrials;
+import io.distsync.testsupport.random.RandomValues;
+import io.distsync.version.Version;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Test;
+
+class TopicsTest {
+
+    private static final List<String> NAMES = List.of("first", "second");
+    private static final List<String> KEYS = List.of("", "a", "b", "\ud800");
+    private static final Command.Write LEASED = new Command.Write(Commit.of(
+            "first",
+            new RequestId(1, 2),
+            Version.ABSENT,
+            List.of(Check.absent("a"), Check.fence("f", new Version(1, 2, 3))),
+            List.of(Mutation.add("a", 1, LeaseRule.set("id", Duration.ofSeconds(5))))));
+
+    @Test
+    @DisplayName(
+            "A4: a member that reads and restores snapshots has the same results and state as one that only applies")
+    void snapshotsAndReadsChangeNothing() {
+        RandomTrials.run(20, random -> {
+            Topics plain = new Topics(Snapshot.EMPTY);
+            Topics restored = new Topics(Snapshot.EMPTY);
+            List<Command<?>> earlier = new ArrayList<>();
+            long now = 0;
+            for (int index = 0; index < 100; index++) {
+                now += pick(random, List.of(0, 1, 1, 300, 300, 40_000));
+                Command<?> command =
+                        index > 0 && random.between(0, 4) == 0 ? pick(random, earlier) : command(random, plain, index);
+                earlier.add(command);
+                assertThat(CommandCodec.decode(CommandCodec.encode(command))).isEqualTo(command);
+
+                Topics.Effects expected = plain.apply(1, index, entry(now, command));
+                Topics.Effects actual = restored.apply(1, index, entry(now, command));
+
+                assertThat(comparableResult(actual)).isEqualTo(comparableResult(expected));
+                assertThat(actual.published()).isEqualTo(expected.published());
+                restored.peek(pick(random, NAMES), Selection.first("", 10), now + 500);
+                if (random.between(0, 9) == 0) {
+                    restored = new Topics(Snapshot.readFrom(new ByteArrayInputStream(bytes(restored))));
+                }
+            }
+            assertThat(bytes(restored)).isEqualTo(bytes(plain));
+        });
+    }
+
+    @Test
+    void proposalHasNoEffectInAnotherTerm() {
+        Topics topics = new Topics(Snapshot.EMPTY);
+
+        assertThat(topics.apply(2, 1, entry(1_000, LEASED)).proposal()).isEqualTo(RequestId.NONE);
+        assertThat(topics.size()).isZero();
+        assertThat(topics.logMillis()).isZero();
+    }
+
+    @Test
+    void leaderLogsItsTimeOnlyWhileSomethingDependsOnIt() {
+        Topics topics = new Topics(Snapshot.EMPTY);
+        topics.apply(1, 1, entry(0, LEASED));
+
+        assertThat(topics.dueSweep(999)).isEmpty();
+        assertThat(topics.dueSweep(1_000)).contains(new Command.Sweep(List.of()));
+        topics.apply(1, 2, entry(5_000, topics.dueSweep(5_000).orElseThrow()));
+        assertThat(topics.dueSweep(1_000_000)).isEmpty();
+    }
+
+    /** Existing directories and running members depend on these bytes. */
+    @Test
+    void storedFormatsDoNotChange() {
+        Topics topics = new Topics(Snapshot.EMPTY);
+        topics.apply(1, 1, entry(7, LEASED));
+
+        assertThat(List.of(
+                        HexFormat.of().formatHex(entry(7, LEASED).encode()),
+                        topics.snapshot().digest().hash()))
+                .containsExactly("GOLD1", "GOLD2");
+    }
+
+    private static Object comparableResult(Topics.Effects effects) {
+        Object result = effects.results().get(0);
+        return result instanceof RejectedException ? result.toString() : result;
+    }
+
+    private static Command<?> command(RandomValues random, Topics topics, int sequence) {
+        String topic = pick(random, NAMES);
+        String key = pick(random, KEYS);
+        return switch (random.between(0, 5)) {
+            case 0, 1 -> new Command.Sweep(NAMES);
+            case 2 ->
+                pick(
+                        random,
+                        List.<Command<?>>of(
+                                new Command.Renew(List.of(new Lease(topic, key, "id"))),
+                                new Command.Read(topic, Selection.last("", 2))));
+            default -> {
+                List<Mutation> mutations =
+                        new ArrayList<>(Collections.nCopies(pick(random, List.of(1, 1, 100)), mutation(random)));
+                mutations.add(mutation(random));
+                Check check = topic.equals("first")
+                        ? Check.fence(key, new Version(1, random.between(0, 5), 1))
+                        : Check.exists(key);
+                var options = new TopicOptions(
+                        new TopicOptions.Retention(256, random.between(0, 500)), topic.equals("first"), 1_000);
+                yield new Command.Write(new Commit(
+                        topic,
+                        new RequestId(1, sequence),
+                        topics.entries(topic).head(),
+                        pick(random, List.of(List.<Check>of(), List.of(check))),
+                        mutations,
+                        Selection.keys(KEYS),
+                        options,
+                        Collections.nCopies(mutations.size(), Map.of("x", "1", "y", key))));
+            }
+        };
+    }
+
+    private static Mutation mutation(RandomValues random) {
+        String key = pick(random, KEYS);
+        LeaseRule lease =
+                pick(random, List.of(LeaseRule.none(), LeaseRule.keep(), LeaseRule.set("id", Duration.ofMillis(700))));
+        Payload payload = Payload.ofBytes(new byte[] {(byte) random.between('0', '<')});
+        return pick(
+                random,
+                List.of(
+                        Mutation.put(key, payload, lease),
+                        Mutation.putSequential(key, payload, lease),
+                        Mutation.add(key, -1, lease),
+                        Mutation.delete(key)));
+    }
+
+    private static <T> T pick(RandomValues random, List<T> values) {
+        return values.get(random.below(values.size()));
+    }
+
+    private static LogRecord entry(long now, Command<?> command) {
+        return new LogRecord(now, 1_000, new Proposal(1, new RequestId(1, 1), List.of(CommandCodec.encode(command))));
+    }
+
+    private static byte[] bytes(Topics topics) {
+        ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+        topics.snapshot().writeTo(bytes);
+        return bytes.toByteArray();
+    }
+}
