@@ -26,6 +26,11 @@ spring:
 # --sync.mode=kafka, which also needs Kafka (default: localhost:9092). The other modes never connect to Kafka.
 sync:
   prefix: "distsync-sample:"
+  cache:
+    caches:
+      products:
+        # The sample's database has no transactions or replicas that could return an old row.
+        settling-time: 0s
 
 logging:
   pattern:
