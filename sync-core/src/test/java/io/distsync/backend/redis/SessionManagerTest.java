@@ -14,7 +14,9 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Tests calls that precede the start. {@link Cluster} routes calls to a new server just before it starts the server. */
+/**
+ * Tests calls that precede the start. {@link Cluster} routes calls to a new server just before it starts the server.
+ */
 @ServerTest
 class SessionManagerTest extends RedisTestCase {
 
