@@ -1,0 +1,133 @@
+package io.distsync.boot;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.entry;
+
+import io.distsync.config.InvalidConfigException;
+import java.io.IOException;
+import java.nio.charset.Charset;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Test;
+import org.springframework.boot.env.YamlPropertySourceLoader;
+import org.springframework.core.env.MapPropertySource;
+import org.springframework.core.io.ByteArrayResource;
+
+class ConfigFilesTest {
+
+    private static final Map<String, String> EXPECTED = Map.of("pool.max", "20", "pool.name", "Gr\u00fc\u00dfe \u20ac");
+    private static final Map<String, String> FILES = Map.of(
+            "a.properties", "# limits\npool.max\t20\t\t\n\t\t\n\tpool.name = Gr\u00fc\u00dfe \u20ac \n",
+            "A.YML", "pool:\t\n  max: 20\t\n\t\n  name: Gr\u00fc\u00dfe \u20ac\n");
+
+    @Test
+    @DisplayName("G8: the encoding, a byte-order mark, line ends and trailing tabs do not change a file's values")
+    void encodingsDoNotChangeValues() {
+        FILES.forEach((name, text) -> {
+            for (String charset : List.of("UTF-8", "UTF-16LE", "UTF-16BE", "UTF-32LE", "UTF-32BE")) {
+                for (String variant :
+                        List.of(text, "\uFEFF" + text, text.replace("\n", "\r\n"), text.replace('\n', '\r'))) {
+                    assertThat(ConfigFiles.parse(name, variant.getBytes(Charset.forName(charset))))
+                            .as(name + " in " + charset)
+                            .isEqualTo(EXPECTED);
+                }
+            }
+        });
+    }
+
+    @Test
+    void codePageMustBeSpecified() {
+        Charset windows = Charset.forName("windows-1252");
+        FILES.forEach((name, text) -> {
+            assertThatThrownBy(() -> ConfigFiles.parse(name, text.getBytes(windows)))
+                    .hasMessageStartingWith(name + ", line 4: the text is not valid UTF-8");
+            assertThat(ConfigFiles.parse(name, text.getBytes(windows), windows)).isEqualTo(EXPECTED);
+        });
+    }
+
+    @Test
+    @DisplayName("G8: ambiguous content is rejected with the file and the line, but without the value")
+    void ambiguousContentIsRejected() {
+        assertRejected("a.properties", "a.max-size=1\na.maxSize=hunter2", "another value in line 1");
+        assertRejected("a.properties", "a=1\nhunter2 and more", "expected a key");
+        assertRejected("a.properties", "a=1\n\"b=hunter2,x\"", "a key consists of");
+        assertRejected("a.properties", "a=1\nb\t\"hunter2,x\"", "quotes");
+        assertRejected("a.properties", "a=1\nb\thunter2\tcomment", "third column");
+        assertRejected("a.properties", "a=1\nb=C:\\temp\\new", "backslash");
+        assertRejected("a.properties", "a=1\nb=DOMAIN\\hunter2", "backslash");
+        assertRejected("a.properties", "a=1\nb=hunter2\\ \n  c", "whitespace");
+        assertRejected("a.properties", "a=1\n#---\na=2", "second document");
+        assertRejected("a.properties", "a=1\nb=\0", "control character");
+        assertRejected("a.properties", "a=1\nb = \"hunter2\"", "quotes");
+        assertRejected("a.yaml", "a:\n  b:\u00a0hunter2", "no-break space");
+        assertRejected("a.yaml", "a: 1\na: hunter2", "another value in line 1");
+        assertRejected("a.yaml", "a:\n\tb: hunter2", "replace the tab");
+        assertRejected("a.yaml", "a: 1\nb: *hunter2", "invalid YAML");
+        assertRejected("a.yaml", "a: 1\nb: !hunter2", "tags");
+        assertRejected("a.yaml", "a: 1\nb: 010", "leading zero");
+        assertRejected("a.yaml", "a: 1\n--- {a: 2}", "second document");
+        assertRejected("a.yaml", "a: 1\nb: &b [*b]", "levels");
+        assertRejected("a.yaml", "a: 1\nb: &b {<<: *b}", "levels");
+    }
+
+    @Test
+    void propertiesKeepEscapesAndContinuations() {
+        assertThat(parse("a.properties", "a=one,\\\n   two\nb:C:\\\\temp\\u0020\nc[x\\ y]=\\n#\nd=\nd="))
+                .containsExactly(
+                        entry("a", "one,two"), entry("b", "C:\\temp "), entry("c[x y]", "\n#"), entry("d", ""));
+    }
+
+    @Test
+    void yamlHasTheKeysAndValuesOfSpringBoot() throws IOException {
+        String yaml = """
+                base: &base {min: 1, hosts: [a, b]}
+                pool:
+                  <<: *base
+                  hosts: [c]
+                  none: []
+                  unset:
+                  "[/api]": '010'
+                  404: missing
+                  routes:
+                    - path: |
+                        two
+                        lines
+                """;
+        MapPropertySource boot = (MapPropertySource) new YamlPropertySourceLoader()
+                .load("a", new ByteArrayResource(yaml.getBytes(StandardCharsets.UTF_8)))
+                .get(0);
+
+        assertThat(parse("a.yaml", yaml))
+                .containsOnlyKeys(boot.getPropertyNames())
+                .allSatisfy((key, value) -> assertThat(boot.getProperty(key)).hasToString(value));
+    }
+
+    @Test
+    void yamlScalarsKeepTheirText() {
+        assertThat(parse("a.yaml", "release: 1.10\ncountry: NO")).containsValues("1.10", "NO");
+    }
+
+    @Test
+    void unknownEmptyAndOversizedFilesAreRejected() {
+        assertThatThrownBy(() -> parse("a.yaml", "")).hasMessageContaining("no properties");
+        assertThatThrownBy(() -> parse("a.xlsx", "")).hasMessageContaining("must end with");
+        assertThatThrownBy(() -> ConfigFiles.parse("a.yaml", new byte[3 << 20]))
+                .hasMessageContainingAll("2097152", "3145728");
+    }
+
+    private static void assertRejected(String name, String text, String reason) {
+        assertThatThrownBy(() -> parse(name, text), "%s", text)
+                .isInstanceOf(InvalidConfigException.class)
+                .hasNoCause()
+                .hasMessageStartingWith(name + ", line 2: ")
+                .hasMessageContaining(reason)
+                .hasMessageNotContaining("hunter2");
+    }
+
+    private static Map<String, String> parse(String name, String text) {
+        return ConfigFiles.parse(name, text.getBytes(StandardCharsets.UTF_8));
+    }
+}
