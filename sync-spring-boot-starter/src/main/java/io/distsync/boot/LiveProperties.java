@@ -1,0 +1,43 @@
+package io.distsync.boot;
+
+import io.distsync.backend.Subscription;
+import java.util.Objects;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+
+/**
+ * The current value of a {@code @ConfigurationProperties} type. Inject it instead of the type itself to follow the
+ * changes of the {@code sync:} import. Each change binds and validates a new object, and an invalid change leaves the
+ * last valid object in place. Without the import, the value never changes. Implementations are thread-safe.
+ *
+ * @param <T> the type of a {@code @ConfigurationProperties} bean, preferably a record
+ */
+public interface LiveProperties<T> extends Supplier<T> {
+
+    /** Returns the current object without locks or I/O. Call it once for values that must be consistent. */
+    @Override
+    T get();
+
+    /**
+     * Calls the listener with the current object, and then in order with each object that does not equal its
+     * predecessor. The calls may run on another thread. A slow or failing listener delays no other listener.
+     */
+    Subscription onChange(Consumer<? super T> listener);
+
+    /** Returns properties that never change, for example for a unit test. */
+    static <T> LiveProperties<T> of(T value) {
+        Objects.requireNonNull(value, "value");
+        return new LiveProperties<>() {
+            @Override
+            public T get() {
+                return value;
+            }
+
+            @Override
+            public Subscription onChange(Consumer<? super T> listener) {
+                listener.accept(value);
+                return () -> {};
+            }
+        };
+    }
+}

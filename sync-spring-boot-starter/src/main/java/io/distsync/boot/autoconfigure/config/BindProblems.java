@@ -1,0 +1,102 @@
+package io.distsync.boot.autoconfigure.config;
+
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Locale;
+import java.util.Objects;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.springframework.beans.BeanInstantiationException;
+import org.springframework.boot.context.properties.bind.BindException;
+import org.springframework.boot.context.properties.bind.PlaceholdersResolver;
+import org.springframework.boot.context.properties.bind.UnboundConfigurationPropertiesException;
+import org.springframework.boot.context.properties.bind.validation.BindValidationException;
+import org.springframework.util.StringUtils;
+import org.springframework.validation.FieldError;
+import org.springframework.validation.ObjectError;
+
+/**
+ * Describes a failed binding without its values. A conversion error is reduced to the property and the target type. The
+ * message of a validator or constructor is kept, with each word masked that is part of a value.
+ *
+ * <p>The binder passes every value through its placeholder resolver, so this class records the values in that role.
+ */
+final class BindProblems implements PlaceholdersResolver {
+
+    private static final String MASK = "******";
+    private static final int MAX_PROBLEMS = 20;
+
+    /** Masking shorter text would hide the limits and the articles in a message. */
+    private static final int MIN_SECRET_LENGTH = 4;
+
+    private static final Pattern WORD = Pattern.compile("[\\p{L}\\p{N}]{" + MIN_SECRET_LENGTH + ",}");
+
+    private final PlaceholdersResolver delegate;
+    private final List<String> values = new ArrayList<>();
+
+    BindProblems(PlaceholdersResolver delegate) {
+        this.delegate = delegate;
+    }
+
+    @Override
+    public @Nullable Object resolvePlaceholders(@Nullable Object value) {
+        Object resolved = delegate.resolvePlaceholders(value);
+        values.add(String.valueOf(resolved));
+        return resolved;
+    }
+
+    List<String> describe(BindException failure) {
+        Throwable cause = failure.getCause();
+        if (cause instanceof BindValidationException invalid) {
+            return invalid.getValidationErrors().getAllErrors().stream()
+                    .limit(MAX_PROBLEMS)
+                    .map(this::describe)
+                    .sorted()
+                    .toList();
+        }
+        if (cause instanceof UnboundConfigurationPropertiesException unbound) {
+            return unbound.getUnboundProperties().stream()
+                    .limit(MAX_PROBLEMS)
+                    .map(property -> property.getName() + ": is unknown, or follows a gap in a list")
+                    .toList();
+        }
+        if (cause instanceof BeanInstantiationException && cause.getCause() != null) {
+            Throwable thrown = cause.getCause();
+            return List.of(failure.getName() + ": "
+                    + mask(Objects.requireNonNullElse(
+                            thrown.getMessage(), thrown.getClass().getName())));
+        }
+        return List.of(failure.getName() + ": cannot be bound to "
+                + failure.getTarget().getType());
+    }
+
+    private String describe(ObjectError error) {
+        String name = error.getObjectName() + (error instanceof FieldError field ? "." + field.getField() : "");
+        return name + ": " + mask(Objects.toString(error.getDefaultMessage(), "violates " + error.getCode()));
+    }
+
+    private String mask(String message) {
+        String masked = message;
+        for (String value : values.stream()
+                .flatMap(BindProblems::withListElements)
+                .sorted(Comparator.comparingInt(String::length).reversed())
+                .toList()) {
+            masked = value.length() < MIN_SECRET_LENGTH ? masked : masked.replace(value, MASK);
+        }
+        String allValues = String.join(" ", values).toLowerCase(Locale.ROOT);
+        return WORD.matcher(masked).replaceAll(word -> occurs(word.group(), allValues) ? MASK : word.group());
+    }
+
+    private static Stream<String> withListElements(String value) {
+        return Stream.concat(Stream.of(value), Stream.of(StringUtils.tokenizeToStringArray(value, ",")));
+    }
+
+    /** A number must match as a whole, so that the value 10000 does not hide the limit 1000. */
+    private static boolean occurs(String word, String text) {
+        return word.chars().allMatch(Character::isDigit)
+                ? Pattern.compile("(?<!\\d)" + word + "(?!\\d)").matcher(text).find()
+                : text.contains(word.toLowerCase(Locale.ROOT));
+    }
+}

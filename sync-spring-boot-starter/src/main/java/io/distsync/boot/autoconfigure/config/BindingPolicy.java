@@ -1,0 +1,42 @@
+package io.distsync.boot.autoconfigure.config;
+
+import io.distsync.config.ConfigPolicy;
+import io.distsync.config.ConfigSnapshot;
+import java.util.List;
+import java.util.Map;
+
+/** Accepts a change if this node could bind it. */
+record BindingPolicy(KeyRule keys, DocumentSources sources, PropertiesBinder binder) implements ConfigPolicy {
+
+    static BindingPolicy of(List<String> prefixes, DocumentSources sources, PropertiesBinder binder) {
+        List<String> allowed = prefixes.isEmpty()
+                ? binder.types().stream().map(PropertiesType::prefix).toList()
+                : prefixes;
+        return new BindingPolicy(KeyRule.of(allowed), sources, binder);
+    }
+
+    @Override
+    public void checkKey(String key) {
+        keys.check(key);
+    }
+
+    @Override
+    public Object identity(String key) {
+        return KeyRule.name(key);
+    }
+
+    @Override
+    public List<String> profilesWith(String profile) {
+        return sources.profiles().contains(profile) ? sources.profiles() : List.of(profile);
+    }
+
+    @Override
+    public void validate(ConfigSnapshot candidate) {
+        binder.bind(candidate);
+    }
+
+    @Override
+    public Map<String, String> overridden(String profile, ConfigSnapshot candidate) {
+        return sources.overridden(profile, candidate);
+    }
+}

@@ -1,0 +1,139 @@
+package io.distsync.boot.autoconfigure.config;
+
+import io.distsync.SyncService;
+import io.distsync.boot.autoconfigure.StartupBackend;
+import io.distsync.codec.Codec;
+import io.distsync.config.ConfigSnapshot;
+import io.distsync.config.InvalidConfigException;
+import io.distsync.config.SyncConfig;
+import io.distsync.error.SyncException;
+import io.distsync.log.LogEvent;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.springframework.beans.BeansException;
+import org.springframework.boot.context.config.ConfigDataNotFoundAction;
+import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.core.env.ConfigurableEnvironment;
+import org.springframework.util.StringUtils;
+
+/** Chooses the snapshot with which the application starts. Only the starting thread calls {@code load} and {@code validate}. */
+final class ConfigImport {
+
+    private static final Logger log = LoggerFactory.getLogger(ConfigImport.class);
+    private static final Duration OPTIONAL_TIMEOUT = Duration.ofSeconds(1);
+    private static final Duration MANDATORY_TIMEOUT = Duration.ofSeconds(10);
+
+    private final ConfigurableEnvironment environment;
+    private final SyncConfigProperties properties;
+    private final String application;
+    private final boolean optional;
+    private final @Nullable Codec codec;
+    private final DocumentSources sources;
+    private @Nullable String skipReason;
+
+    /** @param codec the application's own codec, if the bootstrap registry has one */
+    ConfigImport(ConfigurableEnvironment environment, ImportLoader.Marker marker, @Nullable Codec codec) {
+        Binder binder = Binder.get(environment);
+        String name = marker.location().getNonPrefixedValue(ImportResolver.PREFIX);
+        String[] active = environment.getActiveProfiles();
+        this.environment = environment;
+        this.properties = binder.bindOrCreate(SyncConfigProperties.PREFIX, SyncConfigProperties.class);
+        this.application = name.isEmpty() ? environment.getProperty("spring.application.name", "application") : name;
+        this.optional = marker.location().isOptional()
+                || binder.bind("spring.config.on-not-found", ConfigDataNotFoundAction.class)
+                                .orElse(null)
+                        == ConfigDataNotFoundAction.IGNORE;
+        this.codec = codec;
+        this.sources = new DocumentSources(
+                environment.getPropertySources(),
+                marker.getName(),
+                application,
+                KeyRule.of(properties.prefixes().isEmpty() ? List.of("") : properties.prefixes()),
+                ConfigSnapshot.empty(List.of(active.length > 0 ? active : environment.getDefaultProfiles())));
+    }
+
+    String application() {
+        return application;
+    }
+
+    DocumentSources sources() {
+        return sources;
+    }
+
+    Optional<CacheFile> cacheFile() {
+        return Optional.ofNullable(properties.cacheFile())
+                .filter(StringUtils::hasText)
+                .map(file -> new CacheFile(Path.of(file), application));
+    }
+
+    /** Adds the newest documents to the environment. The types that could validate them are not known yet. */
+    void load() {
+        Duration timeout = optional ? OPTIONAL_TIMEOUT : MANDATORY_TIMEOUT;
+        read(timeout, config -> Optional.of(config.snapshot(sources.profiles())))
+                .ifPresent(sources::install);
+    }
+
+    /** Replaces invalid documents with the newest ones that bind. */
+    void validate(PropertiesBinder binder) {
+        try {
+            binder.bind(sources.installed());
+        } catch (InvalidConfigException e) {
+            Optional<ConfigSnapshot> valid = skipReason == null
+                    ? read(MANDATORY_TIMEOUT, config -> config.newest(sources.profiles(), binder::accepts))
+                    : Optional.empty();
+            sources.install(valid.filter(binder::accepts)
+                    .orElseThrow(() -> new ImportException(
+                            "The configuration of '" + application + "' is invalid with " + sources.installed()
+                                    + ", and no earlier valid version is available",
+                            "Correct the properties in the store, or override them on the command line.",
+                            e)));
+        } finally {
+            // Logging is not initialized while load() runs.
+            if (skipReason != null) {
+                LogEvent.CONFIG_IMPORT_SKIPPED
+                        .on(log)
+                        .log(
+                                "Could not import the configuration of '{}'; using {} until the store responds: {}",
+                                application,
+                                sources.installed(),
+                                skipReason);
+            }
+        }
+    }
+
+    private Optional<ConfigSnapshot> read(
+            Duration defaultTimeout, Function<SyncConfig, Optional<ConfigSnapshot>> reader) {
+        try {
+            return StartupBackend.read(environment, backend -> {
+                try (SyncService service = SyncService.builder(backend)
+                                .name("import")
+                                .codec(Objects.requireNonNullElseGet(codec, Codec::json))
+                                .timeout(Objects.requireNonNullElse(properties.importTimeout(), defaultTimeout))
+                                .shutdownGrace(Duration.ZERO)
+                                .build();
+                        SyncConfig config =
+                                SyncConfig.builder(service, application).build()) {
+                    return reader.apply(config);
+                }
+            });
+        } catch (SyncException | BeansException e) {
+            if (!optional) {
+                throw new ImportException(
+                        "Could not import the configuration of '" + application + "'",
+                        "Check the store and its connection properties, raise sync.config.import-timeout, or import 'optional:sync:' to start without the store.",
+                        e);
+            }
+            skipReason = String.valueOf(e.getMessage());
+            return Optional.of(cacheFile()
+                    .flatMap(file -> file.read(sources.profiles()))
+                    .orElseGet(() -> ConfigSnapshot.empty(sources.profiles())));
+        }
+    }
+}

@@ -1,0 +1,112 @@
+package io.distsync.boot.autoconfigure.config;
+
+import io.distsync.boot.autoconfigure.ActiveService;
+import io.distsync.config.SyncConfig;
+import io.distsync.time.TimeSource;
+import io.micrometer.core.instrument.MeterRegistry;
+import org.springframework.aot.hint.annotation.RegisterReflectionForBinding;
+import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.beans.factory.SmartInitializingSingleton;
+import org.springframework.boot.actuate.autoconfigure.endpoint.condition.ConditionalOnAvailableEndpoint;
+import org.springframework.boot.actuate.endpoint.SanitizingFunction;
+import org.springframework.boot.actuate.endpoint.web.annotation.WebEndpoint;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
+import org.springframework.boot.autoconfigure.condition.SearchStrategy;
+import org.springframework.boot.context.properties.EnableConfigurationProperties;
+import org.springframework.context.ApplicationContext;
+import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Condition;
+import org.springframework.context.annotation.ConditionContext;
+import org.springframework.context.annotation.Conditional;
+import org.springframework.context.annotation.Configuration;
+import org.springframework.context.annotation.Lazy;
+import org.springframework.core.type.AnnotatedTypeMetadata;
+
+/** Keeps the imported documents current, and makes them available to operators. */
+@Configuration(proxyBeanMethods = false)
+@Conditional(ImportConfiguration.OnImport.class)
+@EnableConfigurationProperties(SyncConfigProperties.class)
+@RegisterReflectionForBinding(CacheFile.Content.class)
+class ImportConfiguration {
+
+    @Bean
+    static StartupValidator syncConfigStartupValidator(ConfigurableApplicationContext context, ConfigImport imported) {
+        return new StartupValidator(context, imported);
+    }
+
+    @Bean
+    @ConditionalOnMissingBean(search = SearchStrategy.CURRENT)
+    SyncConfig syncConfig(
+            ActiveService active,
+            ConfigImport imported,
+            StartupValidator validator,
+            SyncConfigProperties properties,
+            TimeSource time) {
+        return SyncConfig.builder(active.service(), imported.application())
+                .policy(BindingPolicy.of(properties.prefixes(), imported.sources(), validator.binder()))
+                .time(time)
+                .build();
+    }
+
+    @Bean
+    @Lazy(false)
+    LiveEnvironment syncLiveEnvironment(ActiveService active, ConfigImport imported, StartupValidator validator) {
+        return new LiveEnvironment(active.service(), imported, validator.binder());
+    }
+
+    @Bean
+    ConfigSection syncConfigSection(ConfigImport imported, LiveEnvironment live) {
+        return new ConfigSection(imported.application(), live);
+    }
+
+    @Configuration(proxyBeanMethods = false)
+    @ConditionalOnClass(name = "org.springframework.cloud.context.environment.EnvironmentChangeEvent")
+    static class CloudConfiguration {
+
+        @Bean(destroyMethod = "close")
+        CloudRefresh syncConfigCloudRefresh(
+                LiveEnvironment live, ApplicationContext context, SyncConfigProperties properties) {
+            return new CloudRefresh(live, context, properties);
+        }
+    }
+
+    @Configuration(proxyBeanMethods = false)
+    @ConditionalOnClass(MeterRegistry.class)
+    static class MeterConfiguration {
+
+        /** A meter binder would form a cycle, because the service depends on the registry. */
+        @Bean
+        SmartInitializingSingleton syncConfigMeters(LiveEnvironment live, ObjectProvider<MeterRegistry> registries) {
+            return () -> registries.ifUnique(registry -> ConfigMeter.register(live, registry));
+        }
+    }
+
+    @Configuration(proxyBeanMethods = false)
+    @ConditionalOnClass({WebEndpoint.class, ConditionalOnAvailableEndpoint.class})
+    @EnableConfigurationProperties(SyncConfigEndpointProperties.class)
+    static class EndpointConfiguration {
+
+        @Bean
+        @ConditionalOnAvailableEndpoint
+        SyncConfigEndpoint syncConfigEndpoint(
+                SyncConfig config,
+                ConfigSection section,
+                SyncConfigEndpointProperties properties,
+                ObjectProvider<SanitizingFunction> sanitizers) {
+            return new SyncConfigEndpoint(
+                    config, section, new DocumentDescriber(properties, sanitizers.orderedStream()));
+        }
+    }
+
+    /** Applies earlier than {@code @ConditionalOnBean}, so an application without the import parses no nested class. */
+    static final class OnImport implements Condition {
+
+        @Override
+        public boolean matches(ConditionContext context, AnnotatedTypeMetadata metadata) {
+            return context.getBeanFactory() != null
+                    && context.getBeanFactory().containsSingleton(ImportListener.BEAN_NAME);
+        }
+    }
+}

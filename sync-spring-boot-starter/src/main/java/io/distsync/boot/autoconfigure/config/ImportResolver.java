@@ -1,0 +1,22 @@
+package io.distsync.boot.autoconfigure.config;
+
+import java.util.List;
+import org.springframework.boot.context.config.ConfigDataLocation;
+import org.springframework.boot.context.config.ConfigDataLocationResolver;
+import org.springframework.boot.context.config.ConfigDataLocationResolverContext;
+
+/** Resolves {@code sync:} and {@code sync:APPLICATION} in {@code spring.config.import}. */
+final class ImportResolver implements ConfigDataLocationResolver<ImportResource> {
+
+    static final String PREFIX = "sync:";
+
+    @Override
+    public boolean isResolvable(ConfigDataLocationResolverContext context, ConfigDataLocation location) {
+        return location.hasPrefix(PREFIX);
+    }
+
+    @Override
+    public List<ImportResource> resolve(ConfigDataLocationResolverContext context, ConfigDataLocation location) {
+        return List.of(new ImportResource(location));
+    }
+}

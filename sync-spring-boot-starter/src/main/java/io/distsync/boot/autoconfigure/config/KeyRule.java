@@ -1,0 +1,61 @@
+package io.distsync.boot.autoconfigure.config;
+
+import io.distsync.config.InvalidConfigException;
+import java.util.List;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
+
+/**
+ * Decides which keys the store may set. Names are compared as the binder compares them.
+ *
+ * @param prefixes the allowed prefixes; the empty name allows every key that is not reserved
+ */
+record KeyRule(List<ConfigurationPropertyName> prefixes) {
+
+    /** These properties can load code, expose data, or disconnect a node from the store that could repair it. */
+    static final List<ConfigurationPropertyName> RESERVED = Stream.of(
+                    "spring", "sync", "server", "management", "logging")
+            .map(KeyRule::name)
+            .toList();
+
+    private static final ConfigurationPropertyName LOG_LEVELS = name("logging.level");
+
+    /** The binder drops other characters, so different keys would become one property. */
+    private static final Pattern SYNTAX = Pattern.compile("(?:[\\w.-]++|\\[[^\\[\\]]++])++");
+
+    static KeyRule of(List<String> prefixes) {
+        return new KeyRule(prefixes.stream().map(KeyRule::name).distinct().toList());
+    }
+
+    static ConfigurationPropertyName name(String key) {
+        return ConfigurationPropertyName.adapt(key, '.');
+    }
+
+    static boolean isReserved(ConfigurationPropertyName name) {
+        return name.isEmpty()
+                || (RESERVED.stream().anyMatch(prefix -> covers(prefix, name)) && !covers(LOG_LEVELS, name));
+    }
+
+    boolean allows(String key) {
+        ConfigurationPropertyName name = name(key);
+        return !isReserved(name) && prefixes.stream().anyMatch(prefix -> covers(prefix, name));
+    }
+
+    void check(String key) {
+        if (!SYNTAX.matcher(key).matches()) {
+            throw new InvalidConfigException(
+                    List.of("'" + key + "' may have characters other than A-Z a-z 0-9 . - _ only inside [ ]"));
+        }
+        if (!allows(key)) {
+            String reason = isReserved(name(key))
+                    ? "is reserved; the store cannot set keys under " + RESERVED
+                    : "is outside the prefixes " + prefixes + "; add its prefix to sync.config.prefixes";
+            throw new InvalidConfigException(List.of("'" + key + "' " + reason));
+        }
+    }
+
+    private static boolean covers(ConfigurationPropertyName prefix, ConfigurationPropertyName name) {
+        return prefix.equals(name) || prefix.isAncestorOf(name);
+    }
+}

@@ -1,0 +1,166 @@
+package io.distsync.boot.autoconfigure.config;
+
+import io.distsync.config.ConfigSnapshot;
+import io.distsync.config.InvalidConfigException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
+import org.springframework.boot.context.properties.ConfigurationPropertiesBindHandlerAdvisor;
+import org.springframework.boot.context.properties.ConfigurationPropertiesBinding;
+import org.springframework.boot.context.properties.EnableConfigurationProperties;
+import org.springframework.boot.context.properties.bind.BindException;
+import org.springframework.boot.context.properties.bind.BindHandler;
+import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.boot.context.properties.bind.PropertySourcesPlaceholdersResolver;
+import org.springframework.boot.context.properties.bind.handler.IgnoreErrorsBindHandler;
+import org.springframework.boot.context.properties.bind.handler.IgnoreTopLevelConverterNotFoundBindHandler;
+import org.springframework.boot.context.properties.bind.handler.NoUnboundElementsBindHandler;
+import org.springframework.boot.context.properties.bind.validation.ValidationBindHandler;
+import org.springframework.boot.context.properties.source.ConfigurationPropertyCaching;
+import org.springframework.boot.context.properties.source.ConfigurationPropertySource;
+import org.springframework.boot.context.properties.source.ConfigurationPropertySources;
+import org.springframework.boot.context.properties.source.UnboundElementsSourceFilter;
+import org.springframework.boot.convert.ApplicationConversionService;
+import org.springframework.boot.validation.MessageInterpolatorFactory;
+import org.springframework.context.ApplicationContext;
+import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.core.convert.ConversionService;
+import org.springframework.core.env.MutablePropertySources;
+import org.springframework.format.support.FormattingConversionService;
+import org.springframework.util.ClassUtils;
+import org.springframework.validation.Validator;
+import org.springframework.validation.beanvalidation.LocalValidatorFactoryBean;
+
+/**
+ * Binds new instances of the application's {@code @ConfigurationProperties} types to a candidate snapshot. It uses the
+ * same converters, validators and advisors as Spring Boot's binder, which can only read the real environment.
+ */
+final class PropertiesBinder {
+
+    /* Threads. Writers and the watch bind concurrently. Each call has its own binder and handlers. */
+
+    private final ConfigurableApplicationContext context;
+    private final DocumentSources sources;
+    private final List<PropertiesType> types;
+    private final List<ConversionService> conversions;
+    private final List<ConfigurationPropertiesBindHandlerAdvisor> advisors;
+    private final @Nullable Validator customValidator;
+    private final @Nullable Validator beanValidator;
+
+    PropertiesBinder(ConfigurableApplicationContext context, DocumentSources sources) {
+        this.context = context;
+        this.sources = sources;
+        this.types = PropertiesType.findAll(context.getBeanFactory());
+        this.conversions = conversions(context.getBeanFactory());
+        this.advisors = context.getBeanProvider(ConfigurationPropertiesBindHandlerAdvisor.class)
+                .orderedStream()
+                .toList();
+        this.customValidator = context.containsBean(EnableConfigurationProperties.VALIDATOR_BEAN_NAME)
+                ? context.getBean(EnableConfigurationProperties.VALIDATOR_BEAN_NAME, Validator.class)
+                : null;
+        this.beanValidator = types.stream().anyMatch(PropertiesType::validated)
+                        && ClassUtils.isPresent("jakarta.validation.Validator", context.getClassLoader())
+                ? BeanValidation.validator(context)
+                : null;
+    }
+
+    List<PropertiesType> types() {
+        return types;
+    }
+
+    boolean accepts(ConfigSnapshot candidate) {
+        try {
+            bind(candidate);
+            return true;
+        } catch (InvalidConfigException e) {
+            return false;
+        }
+    }
+
+    /**
+     * Returns one object for each of the {@link #types()}.
+     *
+     * @throws InvalidConfigException with the problems of all types
+     */
+    List<Object> bind(ConfigSnapshot candidate) {
+        MutablePropertySources preview = sources.preview(candidate);
+        Iterable<ConfigurationPropertySource> relaxed = ConfigurationPropertySources.from(preview);
+        ConfigurationPropertyCaching.get(relaxed).enable();
+        List<Object> objects = new ArrayList<>();
+        List<String> problems = new ArrayList<>();
+        for (PropertiesType type : types) {
+            BindProblems recorder = new BindProblems(new PropertySourcesPlaceholdersResolver(preview));
+            Binder binder = new Binder(
+                    relaxed, recorder, conversions, context.getBeanFactory()::copyRegisteredEditorsTo, null, null);
+            try {
+                objects.add(binder.bindOrCreate(type.prefix(), type.bindable(), handler(type)));
+            } catch (BindException e) {
+                problems.addAll(recorder.describe(e));
+            }
+        }
+        if (!problems.isEmpty()) {
+            throw new InvalidConfigException(problems);
+        }
+        return List.copyOf(objects);
+    }
+
+    private BindHandler handler(PropertiesType type) {
+        BindHandler handler = new IgnoreTopLevelConverterNotFoundBindHandler();
+        if (type.annotation().ignoreInvalidFields()) {
+            handler = new IgnoreErrorsBindHandler(handler);
+        }
+        if (!type.annotation().ignoreUnknownFields()) {
+            handler = new NoUnboundElementsBindHandler(handler, new UnboundElementsSourceFilter());
+        }
+        List<Validator> validators = validators(type);
+        if (!validators.isEmpty()) {
+            handler = new ValidationBindHandler(handler, validators.toArray(Validator[]::new));
+        }
+        for (ConfigurationPropertiesBindHandlerAdvisor advisor : advisors) {
+            handler = advisor.apply(handler);
+        }
+        return handler;
+    }
+
+    private List<Validator> validators(PropertiesType type) {
+        List<Validator> validators = new ArrayList<>();
+        if (customValidator != null) {
+            validators.add(customValidator);
+        }
+        if (beanValidator != null && type.validated()) {
+            validators.add(Validator.forType(type.type(), beanValidator::validate));
+        }
+        if (Validator.class.isAssignableFrom(type.type())) {
+            validators.add(Validator.forType(type.type(), (self, errors) -> ((Validator) self).validate(self, errors)));
+        }
+        return validators;
+    }
+
+    private static List<ConversionService> conversions(ConfigurableListableBeanFactory beans) {
+        String name = ConfigurableApplicationContext.CONVERSION_SERVICE_BEAN_NAME;
+        if (beans.containsBean(name) && beans.isTypeMatch(name, ConversionService.class)) {
+            return List.of(beans.getBean(name, ConversionService.class));
+        }
+        ConversionService standard = Objects.requireNonNullElseGet(
+                beans.getConversionService(), ApplicationConversionService::getSharedInstance);
+        FormattingConversionService custom = new FormattingConversionService();
+        return ApplicationConversionService.addBeans(custom, beans, ConfigurationPropertiesBinding.VALUE)
+                        .isEmpty()
+                ? List.of(standard)
+                : List.of(custom, standard);
+    }
+
+    /** Isolates the classes of the optional Bean Validation API. */
+    private static final class BeanValidation {
+
+        static Validator validator(ApplicationContext context) {
+            LocalValidatorFactoryBean validator = new LocalValidatorFactoryBean();
+            validator.setApplicationContext(context);
+            validator.setMessageInterpolator(new MessageInterpolatorFactory(context).getObject());
+            validator.afterPropertiesSet();
+            return validator;
+        }
+    }
+}

@@ -1,0 +1,50 @@
+package io.distsync.boot.autoconfigure.config;
+
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.jspecify.annotations.Nullable;
+import org.springframework.beans.factory.BeanFactoryInitializer;
+import org.springframework.beans.factory.ListableBeanFactory;
+import org.springframework.beans.factory.config.InstantiationAwareBeanPostProcessor;
+import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.util.function.SingletonSupplier;
+
+/**
+ * Validates the imported documents before the first ordinary bean can read them. A bean factory post-processor would
+ * run too early, because the application's converters and validators are beans that need injection.
+ */
+final class StartupValidator
+        implements InstantiationAwareBeanPostProcessor, BeanFactoryInitializer<ListableBeanFactory> {
+
+    private final AtomicBoolean started = new AtomicBoolean();
+    private final ConfigImport imported;
+    private final SingletonSupplier<PropertiesBinder> binder;
+
+    StartupValidator(ConfigurableApplicationContext context, ConfigImport imported) {
+        this.imported = imported;
+        this.binder = SingletonSupplier.of(() -> new PropertiesBinder(context, imported.sources()));
+    }
+
+    /** Runs first in a web application, whose server and filters precede {@link #initialize}. */
+    @Override
+    public @Nullable Object postProcessBeforeInstantiation(Class<?> type, String name) {
+        validateOnce();
+        return null;
+    }
+
+    @Override
+    public void initialize(ListableBeanFactory beans) {
+        validateOnce();
+    }
+
+    /** Returns the binder, which accepts the installed snapshot. */
+    PropertiesBinder binder() {
+        validateOnce();
+        return binder.obtain();
+    }
+
+    private void validateOnce() {
+        if (!started.get() && started.compareAndSet(false, true)) {
+            imported.validate(binder.obtain());
+        }
+    }
+}

@@ -1,0 +1,53 @@
+package io.distsync.boot.autoconfigure.config;
+
+import io.distsync.boot.autoconfigure.InvalidSyncPropertyException;
+import io.distsync.log.Text;
+import java.time.Duration;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import org.springframework.boot.context.properties.ConfigurationProperties;
+import org.springframework.boot.context.properties.bind.DefaultValue;
+
+/**
+ * Configuration properties for the {@code sync:} import.
+ *
+ * @param prefixes Prefixes of the keys that the store may set. If empty, writes are limited to the prefixes of the
+ *     application's configuration properties beans.
+ * @param importTimeout Time to wait for the store at startup. The default is 1s for an optional import, and 10s
+ *     otherwise.
+ * @param cacheFile File that keeps the last valid values in plain text. An optional import reads it if the store is
+ *     unreachable.
+ * @param refreshScope Whether a change also refreshes the beans of Spring Cloud's refresh scope.
+ * @param refreshJitter Maximum random delay before a node refreshes that scope.
+ */
+@ConfigurationProperties(SyncConfigProperties.PREFIX)
+public record SyncConfigProperties(
+        @DefaultValue List<String> prefixes,
+        @Nullable Duration importTimeout,
+        @Nullable String cacheFile,
+        boolean refreshScope,
+        @DefaultValue("1s") Duration refreshJitter) {
+
+    static final String PREFIX = "sync.config";
+
+    public SyncConfigProperties {
+        prefixes = List.copyOf(prefixes);
+        for (String prefix : prefixes) {
+            if (KeyRule.isReserved(KeyRule.name(prefix))) {
+                throw new InvalidSyncPropertyException(
+                        PREFIX + ".prefixes", prefix, "must not include an empty prefix or one of " + KeyRule.RESERVED);
+            }
+        }
+        if (importTimeout != null) {
+            requireRange("import-timeout", importTimeout, Duration.ofMillis(1));
+        }
+        requireRange("refresh-jitter", refreshJitter, Duration.ZERO);
+    }
+
+    private static void requireRange(String name, Duration value, Duration min) {
+        if (value.compareTo(min) < 0 || value.compareTo(Duration.ofHours(1)) > 0) {
+            throw new InvalidSyncPropertyException(
+                    PREFIX + "." + name, Text.of(value), "must be from " + Text.of(min) + " to 1 h");
+        }
+    }
+}

@@ -1,0 +1,100 @@
+package io.distsync.boot.autoconfigure.config;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.distsync.testsupport.tier.FullBuildTest;
+import java.io.IOException;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CopyOnWriteArrayList;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.springframework.beans.factory.annotation.Value;
+import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
+import org.springframework.boot.context.properties.ConfigurationProperties;
+import org.springframework.boot.context.properties.EnableConfigurationProperties;
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
+import org.springframework.cloud.autoconfigure.ConfigurationPropertiesRebinderAutoConfiguration;
+import org.springframework.cloud.autoconfigure.RefreshAutoConfiguration;
+import org.springframework.cloud.context.config.annotation.RefreshScope;
+import org.springframework.cloud.context.environment.EnvironmentChangeEvent;
+import org.springframework.cloud.context.refresh.ContextRefresher;
+import org.springframework.context.event.EventListener;
+
+@FullBuildTest
+@ExtendWith(OutputCaptureExtension.class)
+class CloudRefreshTest extends ConfigApplications {
+
+    @ConfigurationProperties("pool")
+    static class MutablePool {
+
+        volatile String name = "";
+
+        public void setName(String name) {
+            this.name = name;
+        }
+    }
+
+    @RefreshScope
+    static class Scoped {
+
+        @Value("${pool.name:none}")
+        private String name;
+
+        String name() {
+            return name;
+        }
+    }
+
+    @EnableConfigurationProperties(MutablePool.class)
+    @ImportAutoConfiguration({RefreshAutoConfiguration.class, ConfigurationPropertiesRebinderAutoConfiguration.class})
+    static class Cloud {
+
+        final List<Set<String>> events = new CopyOnWriteArrayList<>();
+
+        @EventListener
+        void changed(EnvironmentChangeEvent event) {
+            events.add(event.getKeys());
+        }
+    }
+
+    @BeforeEach
+    void writeFile() throws IOException {
+        file("application.yaml", "spring.config.import: 'optional:sync:'");
+    }
+
+    @Test
+    void mutablePropertiesAndRefreshScopeFollow(CapturedOutput output) {
+        App app = start(
+                application(Cloud.class, Scoped.class),
+                "--sync.config.refresh-scope=true",
+                "--sync.config.refresh-jitter=10ms");
+        assertThat(app.bean(Scoped.class).name()).isEqualTo("none");
+
+        app.set("pool.name=new");
+
+        eventually().until(() -> app.bean(Scoped.class).name().equals("new"));
+        assertThat(app.bean(MutablePool.class).name).isEqualTo("new");
+        assertThat(app.bean(Cloud.class).events).containsExactly(Set.of("pool.name"));
+        assertThat(output).doesNotContain("listener failed", Pool.class.getName());
+    }
+
+    @Test
+    @DisplayName("G9: a refresh by Spring Cloud keeps the last valid values, and later changes still arrive")
+    void refreshKeepsTheImport() throws IOException {
+        App app = start(application(Cloud.class));
+        app.set("pool.name=valid");
+        app.write(app.change("default", "pool.name=not valid").force());
+        file("application.yaml", "spring.config.import: 'optional:sync:'", "pool.max-connections: 7");
+
+        assertThat(app.bean(ContextRefresher.class).refresh()).containsExactly("pool.max-connections");
+
+        assertThat(app.context().getEnvironment().getProperty("pool.name")).isEqualTo("valid");
+        app.set("pool.name=later");
+        assertThat(app.pool()).isEqualTo(new Pool(7, "later", List.of()));
+        assertThat(app.context().getEnvironment().getProperty("pool.name")).isEqualTo("later");
+    }
+}

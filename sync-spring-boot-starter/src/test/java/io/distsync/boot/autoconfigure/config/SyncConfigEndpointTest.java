@@ -1,0 +1,148 @@
+package io.distsync.boot.autoconfigure.config;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.distsync.boot.autoconfigure.WholeApplication;
+import io.distsync.testsupport.tier.FullBuildTest;
+import io.distsync.testsupport.tier.ServerTest;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Test;
+import org.springframework.boot.WebApplicationType;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
+
+@ServerTest
+@FullBuildTest
+class SyncConfigEndpointTest extends ConfigApplications {
+
+    private static final String DOCUMENT = "syncconfig/default";
+
+    private final HttpClient client = HttpClient.newHttpClient();
+    private String base = "";
+
+    private App startWeb(String... arguments) {
+        App app = start(
+                application(WholeApplication.class)
+                        .web(WebApplicationType.SERVLET)
+                        .properties(
+                                "server.port=0",
+                                "server.address=127.0.0.1",
+                                "spring.config.import=sync:",
+                                "management.endpoints.web.exposure.include=*",
+                                "management.endpoint.health.show-details=always",
+                                "management.health.redis.enabled=false"),
+                arguments);
+        base = "http://127.0.0.1:" + app.context().getEnvironment().getProperty("local.server.port") + "/actuator/";
+        return app;
+    }
+
+    @Test
+    @DisplayName("G7: by default, the endpoint is read-only, and no endpoint shows a value")
+    void defaultsAreSafe() throws Exception {
+        App app = startWeb();
+        app.set("pool.name=hunter2");
+        app.write(app.change("default", "pool.max-connections=hunter2").force());
+
+        post(DOCUMENT, 405, Map.of("expectedVersion", 2, "rollBackTo", 0));
+
+        for (String path : List.of(
+                "syncconfig",
+                DOCUMENT,
+                DOCUMENT + "?version=1",
+                DOCUMENT + "/history",
+                "health",
+                "env",
+                "configprops",
+                "sync",
+                "sync/config:orders")) {
+            assertThat(get(path, 200).toString()).as(path).doesNotContain("hunter2");
+        }
+        assertThat(get("health", 200).at("/components/sync").toString()).contains("DEGRADED", "cannot be bound to int");
+        get(DOCUMENT + "?version=3", 404);
+        get(DOCUMENT + "/other", 404);
+    }
+
+    @Test
+    @DisplayName("G5: the endpoint writes, reports conflicts, imports 300 keys and rolls them back")
+    void operatorChangesTheConfiguration() throws Exception {
+        App app = startWeb(
+                "--management.endpoint.syncconfig.access=unrestricted",
+                "--management.endpoint.syncconfig.show-values=always",
+                "--pool.name=fixed");
+
+        JsonNode applied = post(
+                DOCUMENT,
+                200,
+                Map.of(
+                        "expectedVersion",
+                        0,
+                        "author",
+                        "operations",
+                        "set",
+                        "pool.max-connections=20\npool.name=a\npool.apiKeys[0]=hunter2\npool.target=redis://user:hunter2@db"));
+        assertThat(applied.at("/overridden/pool.name").asString()).isEqualTo("commandLineArgs");
+        assertThat(applied.toString()).doesNotContain("hunter2");
+        assertThat(post(DOCUMENT, 409, Map.of("expectedVersion", 0, "set", "pool.max-connections=30"))
+                        .at("/document/values/pool.max-connections")
+                        .asString())
+                .isEqualTo("20");
+        assertThat(post(DOCUMENT, 400, Map.of("expectedVersion", 1, "set", "pool.max-connections=hunter2"))
+                        .toString())
+                .contains("not-applied")
+                .doesNotContain("hunter2");
+        post(DOCUMENT, 400, Map.of("set", "pool.name=b"));
+        post(DOCUMENT, 400, Map.of("expectedVersion", 1, "rollBackTo", 2));
+        post(DOCUMENT, 400, Map.of("expectedVersion", 1, "fileName", "a.yaml", "fileBase64", "?"));
+        post("refresh", 200, Map.of());
+
+        byte[] file = ("pool:\r\n  hosts:\r\n" + "  - host\r\n".repeat(300)).getBytes(StandardCharsets.UTF_16);
+        post(
+                DOCUMENT,
+                200,
+                Map.of(
+                        "expectedVersion",
+                        1,
+                        "fileName",
+                        "hosts.yaml",
+                        "fileBase64",
+                        file,
+                        "remove",
+                        "pool.maxConnections"));
+        eventually().until(() -> app.pool().hosts().size() == 300 && app.pool().maxConnections() == 10);
+        post(DOCUMENT, 200, Map.of("expectedVersion", 2, "rollBackTo", 1));
+        eventually().until(() -> app.pool().equals(new Pool(20, "fixed", List.of())));
+
+        JsonNode history = get(DOCUMENT + "/history", 200);
+        assertThat(history.at("/versions/0/version").asLong()).isEqualTo(3);
+        assertThat(history.at("/versions/0/changedKeys")).hasSize(301);
+        assertThat(history.at("/versions/2/author").asString()).isEqualTo("operations");
+    }
+
+    private JsonNode get(String path, int status) throws Exception {
+        return send(HttpRequest.newBuilder(URI.create(base + path)), status);
+    }
+
+    private JsonNode post(String path, int status, Map<String, ?> body) throws Exception {
+        return send(
+                HttpRequest.newBuilder(URI.create(base + path))
+                        .header("Content-Type", "application/json")
+                        .POST(HttpRequest.BodyPublishers.ofString(
+                                JsonMapper.shared().writeValueAsString(body))),
+                status);
+    }
+
+    private JsonNode send(HttpRequest.Builder request, int status) throws Exception {
+        HttpResponse<String> response = client.send(request.build(), HttpResponse.BodyHandlers.ofString());
+        assertThat(response.statusCode())
+                .as("%s: %s", response.uri(), response.body())
+                .isEqualTo(status);
+        return JsonMapper.shared().readTree(response.body());
+    }
+}

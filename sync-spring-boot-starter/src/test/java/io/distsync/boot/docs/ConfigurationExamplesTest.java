@@ -1,0 +1,99 @@
+package io.distsync.boot.docs;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.distsync.SyncService;
+import io.distsync.boot.ConfigFiles;
+import io.distsync.boot.LiveProperties;
+import io.distsync.boot.autoconfigure.SyncAutoConfiguration;
+import io.distsync.boot.autoconfigure.config.SyncConfigAutoConfiguration;
+import io.distsync.config.ConfigChange;
+import io.distsync.config.ConfigResult;
+import io.distsync.config.ConfigSnapshot;
+import io.distsync.config.LiveConfig;
+import io.distsync.config.SyncConfig;
+import io.distsync.testsupport.tier.FullBuildTest;
+import jakarta.validation.constraints.Min;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CopyOnWriteArrayList;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.springframework.boot.Banner;
+import org.springframework.boot.WebApplicationType;
+import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
+import org.springframework.boot.builder.SpringApplicationBuilder;
+import org.springframework.boot.context.properties.ConfigurationProperties;
+import org.springframework.boot.context.properties.EnableConfigurationProperties;
+import org.springframework.boot.context.properties.bind.DefaultValue;
+import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.stereotype.Component;
+import org.springframework.validation.annotation.Validated;
+
+/** Runs the examples of docs/configuration.md. */
+@FullBuildTest
+class ConfigurationExamplesTest {
+
+    @Validated
+    @ConfigurationProperties("pool")
+    record PoolProperties(@DefaultValue("10") @Min(1) int maxConnections) {}
+
+    @Component
+    @EnableConfigurationProperties(PoolProperties.class)
+    record Admission(LiveProperties<PoolProperties> pool) {
+
+        boolean admits(int connections) {
+            return connections < pool.get().maxConnections();
+        }
+    }
+
+    @ImportAutoConfiguration({SyncAutoConfiguration.class, SyncConfigAutoConfiguration.class})
+    static class Application {}
+
+    @Test
+    void writeImportAndRollBack(@TempDir Path directory) throws IOException {
+        Path file = Files.writeString(directory.resolve("pool.yaml"), "pool.max-connections: 5");
+        try (ConfigurableApplicationContext context = new SpringApplicationBuilder(Application.class, Admission.class)
+                .web(WebApplicationType.NONE)
+                .bannerMode(Banner.Mode.OFF)
+                .run("--spring.config.import=optional:sync:")) {
+            SyncConfig config = context.getBean(SyncConfig.class);
+            List<Integer> limits = new CopyOnWriteArrayList<>();
+            context.getBean(Admission.class).pool().onChange(pool -> limits.add(pool.maxConnections()));
+
+            ConfigResult result = config.write(ConfigChange.of(config.read("default"))
+                    .set("pool.max-connections", "50")
+                    .author("operations")
+                    .reason("seasonal load"));
+
+            Map<String, String> values = ConfigFiles.parse("pool.yaml", Files.readAllBytes(file));
+            config.write(ConfigChange.of(config.read("default")).clear().setAll(values));
+
+            config.write(ConfigChange.of(config.read("default")).rollBackTo(1));
+
+            assertThat(result.isApplied()).isTrue();
+            await().atMost(Duration.ofSeconds(30)).until(() -> limits.equals(List.of(10, 50, 5, 50)));
+            assertThat(context.getBean(Admission.class).admits(49)).isTrue();
+        }
+    }
+
+    @Test
+    void withoutSpring() {
+        try (SyncService service = SyncService.local()) {
+            SyncConfig config = SyncConfig.builder(service, "orders").build();
+            LiveConfig<Integer> limit = config.watch(
+                    ConfigSnapshot.empty(List.of("prod")),
+                    snapshot -> Integer.valueOf(snapshot.values().getOrDefault("limit", "10")));
+
+            try (config) {
+                config.write(ConfigChange.of("prod", 0).set("limit", "20"));
+                await().atMost(Duration.ofSeconds(30)).until(() -> limit.get() == 20);
+            }
+        }
+    }
+}
