@@ -1,0 +1,43 @@
+package io.distsync.event;
+
+import io.distsync.ServiceFixture;
+import org.junit.jupiter.api.Nested;
+
+/** The conformance suite of the event store. A subclass for each backend supplies the store. */
+public abstract class EventStoreConformance {
+
+    /** Creates the fixture for one test. The store may contain topics of other tests. */
+    protected abstract ServiceFixture createFixture() throws Exception;
+
+    @Nested
+    class Appends extends EventAppendConformance {
+        @Override
+        protected ServiceFixture createFixture() throws Exception {
+            return EventStoreConformance.this.createFixture();
+        }
+    }
+
+    @Nested
+    class Reads extends EventReadConformance {
+        @Override
+        protected ServiceFixture createFixture() throws Exception {
+            return EventStoreConformance.this.createFixture();
+        }
+    }
+
+    @Nested
+    class Commands extends EventCommandConformance {
+        @Override
+        protected ServiceFixture createFixture() throws Exception {
+            return EventStoreConformance.this.createFixture();
+        }
+    }
+
+    @Nested
+    class Projections extends ProjectionConformance {
+        @Override
+        protected ServiceFixture createFixture() throws Exception {
+            return EventStoreConformance.this.createFixture();
+        }
+    }
+}

@@ -1,0 +1,283 @@
+package io.distsync.event;
+
+import static io.distsync.event.Accounts.fill;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
+
+import io.distsync.InternalRawMap;
+import io.distsync.SyncMap;
+import io.distsync.backend.Selection;
+import io.distsync.backend.TopicOptions;
+import io.distsync.error.RejectedException;
+import io.distsync.event.Accounts.Event;
+import io.distsync.event.ProjectionStatus.State;
+import io.distsync.lease.FencingToken;
+import io.distsync.version.Version;
+import java.sql.SQLException;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicLong;
+import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** The rules for projections. */
+abstract class ProjectionConformance extends ProjectionTestBase {
+
+    @ParameterizedTest
+    @EnumSource
+    @DisplayName("V6: a projection stops before a failing event, and continues after a skip or a repair")
+    void stopsAtFailure(Kind kind) {
+        Node node = new Node();
+        Version end = node.book("a", 1, 2, POISON, 4, POISON, 8);
+        Running running = start(node, kind, FailurePolicy.STOP);
+
+        assertThat(running.when(State.FAILED).problem()).contains("event 3 of stream 'a'", "ArithmeticException");
+        assertThat(running.sum()).isEqualTo(3);
+        running.projection().skip();
+        running.when(status -> String.valueOf(status.problem()).contains("event 5"));
+        assertThat(running.sum()).isEqualTo(7);
+        repaired = true;
+        running.projection().resume();
+
+        assertThat(running.sumAt(end)).isEqualTo(POISON + 15);
+        assertThat(running.when(State.RUNNING).active().skipped()).isEqualTo(1);
+        assertThatIllegalStateException().isThrownBy(running.projection()::skip);
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    @DisplayName("V6: a projection skips and counts failing events if it is configured to")
+    void skipsFailures(Kind kind) {
+        Node node = new Node();
+        Version end = node.book("a", POISON, 1, 2, POISON, 4);
+        Running running = start(node, kind, FailurePolicy.SKIP);
+
+        assertThat(running.sumAt(end)).isEqualTo(7);
+        assertThat(running.when(State.RUNNING).active().skipped()).isEqualTo(2);
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    @DisplayName("V6: a parked event is listed, prevents trimming, and is applied once when it is retried")
+    void parksFailures(Kind kind) {
+        Node node = new Node();
+        Version end = node.book("a", 1, POISON, POISON, 2);
+        Running running = start(node, kind, FailurePolicy.PARK);
+
+        assertThat(running.sumAt(end)).isEqualTo(3);
+        assertThat(running.when(State.RUNNING).active().parked())
+                .extracting(ProjectionStatus.FailedEvent::number)
+                .containsExactly(2L, 3L);
+        assertThatThrownBy(() -> node.store.trim(node.all().get(1).position())).isInstanceOf(RejectedException.class);
+        repaired = true;
+        running.projection().retryParked();
+        running.projection().retryParked();
+        running.when(status -> status.active().parked().isEmpty());
+
+        assertThat(running.sumAt(node.book("a", 4))).isEqualTo(2 * POISON + 7);
+    }
+
+    @Test
+    @DisplayName("V6: a projection skips no event during an outage of its database")
+    void databaseOutage() {
+        Node node = new Node();
+        Version end = node.book("a", 1, 2);
+        Running running = start(node, Kind.SQL, FailurePolicy.SKIP, event -> {
+            if (!repaired) {
+                throw new IllegalStateException(new SQLException("connection reset", "08006"));
+            }
+            return event.amount();
+        });
+
+        running.when(State.RETRYING);
+        repaired = true;
+
+        assertThat(running.sumAt(end)).isEqualTo(3);
+        running.when(State.RUNNING);
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    @DisplayName("V5: the active generation stays current during a rebuild, and the complete rebuild replaces it")
+    void rebuild(Kind kind) {
+        Node node = new Node();
+        repaired = true;
+        AtomicLong factor = new AtomicLong(1);
+        Running running = start(node, kind, FailurePolicy.STOP, event -> {
+            if (event.amount() == POISON && !repaired) {
+                throw new ArithmeticException("holds the rebuild");
+            }
+            return factor.get() * event.amount();
+        });
+        fill(node.store, "a", 600);
+        assertThat(running.sumAt(node.book("a", POISON))).isEqualTo(1_600);
+
+        repaired = false;
+        factor.set(2);
+        running.projection().rebuild();
+        assertThat(running.when(State.FAILED).rebuild()).isNotNull();
+        assertThat(running.sumAt(node.book("a", 5))).isEqualTo(1_610);
+        repaired = true;
+        running.projection().resume();
+        Version end = fill(node.store, "b", 300);
+
+        assertThat(running.when(status -> status.active().number() == 2).rebuild())
+                .isNull();
+        assertThat(running.sumAt(end)).isEqualTo(2 * 1_905);
+        if (kind == Kind.SQL) {
+            eventually().until(() -> database.execute("SELECT COUNT(*) FROM booking") == 902);
+        }
+    }
+
+    @Test
+    @DisplayName("V5: of two nodes only the owner applies events, and its successor continues at the checkpoint")
+    void oneOwner() {
+        Node first = new Node();
+        Node second = new Node();
+        Running owner = start(first, Kind.MAP, FailurePolicy.STOP);
+        owner.when(State.RUNNING);
+        Running standby = start(second, Kind.MAP, FailurePolicy.STOP, event -> 100 * event.amount());
+
+        assertThat(standby.when(State.RUNNING).owner()).isEqualTo(first.name());
+        assertThat(standby.sumAt(second.book("a", 1, 2))).isEqualTo(3);
+        owner.projection().close();
+
+        assertThat(standby.sumAt(first.book("a", 4))).isEqualTo(403);
+        standby.when(status -> second.name().equals(status.owner()));
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"MAP", "SQL"})
+    @DisplayName("V5: a previous owner that continues inside its transaction changes nothing")
+    void previousOwner(Kind kind) throws SQLException {
+        Node node = new Node();
+        Version end = node.book("a", 1, 2);
+        Pause inTransaction = new Pause();
+        ReadModel<Event> previous = model(node, kind, event -> {
+                    if (event.amount() == 2) {
+                        inTransaction.pass();
+                    }
+                    return POISON;
+                })
+                .contents();
+        FencingToken oldToken = new FencingToken(0, 1);
+        previous.claim(oldToken);
+        Checkpoint from = previous.open(oldToken, 1);
+        previous.activate(oldToken, 1);
+        CompletableFuture<Throwable> lateWrite =
+                inBackground(() -> catchThrowable(() -> previous.apply(oldToken, 1, node.all(), from, from.at(end))));
+        inTransaction.awaitReached();
+
+        // The successor has not moved the checkpoint yet, so only the token can defeat the late write.
+        Pause claimed = new Pause();
+        Running successor = start(new Node(), kind, FailurePolicy.STOP, event -> {
+            claimed.pass();
+            return event.amount();
+        });
+        claimed.awaitReached();
+        inTransaction.release();
+        assertThat(lateWrite.join()).hasMessageContaining("has a newer owner");
+        claimed.release();
+
+        assertThat(successor.sumAt(end)).isEqualTo(3);
+        assertThatThrownBy(() -> previous.claim(oldToken)).hasMessageContaining("has a newer owner");
+    }
+
+    @Test
+    @DisplayName("V5: every node keeps its own copy of a read model in memory, and obeys the same commands")
+    void copiesInMemory() {
+        Node first = new Node();
+        Version end = first.book("a", 1, POISON, 2);
+        Running early = start(first, Kind.MEMORY, FailurePolicy.STOP);
+        early.when(State.FAILED);
+        early.projection().skip();
+        Running late = start(new Node(), Kind.MEMORY, FailurePolicy.STOP);
+
+        assertThat(List.of(early.sumAt(end), late.sumAt(end))).containsOnly(3L);
+        first.store.erase("a", 1);
+        late.projection().rebuild();
+        eventually().until(() -> early.sum() == 2 && late.sum() == 2);
+    }
+
+    @Test
+    @DisplayName(
+            "V5: a map accepts batches that change more rows than one commit holds, and a rebuild deletes the old rows")
+    void manyRows() {
+        Node node = new Node();
+        MapReadModel<Event, Long> rows = MapReadModel.of(
+                node.service(),
+                nodes.unique("rows"),
+                Long.class,
+                event -> Set.of("x" + event.number(), "y" + event.number()),
+                (key, row, event) -> row == null ? Long.valueOf(event.number()) : null);
+        fill(node.store, "adds", 200);
+        Version end = fill(node.store, "removes", 10);
+        Projection projection = node.store.projection("rows", rows).start(node.elections);
+        assertThat(projection.whenProcessed(end)).succeedsWithin(BOUND);
+        projection.rebuild();
+
+        SyncMap<byte[]> stored = new InternalRawMap(
+                        node.service(),
+                        "readmodel:" + nodes.unique("rows"),
+                        TopicOptions.defaults().retention())
+                .map();
+        eventually()
+                .until(() -> stored.read(Selection.first("ga1", 1)).entries().isEmpty());
+        assertThat(rows.list("", null, 1_000)).hasSize(380);
+        assertThat(rows.list("y", "y97", 10)).containsExactly(Map.entry("y98", 98L), Map.entry("y99", 99L));
+        assertThat(rows.get("x10")).isEmpty();
+    }
+
+    @Test
+    @DisplayName("V6: a projection whose checkpoint belongs to another history stops until it is rebuilt")
+    void lostCheckpoint() {
+        Node node = new Node();
+        Version first = node.book("a", 1);
+        Running running = start(node, Kind.SQL, FailurePolicy.SKIP);
+        assertThat(running.sumAt(first)).isEqualTo(1);
+
+        database.execute("UPDATE sync_read_model SET progress = '"
+                + Checkpoint.START.at(inOtherHistory(first)).text() + "'");
+        Version end = node.book("a", 2);
+
+        assertThat(running.when(State.FAILED).problem()).contains("is gone");
+        assertThat(running.sum()).isEqualTo(1);
+        running.projection().rebuild();
+        assertThat(running.sumAt(end)).isEqualTo(3);
+    }
+
+    @Test
+    @DisplayName("V7: trimming beyond the checkpoint of a stopped projection is refused on every node")
+    void trimBeyondCheckpoint() {
+        Node node = new Node();
+        Node operator = new Node();
+        Version processed = node.book("a", 1);
+        Running running = start(node, Kind.MAP, FailurePolicy.STOP);
+        assertThat(running.sumAt(processed)).isEqualTo(1);
+        running.projection().stop();
+        running.projection().close();
+        Version end = node.book("a", 2);
+        Running restarted = start(node, Kind.MAP, FailurePolicy.STOP);
+
+        restarted.when(
+                status -> status.state() == State.STOPPED && status.active().lag() > 0);
+        assertThatThrownBy(() -> operator.store.trim(end))
+                .isInstanceOf(RejectedException.class)
+                .hasMessageContaining("projection 'sum'");
+        eventually().ignoreException(RejectedException.class).until(() -> operator.store.trim(processed) == 1);
+        assertThat(restarted.sum()).isEqualTo(1);
+        restarted.projection().resume();
+        assertThat(restarted.sumAt(end)).isEqualTo(3);
+        assertThat(restarted.projection().status().active().lag()).isZero();
+
+        restarted.projection().close();
+        assertThat(operator.store.removeProjection("sum")).isTrue();
+        assertThat(operator.store.trim(node.book("a", 4))).isEqualTo(2);
+    }
+}
