@@ -1,0 +1,193 @@
+package io.distsync.boot.docs;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.distsync.SyncService;
+import io.distsync.election.SyncElections;
+import io.distsync.event.AppendResult;
+import io.distsync.event.Decider;
+import io.distsync.event.EventStore;
+import io.distsync.event.EventTypes;
+import io.distsync.event.Expected;
+import io.distsync.event.FailurePolicy;
+import io.distsync.event.MapReadModel;
+import io.distsync.event.MemoryReadModel;
+import io.distsync.event.NewEvent;
+import io.distsync.event.Projection;
+import io.distsync.event.RecordedEvent;
+import io.distsync.event.SqlReadModel;
+import java.sql.Connection;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.UUID;
+import java.util.concurrent.TimeUnit;
+import org.h2.jdbcx.JdbcDataSource;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.springframework.context.annotation.Bean;
+import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.jdbc.support.JdbcTransactionManager;
+import org.springframework.transaction.support.TransactionTemplate;
+
+/** Runs the examples of docs/events.md. */
+@Timeout(60)
+class EventExamplesTest {
+
+    sealed interface AccountEvent {
+        long change();
+    }
+
+    record Deposited(long change) implements AccountEvent {}
+
+    record Withdrawn(long change) implements AccountEvent {}
+
+    static final EventTypes<AccountEvent> TYPES = EventTypes.of(AccountEvent.class)
+            .with("deposited.v2", Deposited.class)
+            .with("withdrawn", Withdrawn.class);
+
+    record Withdraw(long cents) {}
+
+    interface Account {
+
+        static List<AccountEvent> decide(Long balance, Withdraw command) {
+            if (command.cents() > balance) {
+                throw new IllegalStateException("insufficient funds");
+            }
+            return List.of(new Withdrawn(-command.cents()));
+        }
+
+        static Long evolve(Long balance, AccountEvent event) {
+            return balance + event.change();
+        }
+    }
+
+    record DepositedV1(long euros) {}
+
+    static class Beans {
+
+        @Bean
+        EventStore<AccountEvent> accountEvents(SyncService sync) {
+            return EventStore.open(sync, "accounts", TYPES);
+        }
+
+        @Bean
+        MapReadModel<AccountEvent, Long> balances(SyncService sync) {
+            return MapReadModel.of(
+                    sync,
+                    "balances",
+                    Long.class,
+                    event -> Set.of(event.stream()),
+                    (account, balance, event) -> Account.evolve(balance == null ? 0 : balance, event.data()));
+        }
+
+        @Bean
+        Projection balanceProjection(EventStore<AccountEvent> events, MapReadModel<AccountEvent, Long> balances) {
+            return events.projection("balances", balances, FailurePolicy.STOP);
+        }
+    }
+
+    record Bookings(JdbcTemplate jdbc) implements SqlReadModel.Handler<AccountEvent> {
+
+        @Override
+        public void apply(Connection connection, long generation, RecordedEvent<AccountEvent> event) {
+            long cents = event.data().change();
+            jdbc.update("INSERT INTO booking VALUES (?, ?, ?)", generation, event.stream(), cents);
+        }
+
+        @Override
+        public void deleteBefore(Connection connection, long generation) {
+            jdbc.update("DELETE FROM booking WHERE generation < ?", generation);
+        }
+    }
+
+    private final SyncService sync = SyncService.local();
+    private final SyncElections elections = SyncElections.using(sync);
+    private final EventStore<AccountEvent> events = new Beans().accountEvents(sync);
+
+    @AfterEach
+    void close() {
+        events.close();
+        elections.close();
+        sync.close();
+    }
+
+    @Test
+    void appendReadAndHandle() {
+        AppendResult opened = events.append("ada", Expected.absent(), List.of(new Deposited(500)));
+        events.appendOnce("ada", Expected.exists(), List.of(NewEvent.of("payment-17", new Deposited(200))));
+
+        List<RecordedEvent<AccountEvent>> history = events.read("ada", 0, 100);
+        List<RecordedEvent<AccountEvent>> newer = events.readAll(opened.position(), 100);
+
+        assertThat(newer).containsExactly(history.get(1));
+
+        Decider<Long, Withdraw, AccountEvent> decider = Decider.of(0L, Account::decide, Account::evolve);
+        var accounts = events.aggregates(decider.withSnapshots(Long.class, "v1", 100));
+
+        long left = accounts.handle("ada", "request-42", new Withdraw(300)).state();
+
+        assertThat(left).isEqualTo(400);
+    }
+
+    @Test
+    void upcaster() {
+        EventTypes<AccountEvent> types =
+                TYPES.withUpcaster("deposited", DepositedV1.class, old -> new Deposited(100 * old.euros()));
+
+        try (var earlier = EventStore.open(
+                        sync, "accounts", EventTypes.of(DepositedV1.class).with("deposited", DepositedV1.class));
+                var current = EventStore.open(sync, "accounts", types)) {
+            earlier.append("ada", Expected.any(), List.of(new DepositedV1(2)));
+            assertThat(current.read("ada", 0, 1).get(0).data()).isEqualTo(new Deposited(200));
+        }
+    }
+
+    @Test
+    void readModelsInMapAndMemory() throws Exception {
+        MapReadModel<AccountEvent, Long> balances = new Beans().balances(sync);
+        Projection projection = new Beans().balanceProjection(events, balances).start(elections);
+        MemoryReadModel<AccountEvent, Long> total =
+                MemoryReadModel.of(() -> 0L, (sum, event) -> sum + event.data().change());
+
+        AppendResult result = events.append("ada", Expected.any(), List.of(new Deposited(500)));
+        projection.whenProcessed(result.position()).get(30, TimeUnit.SECONDS);
+        Optional<Long> balance = balances.get("ada");
+
+        assertThat(balance).contains(500L);
+        events.projection("total", total)
+                .start(elections)
+                .whenProcessed(result.position())
+                .get();
+        assertThat(total.state()).isEqualTo(500);
+    }
+
+    @Test
+    void readModelInSpringTransaction() throws Exception {
+        JdbcDataSource database = new JdbcDataSource();
+        database.setURL("jdbc:h2:mem:" + UUID.randomUUID() + ";DB_CLOSE_DELAY=-1");
+        JdbcTemplate jdbc = new JdbcTemplate(database);
+        TransactionTemplate transaction = new TransactionTemplate(new JdbcTransactionManager(database));
+        jdbc.execute(SqlReadModel.SCHEMA);
+        jdbc.execute("CREATE TABLE booking (generation BIGINT, account VARCHAR(400), cents BIGINT CHECK (cents <> 0))");
+        events.append("ada", Expected.any(), List.of(new Deposited(5), new Deposited(0), new Deposited(2)));
+
+        SqlReadModel.Transactions transactions =
+                work -> transaction.executeWithoutResult(status -> jdbc.execute((Connection connection) -> {
+                    work.run(connection);
+                    return true;
+                }));
+        SqlReadModel<AccountEvent> bookings = SqlReadModel.of(transactions, "bookings", new Bookings(jdbc));
+
+        try (Projection projection =
+                events.projection("bookings", bookings, FailurePolicy.PARK).start(elections)) {
+            projection.whenProcessed(events.position()).get();
+        }
+        assertThat(jdbc.queryForList(
+                        "SELECT cents FROM booking WHERE generation = (SELECT generation FROM sync_read_model WHERE name = 'bookings')",
+                        Long.class))
+                .containsExactlyInAnyOrder(5L, 2L);
+        jdbc.execute("SHUTDOWN");
+    }
+}
