@@ -120,6 +120,17 @@ local function liveEntry(key)
   return entry
 end
 
+-- One command reads the versions of many checked entries.
+if tonumber(ARGV[11]) > 4 then
+  local fields = {}
+  for i = 1, tonumber(ARGV[11]) do
+    fields[i] = 'v' .. ARGV[10 + 3 * i]
+  end
+  for i, field in ipairs(redis.call('HMGET', S.kv, unpack(fields))) do
+    entryOf(ARGV[10 + 3 * i], field)
+  end
+end
+
 local at = 12
 local failed, fences = {}, {}
 for i = 0, tonumber(ARGV[11]) - 1 do

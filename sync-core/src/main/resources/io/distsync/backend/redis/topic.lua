@@ -116,14 +116,20 @@ end
 
 -- entries --------------------------------------------------------------------------------------------------------------
 
--- Returns the entry of a key, including the unsaved changes of this call.
-local function entryOf(key)
+-- Returns the entry of a key, including the unsaved changes of this call. A caller that has read the entry's version
+-- field passes it, or false if the field is absent.
+local function entryOf(key, field)
   local entry = S.entries[key]
   if not entry then
-    entry = {key = key}
+    -- The constructor reserves the common fields, because a growing table is rehashed.
+    entry = {key = key, exists = nil, version = nil, value = nil, created = nil}
     S.entries[key] = entry
-    local field = redis.call('HGET', S.kv, 'v' .. key)
-    if field then
+    if field == nil then
+      field = redis.call('HGET', S.kv, 'v' .. key)
+    end
+    if field and not string.find(field, ' ', 1, true) then
+      entry.exists, entry.version = true, field
+    elseif field then
       entry.exists = true
       entry.version, entry.lease, entry.ttl = match(field, '^(%S+) ?(%d*) ?(.*)$')
       if entry.lease ~= '' then
@@ -239,7 +245,7 @@ local function logCommit(request, changes, headers)
   end
   for i = 1, count do
     local entry = changes[i][1]
-    entry.version = S.epochPrefix .. text(S.revision + i) .. '-' .. hash .. string.sub(S.hex, 2 * i - 1, 2 * i)
+    entry.version = S.epochPrefix .. format('%d-', S.revision + i) .. hash .. string.sub(S.hex, 2 * i - 1, 2 * i)
     S.changed[entry.key] = entry
   end
   S.revision, S.head = last, changes[count][1].version
@@ -338,7 +344,7 @@ end
 -- Writes the changed entries and the topic state. If `used` is true, the idle time restarts. No command here can fail,
 -- because the types of all keys were checked.
 local function save(used)
-  local fields, gone = {'head', S.head}, {'HDEL', S.kv}
+  local fields, gone, created = {'head', S.head}, {'HDEL', S.kv}, {'ZADD', S.names}
   for key, entry in pairs(S.changed) do
     if entry.exists then
       local at = #fields
@@ -352,7 +358,8 @@ local function save(used)
         redis.call('ZREM', S.leases, key)
       end
       if entry.created and key ~= '' then
-        redis.call('ZADD', S.names, 0, key)
+        local last = #created
+        created[last + 1], created[last + 2] = '0', key
       end
     else
       gone[#gone + 1] = 'v' .. key
@@ -364,6 +371,9 @@ local function save(used)
         redis.call('ZREM', S.names, key)
       end
     end
+  end
+  if #created > 2 then
+    redis.call(unpack(created))
   end
   if #gone > 2 then
     redis.call(unpack(gone))
@@ -410,12 +420,18 @@ local function readPage(at)
     bytes = bytes + #value
   end
   if kind == 'k' then
-    for i = at + 2, at + 1 + tonumber(ARGV[at + 1]) do
-      local entry = entryOf(ARGV[i])
+    local count, fields = tonumber(ARGV[at + 1]), {}
+    for i = 1, count do
+      fields[2 * i - 1], fields[2 * i] = 'v' .. ARGV[at + 1 + i], 'p' .. ARGV[at + 1 + i]
+    end
+    local values = redis.call('HMGET', S.kv, unpack(fields))
+    for i = 1, count do
+      local entry = entryOf(ARGV[at + 1 + i], values[2 * i - 1])
       if entry.due then
         expire(entry)
       end
       if entry.exists then
+        entry.value = entry.value or values[2 * i]
         add(entry)
       end
     end
