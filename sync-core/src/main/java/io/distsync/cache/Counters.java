@@ -6,7 +6,7 @@ import java.util.concurrent.atomic.LongAdder;
 /** The thread-safe counters behind {@link CacheStatistics}. */
 final class Counters {
 
-    final LongAdder memoryHits = new LongAdder();
+    final HitCounter memoryHits = new HitCounter();
     final LongAdder storeHits = new LongAdder();
     final LongAdder misses = new LongAdder();
     final LongAdder staleHits = new LongAdder();

@@ -24,7 +24,6 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
-import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -44,7 +43,7 @@ final class DefaultSyncCache<K, V> implements SyncCache<K, V> {
     private final Claims<V> claims;
     private final Loads<V> loads;
     private final EntryTable<V> table;
-    private final LongAdder memoryHits;
+    private final HitCounter memoryHits;
     private final Set<CompletableFuture<Void>> writesInFlight = ConcurrentHashMap.newKeySet();
 
     DefaultSyncCache(

@@ -22,9 +22,14 @@ final class EntryTable<V> {
     private final ConcurrentHashMap<Object, MemoryEntry<V>> byKey = new ConcurrentHashMap<>();
     private final Cache<String, MemoryEntry<V>> byId;
     private final AtomicBoolean sweepDue = new AtomicBoolean();
+    private final long maximumSize;
+
+    /** Like Caffeine, the table ignores reads until it has been half full. A reader may see the change late. */
+    private boolean recordsReads;
 
     EntryTable(CacheContext context, long maximumSize, Counters counters) {
         this.context = context;
+        this.maximumSize = maximumSize;
         byId = Caffeine.newBuilder()
                 .maximumSize(maximumSize)
                 .ticker(context::coarseNanos)
@@ -49,7 +54,7 @@ final class EntryTable<V> {
                 || now >= entry.generation.trustedUntilNanos) {
             return null;
         }
-        if (entry.sampleRead()) {
+        if (recordsReads && entry.sampleRead(now)) {
             var unused = byId.getIfPresent(entry.key.id());
         }
         return entry;
@@ -77,6 +82,9 @@ final class EntryTable<V> {
     }
 
     void put(MemoryEntry<V> entry) {
+        if (!recordsReads && byId.estimatedSize() >= maximumSize / 2) {
+            recordsReads = true;
+        }
         if (entry.key.isIndexable()) {
             byKey.put(entry.key.given(), entry); // comes first, because Caffeine may evict the entry at once
         }

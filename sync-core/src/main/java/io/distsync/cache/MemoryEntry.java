@@ -1,6 +1,5 @@
 package io.distsync.cache;
 
-import java.util.concurrent.ThreadLocalRandom;
 import org.jspecify.annotations.Nullable;
 
 /** A value in the memory level. All times are on the clock of the {@link CacheContext}. */
@@ -9,7 +8,8 @@ final class MemoryEntry<V> implements CacheLookup.Hit<V> {
     /** Caffeine's frequency sketch counts to 15. */
     private static final int ALWAYS_RECORDED_READS = 15;
 
-    private static final int SAMPLING_MASK = 31;
+    /** Divides the time into periods of about 130 ms. */
+    private static final int PERIOD_SHIFT = 27;
 
     final CacheKey key;
     final Generation generation;
@@ -28,6 +28,8 @@ final class MemoryEntry<V> implements CacheLookup.Hit<V> {
     /** Updated without synchronization, because a lost increment is harmless. */
     private int reads;
 
+    private int recordedPeriod;
+
     MemoryEntry(CacheKey key, Content<V> content, Generation generation, long position) {
         this.key = key;
         this.generation = generation;
@@ -43,13 +45,18 @@ final class MemoryEntry<V> implements CacheLookup.Hit<V> {
         return value;
     }
 
-    /** Returns whether the eviction policy should learn of this read: the first reads, and then a sample. */
-    boolean sampleRead() {
+    /** Returns whether the eviction policy should learn of this read: the first reads, and then one per period. */
+    boolean sampleRead(long nowNanos) {
         if (reads < ALWAYS_RECORDED_READS) {
             reads++;
             return true;
         }
-        return (ThreadLocalRandom.current().nextInt() & SAMPLING_MASK) == 0;
+        int period = (int) (nowNanos >> PERIOD_SHIFT);
+        if (period == recordedPeriod) {
+            return false;
+        }
+        recordedPeriod = period;
+        return true;
     }
 
     /** A value with its deadlines. */
