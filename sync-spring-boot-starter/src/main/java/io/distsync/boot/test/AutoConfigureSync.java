@@ -13,9 +13,9 @@ import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
  * the store before each test method.
  *
  * <p>In a test slice such as {@code @WebMvcTest}, this annotation adds the service, injected handles and maps, locks,
- * semaphores, counters, elections and the registry. It also enables {@code @SyncListener}, {@code @SyncLocked} and
- * {@code @LeaderOnly}. In a {@code @SpringBootTest}, it replaces Redis and Kafka. See {@link SyncTestStore} for the
- * data that is cleared.
+ * semaphores, counters, elections, the registry, caches, live configuration and shards. It also starts projections, and
+ * enables {@code @SyncListener}, {@code @SyncLocked}, {@code @LeaderOnly} and {@code @EachShard}. In a
+ * {@code @SpringBootTest}, it replaces Redis, Kafka and Raft. See {@link SyncTestStore} for the data that is cleared.
  *
  * <pre>{@code
  * @WebMvcTest(VisitsController.class)

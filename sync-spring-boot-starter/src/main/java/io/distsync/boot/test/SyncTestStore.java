@@ -36,8 +36,9 @@ public final class SyncTestStore implements ApplicationListener<BeforeTestMethod
     }
 
     /**
-     * Deletes all states, entries, fences, locks, permits and counters, but keeps elections and registrations. Waits
-     * for listener calls in progress. After this method returns, listener methods receive no earlier change.
+     * Deletes all states, entries, fences, locks, permits, counters, cached values, configuration and events, but keeps
+     * elections, registrations and shards. Waits for listener calls in progress. After this method returns, listener
+     * methods receive no earlier change.
      */
     public void reset() {
         List<String> stopped = new ArrayList<>();
