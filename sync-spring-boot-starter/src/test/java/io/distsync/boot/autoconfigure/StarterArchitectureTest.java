@@ -102,6 +102,8 @@ class StarterArchitectureTest {
             .and()
             .doNotHaveSimpleName("DerivedRedisClient")
             .and()
+            .haveNameNotMatching(".*\\.StartupBackend\\$.*")
+            .and()
             .doNotHaveSimpleName("KafkaBackendConfiguration")
             .should()
             .dependOnClassesThat()
@@ -127,6 +129,17 @@ class StarterArchitectureTest {
                     "org.springframework.kafka..",
                     "org.springframework.boot.kafka..",
                     "io.distsync.backend.kafka..")
+            .because("the service must start without them");
+
+    @ArchTest
+    static final ArchRule raftStaysInItsClasses = noClasses()
+            .that()
+            .resideOutsideOfPackage("io.distsync.boot.autoconfigure.raft")
+            .and()
+            .haveNameNotMatching(".*\\.StartupBackend\\$.*")
+            .should()
+            .dependOnClassesThat()
+            .resideInAnyPackage("org.apache.ratis..", "io.distsync.backend.raft..")
             .because("the service must start without them");
 
     @ArchTest
