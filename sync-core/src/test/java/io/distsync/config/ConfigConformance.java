@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.entry;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.distsync.RecipeConformance;
 import io.distsync.RecipeNodes;
@@ -13,6 +14,7 @@ import io.distsync.SyncService;
 import io.distsync.Topic;
 import io.distsync.backend.FeedState;
 import io.distsync.error.RejectedException;
+import io.distsync.version.Limits;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
@@ -240,6 +242,28 @@ public abstract class ConfigConformance extends RecipeConformance {
     }
 
     @Test
+    @DisplayName("G4: the result of a write depends on the stored documents, not on those that the writer saw last")
+    void outdatedWriterUsesTheStoredDocuments() {
+        Node writer = new Node();
+        Node other = new Node();
+        writer.apply(ConfigChange.of(DEFAULT, 0).set("min", "1"));
+
+        other.force("prod", "max", "50");
+        writer.apply(ConfigChange.of(DEFAULT, 1).set("min", "20"));
+
+        other.force(DEFAULT, "min", "21");
+        writer.apply(ConfigChange.of(DEFAULT, 3).set("min", "22"));
+
+        other.force("prod", "max", "25");
+        assertThatThrownBy(() -> writer.apply(ConfigChange.of(DEFAULT, 4).set("min", "30")))
+                .hasMessage("min exceeds max");
+
+        other.force(DEFAULT, "min", "23");
+        assertThat(writer.config.write(ConfigChange.of(DEFAULT, 4).set("min", "24")))
+                .isEqualTo(new ConfigResult.Conflict(other.config.read(DEFAULT)));
+    }
+
+    @Test
     @DisplayName("G5: a rollback of 300 imported keys is one new version")
     void rollbackIsANewVersion() {
         Node node = new Node();
@@ -280,6 +304,9 @@ public abstract class ConfigConformance extends RecipeConformance {
     @DisplayName("G5: a document of the maximum size is stored, and a larger one is rejected")
     void sizeIsLimited() {
         Node node = new Node();
+        assumeTrue(
+                node.service().status().backend().maxPayloadBytes() >= Limits.DEFAULT_MAX_PAYLOAD_BYTES,
+                "the fixture has a reduced payload limit");
         node.force(DEFAULT, "a", "x".repeat(ConfigLimits.MAX_DOCUMENT_BYTES - 1));
 
         assertThatIllegalArgumentException()
