@@ -23,6 +23,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.LongStream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The layout of an application's topic. The entry {@code current/PROFILE} holds a profile's document. The same commit
@@ -36,6 +37,9 @@ final class DocumentStore implements AutoCloseable {
     private static final int DOCUMENTS_PER_READ = 10;
 
     private final SyncMap<StoredDocument> map;
+
+    /* Threads. Any caller may replace this state, even with an older one. A commit checks it against the store. */
+    private volatile @Nullable State lastSeen;
 
     DocumentStore(SyncService service, String application) {
         map = service.map(Topic.of(TopicName.of("config:", application), StoredDocument.class)
@@ -75,8 +79,17 @@ final class DocumentStore implements AutoCloseable {
     }
 
     State read(List<String> profiles) {
-        return State.of(
+        State state = State.of(
                 profiles, map.read(Selection.keys(currentKeys(profiles))).entries());
+        lastSeen = state;
+        return state;
+    }
+
+    /** Returns the result of the last read or commit, if it has these profiles. It may be outdated. */
+    Optional<State> lastSeen(List<String> profiles) {
+        List<String> withDefault = ConfigSnapshot.empty(profiles).profiles();
+        return Optional.ofNullable(lastSeen)
+                .filter(state -> state.snapshot().profiles().equals(withDefault));
     }
 
     Optional<ConfigDocument> read(String profile, long version) {
@@ -128,7 +141,7 @@ final class DocumentStore implements AutoCloseable {
     CommitOutcome<StoredDocument> commit(State expected, ConfigDocument document) {
         StoredDocument stored = StoredDocument.of(document);
         long expired = document.version() - ConfigLimits.RETAINED_VERSIONS;
-        return map.commit(commit -> {
+        CommitOutcome<StoredDocument> outcome = map.commit(commit -> {
             for (String profile : expected.snapshot().profiles()) {
                 commit.expect(CURRENT + profile, expected.positions().getOrDefault(profile, Version.ABSENT));
             }
@@ -138,6 +151,11 @@ final class DocumentStore implements AutoCloseable {
                 commit.delete(versionKey(document.profile(), expired));
             }
         });
+        if (outcome instanceof CommitOutcome.Committed<StoredDocument> committed) {
+            lastSeen =
+                    expected.with(document.profile(), committed.written().get(0).versioned());
+        }
+        return outcome;
     }
 
     Subscription follow(List<String> profiles, MapListener<StoredDocument> listener) {

@@ -87,8 +87,28 @@ public final class SyncConfig implements AutoCloseable {
      */
     public ConfigResult write(ConfigChange change) {
         change.check(policy);
+        List<String> profiles = policy.profilesWith(change.profile());
+        return store.lastSeen(profiles)
+                .flatMap(state -> tryWithoutReading(change, state))
+                .orElseGet(() -> readAndWrite(change, profiles));
+    }
+
+    /** Saves a round trip. Only a successful commit proves that the state was current, so no refusal is final. */
+    private Optional<ConfigResult> tryWithoutReading(ConfigChange change, DocumentStore.State state) {
+        if (state.snapshot().document(change.profile()).version() != change.expectedVersion()) {
+            return Optional.empty();
+        }
+        try {
+            ConfigResult result = plan(change, state.snapshot());
+            return store.commit(state, result.document()).isCommitted() ? Optional.of(result) : Optional.empty();
+        } catch (IllegalArgumentException | RejectedException e) {
+            return Optional.empty();
+        }
+    }
+
+    private ConfigResult readAndWrite(ConfigChange change, List<String> profiles) {
         for (int attempt = 1; ; attempt++) {
-            DocumentStore.State state = store.read(policy.profilesWith(change.profile()));
+            DocumentStore.State state = store.read(profiles);
             ConfigDocument current = state.snapshot().document(change.profile());
             if (current.version() != change.expectedVersion()) {
                 return new ConfigResult.Conflict(current);
