@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.distsync.backend.BackendInfo;
+import io.distsync.backend.CacheStore;
 import io.distsync.backend.ChangeListener;
 import io.distsync.backend.Commit;
 import io.distsync.backend.CommitResult;
@@ -19,6 +20,7 @@ import java.time.Duration;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
@@ -130,6 +132,11 @@ public final class NothingLeftBehind implements BeforeEachCallback, AfterEachCal
         @Override
         public CompletionStage<List<Lease>> keepAlive(Collection<Lease> leases) {
             return backend.keepAlive(leases);
+        }
+
+        @Override
+        public Optional<CacheStore> openCacheStore() {
+            return backend.openCacheStore();
         }
 
         @Override

@@ -3,6 +3,7 @@ package io.distsync.backend;
 import io.distsync.version.Version;
 import java.util.Collection;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
@@ -44,6 +45,11 @@ public class DelegatingBackend implements SyncBackend {
     @SuppressWarnings("deprecation")
     public @Nullable Version foresee(Version head, Commit commit, int mutation) {
         return backend.foresee(head, commit, mutation);
+    }
+
+    @Override
+    public Optional<CacheStore> openCacheStore() {
+        return backend.openCacheStore();
     }
 
     @Override
