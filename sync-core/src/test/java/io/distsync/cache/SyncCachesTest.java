@@ -98,6 +98,18 @@ class SyncCachesTest {
     }
 
     @Test
+    void aFullCacheKeepsAnEntryThatIsReadOften() {
+        SyncCache<String, String> cache = caches.cache("a", String.class, DEFAULTS.withMaximumSize(100));
+        IntStream.range(0, 300).forEach(i -> cache.put("earlier " + i, "value"));
+        cache.put("hot", "value");
+        IntStream.range(0, 20).forEach(i -> cache.getIfPresent("hot"));
+
+        IntStream.range(0, 300).forEach(i -> cache.put("later " + i, "value"));
+
+        assertThat(cache.getIfPresent("hot")).isEqualTo("value");
+    }
+
+    @Test
     void trafficKeepsATokenValidBeyondItsLifetime() {
         SyncCache<String, String> cache = caches.cache("a", String.class);
         Miss<String> inDemand = (Miss<String>) cache.lookup("in demand");
