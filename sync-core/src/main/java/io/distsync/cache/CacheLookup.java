@@ -21,7 +21,7 @@ public sealed interface CacheLookup<V> {
     non-sealed interface Miss<V> extends CacheLookup<V> {
 
         /**
-         * Stores the loaded value, unless the key was written, evicted or filled since the lookup.
+         * Stores the loaded value, unless the key was written, evicted or filled since the lookup. A rejected value may be newer than the next hit, until the eviction for its change arrives.
          *
          * @return whether the cache accepted the value
          */
