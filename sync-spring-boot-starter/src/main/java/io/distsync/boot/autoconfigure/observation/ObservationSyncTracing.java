@@ -18,8 +18,16 @@ final class ObservationSyncTracing implements SyncTracing {
 
     private static final Logger log = LoggerFactory.getLogger(ObservationSyncTracing.class);
 
-    private static final List<String> RECIPE_PREFIXES =
-            List.of("lock:", "held:", "semaphore:", "counter:leased:", "election:", "registry:");
+    private static final List<String> RECIPE_PREFIXES = List.of(
+            "lock:",
+            "held:",
+            "semaphore:",
+            "counter:leased:",
+            "election:",
+            "registry:",
+            "shards:",
+            "projection:",
+            "readmodel:");
 
     private final ObservationRegistry registry;
 

@@ -202,6 +202,18 @@ class SyncObservationTest {
     }
 
     @Test
+    void topicsOfShardsAndProjectionsAreNotObserved() {
+        traced.run(context -> {
+            SyncService service = context.getBean(SyncService.class);
+            for (String topic : List.of("shards:tenants", "projection:orders", "readmodel:totals")) {
+                service.map(Topic.of(topic, Long.class)).put("key", 1L);
+            }
+
+            assertThat(spans.all).isEmpty();
+        });
+    }
+
+    @Test
     void observationsAreOptInWithoutTracer() {
         plain.run(context -> assertThat(context).doesNotHaveBean(SyncTracing.class));
         plain.withPropertyValues("sync.observation.enabled=true").run(context -> {
