@@ -1,0 +1,154 @@
+package io.distsync.boot.docs;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.distsync.DistributedSync;
+import io.distsync.SyncService;
+import io.distsync.Versioned;
+import io.distsync.boot.SyncFlux;
+import io.distsync.event.EventStore;
+import io.distsync.event.EventTypes;
+import io.distsync.event.Expected;
+import io.distsync.event.RecordedEvent;
+import io.distsync.version.Version;
+import java.time.Duration;
+import java.time.temporal.ChronoUnit;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import reactor.core.publisher.Flux;
+import reactor.core.publisher.Mono;
+import reactor.core.scheduler.Schedulers;
+
+/** The examples of docs/streams.md. */
+class StreamExamplesTest {
+
+    private static final Duration TIMEOUT = Duration.ofSeconds(30);
+
+    record Sale(String item, long cents) {}
+
+    private final SyncService service = SyncService.local();
+    private final EventStore<Sale> store =
+            EventStore.open(service, "sales", EventTypes.of(Sale.class).with("sale", Sale.class));
+
+    Flux<RecordedEvent<Sale>> events = SyncFlux.events(store, Version.ABSENT);
+    Flux<Sale> sales = events.map(RecordedEvent::data);
+
+    @BeforeEach
+    void appendFourSales() {
+        store.append("order-1", Expected.any(), List.of(new Sale("tea", 100), new Sale("coffee", 200)));
+        store.append("order-2", Expected.any(), List.of(new Sale("tea", 300), new Sale("tea", 700)));
+        events = events.take(4); // Completion closes the last window, so no test waits for a timer.
+        sales = sales.take(4);
+    }
+
+    @AfterEach
+    void close() {
+        store.close();
+        service.close();
+    }
+
+    @Test
+    void timeWindow() {
+        Flux<Long> perSecond = sales.window(Duration.ofSeconds(1)).flatMapSequential(Flux::count);
+
+        assertThat(perSecond.reduce(Long::sum).block(TIMEOUT)).isEqualTo(4);
+    }
+
+    @Test
+    void recordedTimeWindow() {
+        Flux<Long> perMinute = events.windowUntilChanged(event -> event.time().truncatedTo(ChronoUnit.MINUTES))
+                .concatMap(Flux::count);
+
+        assertThat(perMinute.reduce(Long::sum).block(TIMEOUT)).isEqualTo(4);
+    }
+
+    @Test
+    void countWindow() {
+        Flux<Long> perPair = sales.map(Sale::cents).window(2).concatMap(pair -> pair.reduce(Long::sum));
+
+        assertThat(all(perPair)).containsExactly(300L, 1_000L);
+    }
+
+    @Test
+    void slidingWindow() {
+        Flux<Long> movingAverage = sales.buffer(3, 1)
+                .filter(last -> last.size() == 3)
+                .map(last -> last.stream().mapToLong(Sale::cents).sum() / 3);
+
+        assertThat(all(movingAverage)).containsExactly(200L, 400L);
+    }
+
+    @Test
+    void runningTotal() {
+        Flux<Long> revenue = sales.map(Sale::cents).scan(Long::sum);
+
+        assertThat(all(revenue)).containsExactly(100L, 300L, 600L, 1_300L);
+    }
+
+    @Test
+    void totalByKey() {
+        int maxItems = 1_000;
+        Flux<Map.Entry<String, Long>> revenueByItem = sales.groupBy(Sale::item, Sale::cents)
+                .flatMap(item -> item.scan(Long::sum).map(total -> Map.entry(item.key(), total)), maxItems);
+
+        assertThat(revenueByItem
+                        .collectMap(Map.Entry::getKey, Map.Entry::getValue)
+                        .block(TIMEOUT))
+                .isEqualTo(Map.of("tea", 1_100L, "coffee", 200L));
+    }
+
+    @Test
+    void joinWithState() {
+        service.send(AppState.class, new AppState(0, "summer"));
+        try (DistributedSync<AppState> state = service.sync(AppState.class)) {
+            Flux<Long> revenue = sales.map(Sale::cents).scan(Long::sum);
+
+            Flux<AppState> states = SyncFlux.states(state).map(Versioned::value);
+            Flux<String> headlines =
+                    Flux.combineLatest(states, revenue, (latest, total) -> latest.note() + ": " + total);
+
+            assertThat(headlines.hasElement("summer: 1300").block(TIMEOUT)).isTrue();
+        }
+    }
+
+    @Test
+    void joinOfTwoStreams() {
+        Flux<RecordedEvent<Sale>> teas =
+                events.filter(event -> event.data().item().equals("tea"));
+        Flux<RecordedEvent<Sale>> coffees =
+                events.filter(event -> event.data().item().equals("coffee"));
+        Mono<Long> window = Mono.delay(Duration.ofMinutes(5));
+        Flux<String> ordersWithBoth = teas.join(coffees, tea -> window, coffee -> window, Map::entry)
+                .filter(pair -> pair.getKey().stream().equals(pair.getValue().stream()))
+                .map(pair -> pair.getKey().stream());
+
+        assertThat(all(ordersWithBoth)).containsExactly("order-1");
+    }
+
+    @Test
+    void backPressure() {
+        Version saved = store.position();
+        List<Sale> later = LongStream.range(0, 250)
+                .mapToObj(cents -> new Sale("tea", cents))
+                .toList();
+        store.append("order-3", Expected.any(), later);
+
+        Flux<Sale> exported = SyncFlux.events(store, saved)
+                .limitRate(100)
+                .concatMap(event -> Mono.fromCallable(() -> export(event)).subscribeOn(Schedulers.boundedElastic()));
+
+        assertThat(all(exported.take(later.size()))).isEqualTo(later);
+    }
+
+    private static Sale export(RecordedEvent<Sale> event) {
+        return event.data();
+    }
+
+    private static <T> List<T> all(Flux<T> flux) {
+        return flux.collectList().blockOptional(TIMEOUT).orElseThrow();
+    }
+}
