@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.distsync.boot.autoconfigure.ConditionalOnMode;
 import io.distsync.boot.autoconfigure.ProcessName;
+import io.distsync.boot.autoconfigure.SeparateCacheStore;
+import io.distsync.boot.autoconfigure.StartupBackend;
 import io.distsync.boot.autoconfigure.StatusSection;
 import io.distsync.boot.autoconfigure.StoreResetListener;
 import io.distsync.boot.autoconfigure.SyncProperties;
@@ -44,6 +46,8 @@ class PublicApiTest {
             DocumentedMeter.class,
             MeterTag.class,
             ConditionalOnMode.class,
+            SeparateCacheStore.class,
+            StartupBackend.class,
             ProcessName.class,
             StoreResetListener.class);
 
