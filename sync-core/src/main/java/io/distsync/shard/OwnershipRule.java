@@ -64,7 +64,7 @@ final class OwnershipRule {
     }
 
     private static List<ShardEntry> claims(Self self, GroupState state, Set<Integer> assigned) {
-        if (hasOwnerWithOtherCount(state)) {
+        if (mayLackEarlierClaims(state) || hasOwnerWithOtherCount(state)) {
             return List.of();
         }
         return assigned.stream()
@@ -75,6 +75,11 @@ final class OwnershipRule {
                 .limit(Math.min(
                         MAX_BATCH, self.member().maxShards() - self.held().size()))
                 .toList();
+    }
+
+    /** A snapshot can show an assignment that this service has written before the feed has reached it. */
+    private static boolean mayLackEarlierClaims(GroupState state) {
+        return state.assignmentVersion().isNewerThan(state.head());
     }
 
     /** Such an owner may have keys of any shard. No new one can appear, because each claim checks the assignment. */

@@ -1,0 +1,50 @@
+package io.distsync.shard;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.distsync.MapEntry;
+import io.distsync.Versioned;
+import io.distsync.shard.GroupState.ShardEntry;
+import io.distsync.shard.OwnershipRule.Self;
+import io.distsync.version.Version;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+
+class OwnershipRuleTest {
+
+    private final Self self = new Self("new", new Member("new", 1, 1, 1), Map.of(), Set.of());
+
+    /** The snapshot of a replica includes the writes of its service, even if they are ahead of the feed. */
+    @Test
+    void assignmentAheadOfTheFeedDoesNotHideAnOwnerWithAnotherCount() {
+        Stored assignment = Stored.ofAssignment(new Assignment(1, Map.of("new", List.of(0))), null);
+        GroupState state = GroupState.of(
+                List.of(
+                        entry(Stored.memberKey("old"), Stored.ofMember(new Member("old", 2, 1, 2)), 1),
+                        entry(Stored.memberKey("new"), Stored.ofMember(self.member()), 2),
+                        entry(Stored.ASSIGNMENT_KEY, assignment, 4)),
+                version(2));
+        assertThat(claims(state)).isEmpty();
+
+        state.apply(Stored.shardKey(1), Stored.ofClaim("old"), version(3));
+        state.apply(Stored.ASSIGNMENT_KEY, assignment, version(4));
+        assertThat(claims(state)).isEmpty();
+
+        state.apply(Stored.shardKey(1), null, version(5));
+        assertThat(claims(state)).map(ShardEntry::shard).containsExactly(0);
+    }
+
+    private List<ShardEntry> claims(GroupState state) {
+        return OwnershipRule.next(self, state).claim();
+    }
+
+    private static MapEntry<Stored> entry(String key, Stored value, long revision) {
+        return new MapEntry<>(key, new Versioned<>(value, version(revision), true), null);
+    }
+
+    private static Version version(long revision) {
+        return new Version(1, revision, revision);
+    }
+}
