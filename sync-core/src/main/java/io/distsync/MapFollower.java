@@ -33,6 +33,7 @@ final class MapFollower<V> implements ChangeListener, Subscription, ListenerHold
     private final MapListenerTask<V> task;
     private List<MapEntry<V>> snapshotEntries = new ArrayList<>();
     private List<Throwable> snapshotErrors = new ArrayList<>(0);
+    private @Nullable Version snapshotHead;
     private final Scope scope;
     private Version position;
     private @Nullable Subscription subscription;
@@ -99,6 +100,9 @@ final class MapFollower<V> implements ChangeListener, Subscription, ListenerHold
 
     @Override
     public synchronized void onSnapshot(Page page) {
+        if (snapshotHead == null) {
+            snapshotHead = page.head(); // The feed continues from the head of the first page.
+        }
         for (Entry entry : page.entries()) {
             try {
                 snapshotEntries.add(new MapEntry<>(entry.key(), runtime.format().versioned(entry), entry.leaseId()));
@@ -109,15 +113,16 @@ final class MapFollower<V> implements ChangeListener, Subscription, ListenerHold
         if (page.more()) {
             return;
         }
-        position = page.head();
+        position = snapshotHead;
         if (!snapshotErrors.isEmpty()) {
             items.append(new MapItem.Failed<>(snapshotErrors));
         }
-        items.publish(new MapItem.Snapshot<>(snapshotEntries, page.head()));
+        items.publish(new MapItem.Snapshot<>(snapshotEntries, position));
         clearSnapshot();
     }
 
     private void clearSnapshot() {
+        snapshotHead = null;
         snapshotEntries = new ArrayList<>();
         snapshotErrors = new ArrayList<>(0);
     }

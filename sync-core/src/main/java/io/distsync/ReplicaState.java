@@ -44,12 +44,15 @@ final class ReplicaState<T> {
     /** A snapshot that has been applied, with the errors of its undecodable entries. */
     record AppliedSnapshot(Collection<Entry> entries, List<Throwable> errors, boolean afterReset) {}
 
+    /** The pages received so far. The head is that of the first page, because the feed continues from there. */
+    private record PartialSnapshot(Version head, Map<String, Entry> entries) {}
+
     private final TopicFormat<T> format;
     private final ViewContents<T> contents;
 
     private FeedState feedState = FeedState.RESYNCING;
     private Version position = Version.ABSENT;
-    private @Nullable Map<String, Entry> partialSnapshot;
+    private @Nullable PartialSnapshot partialSnapshot;
     private boolean resetting;
 
     private Versioned<T> delivered;
@@ -117,14 +120,16 @@ final class ReplicaState<T> {
     /** Collects a page, and applies the whole snapshot with its last page. Returns {@code null} for earlier pages. */
     @Nullable
     AppliedSnapshot applyPage(Page page, Events<T> events) {
-        Map<String, Entry> entries = partialSnapshot == null ? new HashMap<>() : partialSnapshot;
+        PartialSnapshot snapshot =
+                partialSnapshot == null ? new PartialSnapshot(page.head(), new HashMap<>()) : partialSnapshot;
+        Map<String, Entry> entries = snapshot.entries();
         page.entries().forEach(entry -> entries.put(entry.key(), entry));
         if (page.more()) {
-            partialSnapshot = entries;
+            partialSnapshot = snapshot;
             return null;
         }
         partialSnapshot = null;
-        position = page.head();
+        position = snapshot.head();
         AppliedSnapshot applied = new AppliedSnapshot(entries.values(), replaceAll(entries, events), resetting);
         resetting = false;
         return applied;

@@ -73,6 +73,29 @@ class ReplicaStateTest implements ReplicaState.Events<Counter> {
     }
 
     @Test
+    void ownWritesBetweenTwoPagesStayVisible() {
+        ReplicaState<Counter> loading = new ReplicaState<>(format);
+        loading.applyPage(page("m", 1, true), this);
+        loading.applyOwnWrite(write("acknowledged early", 2));
+        loading.applyPage(page("z", 4, false), this);
+        loading.applyOwnWrite(write("acknowledged late", 3));
+
+        assertThat(loading.contents().copy()).containsOnlyKeys("acknowledged early", "acknowledged late", "m", "z");
+    }
+
+    @Test
+    void resetDiscardsTheHeadOfAnIncompleteSnapshot() {
+        state.beginReset();
+        state.applyPage(page("a", 4, true), this);
+
+        state.beginReset();
+        state.applyPage(page("a", 2, true), this);
+        state.applyPage(page("b", 3, false), this);
+
+        assertThat(state.position().revision()).isEqualTo(2);
+    }
+
+    @Test
     void undecodableValueMakesTheViewStaleUntilTheNextGoodValue() {
         state.applyCommit(List.of(write("", 6, Payload.ofBytes(new byte[] {'?'}))), this);
         assertThat(state.viewState()).isEqualTo(FeedState.STALE);

@@ -164,7 +164,7 @@ final class MemberDriver {
         if (writer.isViewBehind()) {
             writer.scheduleRewindCheck();
         } else if (stored == null) {
-            // Only the store can confirm the loss: a snapshot of several pages may lack a write from before its head.
+            // Only the store can confirm the loss, because the view may show a history that the store has lost.
             var unused = membership.lease().renewNow(null);
         } else if (!stored.equals(member)) {
             writer.commit(GroupCommits.update(membership.id(), member));

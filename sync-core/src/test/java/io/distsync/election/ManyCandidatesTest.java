@@ -13,6 +13,7 @@ import io.distsync.SyncService;
 import io.distsync.Topic;
 import io.distsync.backend.DelegatingBackend;
 import io.distsync.backend.Page;
+import io.distsync.backend.PausedSnapshotBackend;
 import io.distsync.backend.Selection;
 import io.distsync.backend.SyncBackend;
 import io.distsync.backend.local.LocalSyncBackend;
@@ -29,12 +30,13 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Counts the reads of a candidate while many other candidates wait. */
+/** Tests a candidate while many other candidates wait. */
 @Timeout(60)
 class ManyCandidatesTest {
 
@@ -103,6 +105,26 @@ class ManyCandidatesTest {
         eventually().until(() -> changes.get() > candidates);
         waiting.close();
         assertThat(seen).hasValueLessThan(2 * candidates);
+    }
+
+    @Test
+    void candidateLeadsIfItsPredecessorLeavesBetweenTwoPagesOfTheSnapshot() {
+        SyncMap<Member> entries = stored(others);
+        for (int i = 0; i < PausedSnapshotBackend.ENTRIES; i++) {
+            entries.put(Succession.key("standby" + i), new Member("standby" + i, "other", -1, -1, 0));
+        }
+        entries.put(Succession.key("first"), new Member("first", "other", 1, -1, 0));
+        PausedSnapshotBackend paused = new PausedSnapshotBackend(store);
+        try (SyncService node = SyncService.using(paused);
+                SyncElections late =
+                        SyncElections.builder(node).scheduler(timers).build()) {
+            Candidacy candidacy = late.join("x", OPTIONS, new RecordingListener());
+
+            entries.remove(Succession.key("first"));
+            paused.resume();
+
+            eventually().until(candidacy::isLeader);
+        }
     }
 
     /** Returns a map that counts all delivered entries in {@code seen}, and changed entries in {@code changes}. */

@@ -168,7 +168,7 @@ class ShardGroupTest extends ShardTestBase {
     }
 
     @Test
-    void memberKeepsItsLeaseIfAPagedSnapshotLacksItsEntry() {
+    void memberKeepsItsLeaseIfOnlyItsViewLacksItsEntry() {
         Node node = new Node();
         node.connection.holdFeed();
         Joined member = node.join(1, OPTIONS, NO_WORK);
