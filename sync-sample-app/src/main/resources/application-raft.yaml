@@ -13,7 +13,7 @@ management:
   endpoints:
     web:
       exposure:
-        include: health, info, metrics, prometheus, sync, syncraft
+        include: health, info, metrics, prometheus, sync, syncconfig, syncraft
   endpoint:
     health:
       group:

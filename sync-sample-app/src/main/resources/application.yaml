@@ -1,6 +1,8 @@
 spring:
   application:
     name: distsync-sample
+  config:
+    import: "optional:sync:"
   jackson:
     deserialization:
       accept-float-as-int: false
@@ -26,6 +28,8 @@ spring:
 # --sync.mode=kafka, which also needs Kafka (default: localhost:9092). The other modes never connect to Kafka.
 sync:
   prefix: "distsync-sample:"
+  config:
+    prefixes: banner
   cache:
     caches:
       products:
@@ -65,7 +69,7 @@ management:
   endpoints:
     web:
       exposure:
-        include: health, info, metrics, prometheus, sync
+        include: health, info, metrics, prometheus, sync, syncconfig
   endpoint:
     health:
       show-components: always

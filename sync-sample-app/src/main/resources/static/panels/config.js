@@ -1,0 +1,56 @@
+// The panel for live configuration: a banner that changes on all nodes.
+
+import { addPanel, $, setText } from './panel.js';
+
+const panel = addPanel({
+  id: 'config',
+  title: 'Live configuration',
+  markup: `
+    <p class="result" aria-live="polite"><strong id="config-banner">–</strong></p>
+    <p id="config-version" class="hint"></p>
+    <form id="config-form" novalidate>
+      <div class="field">
+        <label for="config-text"><code>banner.text</code></label>
+        <input id="config-text" autocomplete="off" value="Spring sale">
+      </div>
+      <div class="field">
+        <label for="config-discount"><code>banner.discount</code> (0 to 90)</label>
+        <input id="config-discount" autocomplete="off" value="15">
+      </div>
+      <div class="actions">
+        <button id="config-apply" class="button primary" type="submit">Apply on all nodes</button>
+        <button id="config-rollback" class="button" type="button">Roll back</button>
+      </div>
+    </form>`,
+});
+
+let version = 0;
+
+const refresh = panel.poll('api/config', (view) => {
+  const { text, discount } = view.banner;
+  version = view.version;
+  setText($('config-banner'), discount > 0 ? `${text}: ${discount}% off` : text);
+  setText($('config-version'), version > 0 ? `Version ${version}, written by ${view.author}` : 'Default values');
+  $('config-rollback').setAttribute('aria-disabled', version === 0);
+});
+
+async function write(method, path, body) {
+  const written = await panel.send(method, path, body);
+  if (written) {
+    panel.say(`Stored version ${written.version}.`, 'good');
+  }
+  await refresh();
+}
+
+$('config-form').addEventListener('submit', (event) => {
+  event.preventDefault();
+  write('PUT', 'api/config', { version, text: $('config-text').value, discount: $('config-discount').value });
+});
+
+$('config-rollback').addEventListener('click', () => {
+  if (version > 0) {
+    write('POST', `api/config/rollback?version=${version}`);
+  }
+});
+
+panel.say('Try the discount "many": an invalid change reaches no node.');
