@@ -1,8 +1,18 @@
 package io.distsync.boot.autoconfigure;
 
+import io.distsync.backend.Commit;
+import io.distsync.backend.Entry;
+import io.distsync.backend.Mutation;
+import io.distsync.backend.RequestId;
 import io.distsync.backend.SyncBackend;
 import io.distsync.backend.local.LocalSyncBackend;
+import io.distsync.backend.raft.RaftSyncBackend;
+import io.distsync.boot.autoconfigure.raft.SyncRaftProperties;
 import io.distsync.time.TimeSource;
+import io.distsync.version.Version;
+import java.nio.file.Path;
+import java.util.Comparator;
+import java.util.List;
 import java.util.function.Function;
 import org.springframework.boot.LazyInitializationBeanFactoryPostProcessor;
 import org.springframework.boot.autoconfigure.ssl.SslAutoConfiguration;
@@ -22,21 +32,52 @@ public final class StartupBackend {
 
     private StartupBackend() {}
 
-    /** Passes a backend for the configured mode to the reader, and closes it afterwards. */
-    public static <R> R read(ConfigurableEnvironment environment, Function<SyncBackend, R> reader) {
+    /** Passes a backend that can read the topic in the configured mode to the reader, and closes it afterwards. */
+    public static <R> R read(ConfigurableEnvironment environment, String topic, Function<SyncBackend, R> reader) {
         SyncMode mode = SyncMode.configured(environment);
         // The auto-configuration reports a missing client library, unless the application has its own backend.
         boolean hasClient = mode.clientClasses().stream()
                 .allMatch(name -> ClassUtils.isPresent(name, StartupBackend.class.getClassLoader()));
         return switch (hasClient ? mode : SyncMode.LOCAL) {
             case REDIS, KAFKA -> Redis.read(environment, reader);
-            default -> readAndClose(LocalSyncBackend.create(), reader);
+            case RAFT -> Raft.read(environment, topic, reader);
+            case LOCAL -> readAndClose(LocalSyncBackend.create(), reader);
         };
     }
 
     private static <R> R readAndClose(SyncBackend backend, Function<SyncBackend, R> reader) {
         try (backend) {
             return reader.apply(backend);
+        }
+    }
+
+    /**
+     * Reads the directory of a member that has not started yet. If it asked the cluster, restarting members would all wait
+     * for a majority that none of them can form.
+     */
+    private static final class Raft {
+
+        /** Passes an in-memory copy to the reader. Its entries have new versions, in the original order. */
+        static <R> R read(ConfigurableEnvironment environment, String topic, Function<SyncBackend, R> reader) {
+            Path directory = Binder.get(environment)
+                    .bindOrCreate("sync.raft", SyncRaftProperties.class)
+                    .determineDirectory();
+            List<Entry> entries = RaftSyncBackend.readOffline(directory, topic).entries().stream()
+                    .sorted(Comparator.comparing(Entry::version))
+                    .toList();
+            try (SyncBackend copy = LocalSyncBackend.create()) {
+                Version head = Version.ABSENT;
+                for (Entry entry : entries) {
+                    Commit commit = Commit.of(
+                            topic,
+                            new RequestId(1, head.revision()),
+                            head,
+                            List.of(),
+                            List.of(Mutation.put(entry.key(), entry.payload())));
+                    head = copy.commit(commit).toCompletableFuture().join().head();
+                }
+                return reader.apply(copy);
+            }
         }
     }
 

@@ -8,6 +8,8 @@ import io.distsync.config.InvalidConfigException;
 import io.distsync.config.SyncConfig;
 import io.distsync.error.SyncException;
 import io.distsync.log.LogEvent;
+import io.distsync.version.TopicName;
+import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -29,6 +31,9 @@ final class ConfigImport {
     private static final Logger log = LoggerFactory.getLogger(ConfigImport.class);
     private static final Duration OPTIONAL_TIMEOUT = Duration.ofSeconds(1);
     private static final Duration MANDATORY_TIMEOUT = Duration.ofSeconds(10);
+
+    /** Part of the stored format of {@link SyncConfig}. */
+    private static final String TOPIC_PREFIX = "config:";
 
     private final ConfigurableEnvironment environment;
     private final SyncConfigProperties properties;
@@ -111,7 +116,7 @@ final class ConfigImport {
     private Optional<ConfigSnapshot> read(
             Duration defaultTimeout, Function<SyncConfig, Optional<ConfigSnapshot>> reader) {
         try {
-            return StartupBackend.read(environment, backend -> {
+            return StartupBackend.read(environment, TopicName.of(TOPIC_PREFIX, application), backend -> {
                 try (SyncService service = SyncService.builder(backend)
                                 .name("import")
                                 .codec(Objects.requireNonNullElseGet(codec, Codec::json))
@@ -123,7 +128,7 @@ final class ConfigImport {
                     return reader.apply(config);
                 }
             });
-        } catch (SyncException | BeansException e) {
+        } catch (SyncException | BeansException | UncheckedIOException e) {
             if (!optional) {
                 throw new ImportException(
                         "Could not import the configuration of '" + application + "'",

@@ -1,0 +1,58 @@
+package io.distsync.boot.autoconfigure.config;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.distsync.boot.autoconfigure.raft.SyncRaftAutoConfiguration;
+import io.distsync.testsupport.net.Ports;
+import io.distsync.testsupport.tier.FullBuildTest;
+import io.distsync.testsupport.tier.ServerTest;
+import java.util.List;
+import java.util.stream.Collectors;
+import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Test;
+import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
+
+@ServerTest
+@FullBuildTest
+class RaftImportTest extends ConfigApplications {
+
+    private static final List<String> NAMES = List.of("a", "b", "c");
+
+    private final String members =
+            NAMES.stream().map(name -> name + "=127.0.0.1:" + Ports.free()).collect(Collectors.joining(","));
+
+    @ImportAutoConfiguration(SyncRaftAutoConfiguration.class)
+    static class WithRaft {}
+
+    @Test
+    @DisplayName("G10: all Raft members restart with a mandatory import, each with the newest valid version")
+    void allMembersRestart() {
+        List<App> before = NAMES.stream().map(this::startMember).toList();
+        App writer = before.get(0);
+        writer.set("pool.max-connections=20");
+        writer.write(writer.change("default", "pool.max-connections=many").force());
+        writer.write(writer.change("default", "pool.name=other").force());
+        eventually()
+                .until(() -> before.stream()
+                        .allMatch(app ->
+                                app.status().latest().equals(writer.status().latest())));
+        stopApplications();
+
+        // The first member completes its startup without a majority.
+        List<App> after = NAMES.stream().map(this::startMember).toList();
+
+        assertThat(after).extracting(app -> app.bean(Pool.class)).containsOnly(new Pool(20, "main", List.of()));
+        after.get(1).set("pool.max-connections=30");
+        eventually().until(() -> after.stream().allMatch(app -> app.pool().maxConnections() == 30));
+    }
+
+    private App startMember(String name) {
+        return start(
+                application(WithRaft.class),
+                "--spring.config.import=sync:",
+                "--sync.mode=raft",
+                "--sync.raft.members=" + members,
+                "--sync.raft.name=" + name,
+                "--sync.raft.directory=" + directory.resolve(name));
+    }
+}
