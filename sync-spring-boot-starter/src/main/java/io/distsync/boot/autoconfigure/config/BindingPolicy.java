@@ -37,6 +37,6 @@ record BindingPolicy(KeyRule keys, DocumentSources sources, PropertiesBinder bin
 
     @Override
     public Map<String, String> overridden(String profile, ConfigSnapshot candidate) {
-        return sources.overridden(profile, candidate);
+        return binder.overridden(profile, candidate);
     }
 }

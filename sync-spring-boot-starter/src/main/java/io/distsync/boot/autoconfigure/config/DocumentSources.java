@@ -9,7 +9,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import org.springframework.boot.context.properties.source.ConfigurationPropertyCaching;
 import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
 import org.springframework.boot.context.properties.source.ConfigurationPropertySource;
 import org.springframework.boot.context.properties.source.ConfigurationPropertySources;
@@ -82,18 +81,16 @@ final class DocumentSources {
                 .toList();
     }
 
-    /** Returns the keys of a profile's document that a source of higher precedence defines, with that source's name. */
-    Map<String, String> overridden(String profile, ConfigSnapshot candidate) {
+    /** Returns the keys of a document that an earlier source of the preview defines, with that source's name. */
+    Map<String, String> overridden(ConfigDocument document, Iterable<ConfigurationPropertySource> preview) {
         Map<String, String> overridden = new HashMap<>();
-        for (PropertySource<?> source : preview(candidate)) {
-            if (source.getName().equals(namePrefix + profile)) {
-                break;
-            }
-            ConfigurationPropertySource relaxed = ConfigurationPropertySource.from(source);
-            if (relaxed != null) {
-                ConfigurationPropertyCaching.get(List.of(relaxed)).enable();
-                candidate.document(profile).values().keySet().stream()
-                        .filter(key -> defines(relaxed, KeyRule.name(key)))
+        for (ConfigurationPropertySource adapter : preview) {
+            if (adapter.getUnderlyingSource() instanceof PropertySource<?> source) {
+                if (source.getName().equals(namePrefix + document.profile())) {
+                    break;
+                }
+                document.values().keySet().stream()
+                        .filter(key -> defines(adapter, KeyRule.name(key)))
                         .forEach(key -> overridden.putIfAbsent(key, source.getName()));
             }
         }

@@ -4,7 +4,11 @@ import io.distsync.config.ConfigSnapshot;
 import io.distsync.config.InvalidConfigException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.locks.Lock;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.boot.context.properties.ConfigurationPropertiesBindHandlerAdvisor;
@@ -39,7 +43,7 @@ import org.springframework.validation.beanvalidation.LocalValidatorFactoryBean;
  */
 final class PropertiesBinder {
 
-    /* Threads. Writers and the watch bind concurrently. Each call has its own binder and handlers. */
+    /* Threads. Writers and the watch take turns under `lock`, because Spring Boot's binder changes the adapters. */
 
     private final ConfigurableApplicationContext context;
     private final DocumentSources sources;
@@ -48,6 +52,12 @@ final class PropertiesBinder {
     private final List<ConfigurationPropertiesBindHandlerAdvisor> advisors;
     private final @Nullable Validator customValidator;
     private final @Nullable Validator beanValidator;
+    private final Lock lock = new ReentrantLock();
+    private MutablePropertySources preview = new MutablePropertySources();
+
+    /** Keeps the parsed names of unchanged sources, such as the environment variables, from one binding to the next. */
+    private final Iterable<ConfigurationPropertySource> adapters =
+            ConfigurationPropertySources.from(() -> preview.iterator());
 
     PropertiesBinder(ConfigurableApplicationContext context, DocumentSources sources) {
         this.context = context;
@@ -85,15 +95,16 @@ final class PropertiesBinder {
      * @throws InvalidConfigException with the problems of all types
      */
     List<Object> bind(ConfigSnapshot candidate) {
-        MutablePropertySources preview = sources.preview(candidate);
-        Iterable<ConfigurationPropertySource> relaxed = ConfigurationPropertySources.from(preview);
-        ConfigurationPropertyCaching.get(relaxed).enable();
+        return withPreview(candidate, this::bindPreview);
+    }
+
+    private List<Object> bindPreview() {
         List<Object> objects = new ArrayList<>();
         List<String> problems = new ArrayList<>();
         for (PropertiesType type : types) {
             BindProblems recorder = new BindProblems(new PropertySourcesPlaceholdersResolver(preview));
             Binder binder = new Binder(
-                    relaxed, recorder, conversions, context.getBeanFactory()::copyRegisteredEditorsTo, null, null);
+                    adapters, recorder, conversions, context.getBeanFactory()::copyRegisteredEditorsTo, null, null);
             try {
                 objects.add(binder.bindOrCreate(type.prefix(), type.bindable(), handler(type)));
             } catch (BindException e) {
@@ -104,6 +115,26 @@ final class PropertiesBinder {
             throw new InvalidConfigException(problems);
         }
         return List.copyOf(objects);
+    }
+
+    /** Returns the keys of a profile's document that a source of higher precedence defines, with that source's name. */
+    Map<String, String> overridden(String profile, ConfigSnapshot candidate) {
+        return withPreview(candidate, () -> sources.overridden(candidate.document(profile), adapters));
+    }
+
+    private <R> R withPreview(ConfigSnapshot candidate, Supplier<R> task) {
+        lock.lock();
+        try {
+            preview = sources.preview(candidate);
+            // The override checks each mutable source for new names once, instead of for each lookup.
+            ConfigurationPropertyCaching.CacheOverride caching =
+                    ConfigurationPropertyCaching.get(adapters).override();
+            try (caching) {
+                return task.get();
+            }
+        } finally {
+            lock.unlock();
+        }
     }
 
     private BindHandler handler(PropertiesType type) {

@@ -23,6 +23,8 @@ import java.math.BigDecimal;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
@@ -36,6 +38,7 @@ import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.core.convert.converter.Converter;
 import org.springframework.core.env.Environment;
+import org.springframework.core.env.MapPropertySource;
 import org.springframework.validation.annotation.Validated;
 
 @ExtendWith(OutputCaptureExtension.class)
@@ -191,6 +194,22 @@ class LivePropertiesTest extends ConfigApplications {
         assertThat(app.pool()).isSameAs(app.bean(Pool.class));
         assertThat(app.context().getBeanNamesForType(SyncConfig.class)).isEmpty();
         assertThat(app.bean(SyncService.class).status().topics()).isEmpty();
+    }
+
+    @Test
+    void changeSeesTheCurrentKeysOfAMutableSource() {
+        App app = start(application(), IMPORT);
+        Map<String, Object> local = new ConcurrentHashMap<>(Map.of("other", "1"));
+        app.context().getEnvironment().getPropertySources().addFirst(new MapPropertySource("local", local));
+        app.set("pool.max-connections=20");
+
+        local.put("pool.maxConnections", "7");
+        assertThat(app.set("pool.name=second").overridden()).containsOnly(entry("pool.max-connections", "local"));
+        assertThat(app.pool().maxConnections()).isEqualTo(7);
+
+        local.remove("pool.maxConnections");
+        assertThat(app.set("pool.name=third").overridden()).isEmpty();
+        assertThat(app.pool().maxConnections()).isEqualTo(20);
     }
 
     @Test
