@@ -1,6 +1,7 @@
 package io.distsync.boot.autoconfigure.cache;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.distsync.boot.autoconfigure.cache.Prices.Form;
 import io.distsync.boot.autoconfigure.cache.Prices.Price;
@@ -24,6 +25,8 @@ import org.springframework.jdbc.datasource.embedded.EmbeddedDatabaseBuilder;
 import org.springframework.jdbc.datasource.embedded.EmbeddedDatabaseType;
 import org.springframework.transaction.TransactionDefinition;
 import org.springframework.transaction.TransactionStatus;
+import org.springframework.transaction.TransactionSystemException;
+import org.springframework.transaction.support.DefaultTransactionStatus;
 import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 import org.springframework.transaction.support.TransactionTemplate;
@@ -189,6 +192,25 @@ abstract class CacheTransactionConformance extends CachingNodes {
 
         assertThat(read(prices(0))).isEqualTo(NEW);
         assertThat(TransactionSynchronizationManager.getResourceMap()).isEmpty();
+    }
+
+    @Test
+    @DisplayName("N13: a commit with an unknown outcome evicts the keys that it wrote")
+    void unknownOutcomeEvicts() {
+        read(prices(0));
+        TransactionTemplate losesReply = new TransactionTemplate(new DataSourceTransactionManager(database) {
+            @Override
+            protected void doCommit(DefaultTransactionStatus status) {
+                super.doCommit(status);
+                throw new TransactionSystemException("no reply");
+            }
+        });
+
+        assertThatThrownBy(() ->
+                        losesReply.executeWithoutResult(status -> prices(0).put(key, update(NEW))))
+                .hasMessage("no reply");
+
+        assertThat(cache(0).get(key)).isNull();
     }
 
     Price select() {

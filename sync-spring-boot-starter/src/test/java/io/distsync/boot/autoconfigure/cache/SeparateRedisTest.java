@@ -2,10 +2,12 @@ package io.distsync.boot.autoconfigure.cache;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.distsync.backend.PayloadFormat;
 import io.distsync.boot.autoconfigure.SyncAutoConfiguration;
 import io.distsync.boot.autoconfigure.health.SyncHealthAutoConfiguration;
 import io.distsync.boot.autoconfigure.health.SyncHealthIndicator;
 import io.distsync.cache.CacheMode;
+import io.distsync.codec.Codec;
 import io.distsync.testsupport.redis.RedisServer;
 import io.distsync.testsupport.tier.FullBuildTest;
 import io.micrometer.core.instrument.MeterRegistry;
@@ -30,7 +32,7 @@ class SeparateRedisTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"url", "connection-factory"})
-    void cachesUseTheirOwnRedisAndReportItsOutage(String property) {
+    void cachesUseTheirOwnRedisAndFormatAndReportAnOutage(String property) {
         try (RedisServer state = RedisServer.start(RedisServer.Durability.NONE);
                 RedisServer separate = RedisServer.start(RedisServer.Durability.NONE)) {
             new ApplicationContextRunner()
@@ -45,6 +47,10 @@ class SeparateRedisTest {
                             LettuceConnectionFactory.class,
                             () -> new LettuceConnectionFactory("127.0.0.1", separate.port()),
                             bean -> ((AbstractBeanDefinition) bean).setDefaultCandidate(false))
+                    .withBean(
+                            "syncCacheFormat",
+                            PayloadFormat.class,
+                            () -> Codec.json().format(Object.class))
                     .withPropertyValues(
                             "sync.mode=redis",
                             "sync.cache.enabled=true",
@@ -54,9 +60,13 @@ class SeparateRedisTest {
                     .run(context -> {
                         Cache cache = context.getBean(SyncCacheManager.class).getCache("prices");
                         awaitMode(context, CacheMode.NORMAL, Status.UP);
-                        cache.put("tea", 1);
-                        CachingNodes.eventually(() -> assertThat((List<?>) separate.call("KEYS", "*tea*"))
-                                .isNotEmpty());
+                        CachingNodes.eventually(() -> {
+                            cache.put("tea", List.of(1, 2));
+                            assertThat((List<?>) separate.call("KEYS", "*tea*"))
+                                    .singleElement()
+                                    .satisfies(key -> assertThat(separate.call("GETRANGE", key.toString(), "-5", "-1"))
+                                            .isEqualTo("[1,2]"));
+                        });
                         assertThat((List<?>) state.call("KEYS", "*tea*")).isEmpty();
 
                         separate.kill();

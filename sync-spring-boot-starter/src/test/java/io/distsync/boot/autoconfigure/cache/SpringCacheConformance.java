@@ -133,7 +133,8 @@ abstract class SpringCacheConformance extends CacheTransactionConformance {
         Cache cache = nodes.get(0).getBean(SyncCacheManager.class).getCache(Prices.SETTLING);
         assertThat(cache.get(key)).isNull();
         update(NEW);
-        prices(1).evictSettling(key);
+        // Without a shared level, the token is local and does not know of an eviction that is still in the feed.
+        prices(sharesValues() ? 1 : 0).evictSettling(key);
 
         cache.put(key, OLD);
 

@@ -129,14 +129,14 @@ class SyncCacheAutoConfigurationTest {
                         "sync.cache.defaults.time-to-live=1h",
                         "sync.cache.defaults.maximum-size=5",
                         "sync.cache.caches.userNames.time-to-live=2h",
-                        "sync.cache.caches[a:b].max-value-size=1KB")
+                        "sync.cache.caches[a.b].max-value-size=1KB")
                 .run(context -> {
                     SyncCacheManager manager = context.getBean(SyncCacheManager.class);
                     CacheOptions defaults = CacheOptions.defaults()
                             .withTimeToLive(Duration.ofHours(1))
                             .withMaximumSize(5);
-                    assertThat(manager.getCacheNames()).containsExactly("a:b", "userNames");
-                    assertThat(Stream.of("other", "userNames", "a:b")
+                    assertThat(manager.getCacheNames()).containsExactly("a.b", "userNames");
+                    assertThat(Stream.of("other", "userNames", "a.b")
                                     .map(name -> ((SyncCache<?, ?>)
                                                     manager.getCache(name).getNativeCache())
                                             .options()))
