@@ -34,7 +34,10 @@ import org.redisson.config.Config;
 import org.springframework.cache.Cache;
 import org.springframework.cache.CacheManager;
 
-/** Measures a memory hit. One thread reads 1,024 keys in turn, and each contender has its own JVM. */
+/**
+ * Measures a memory hit. One thread reads 1,024 keys in turn, and each contender has its own JVM. Caffeine and the near
+ * cache record reads only once they are half full, so both also run at their maximum size.
+ */
 @State(Scope.Thread)
 @BenchmarkMode(Mode.AverageTime)
 @OutputTimeUnit(TimeUnit.NANOSECONDS)
@@ -42,12 +45,15 @@ import org.springframework.cache.CacheManager;
 public class CacheHits {
 
     private static final int KEYS = 1_024;
+    private static final long DEFAULT_SIZE = CacheFixture.OPTIONS.maximumSize();
 
     public enum Reader {
         CAFFEINE,
         CAFFEINE_EXPIRING,
         SYNC_CACHE,
         SYNC_CACHE_SPRING,
+        CAFFEINE_FULL,
+        SYNC_CACHE_FULL,
         REDISSON
     }
 
@@ -103,12 +109,12 @@ public class CacheHits {
     public void setUp() {
         fixture = new CacheFixture();
         switch (reader) {
-            case CAFFEINE -> useCaffeine(Caffeine.newBuilder());
-            case CAFFEINE_EXPIRING -> useCaffeine(Caffeine.newBuilder().expireAfterWrite(Duration.ofHours(1)));
-            case SYNC_CACHE -> {
-                SyncCache<String, String> cache = fixture.node(CacheFixture.OPTIONS);
-                use(cache::put, cache::getIfPresent);
-            }
+            case CAFFEINE -> useCaffeine(Caffeine.newBuilder().maximumSize(DEFAULT_SIZE));
+            case CAFFEINE_EXPIRING ->
+                useCaffeine(Caffeine.newBuilder().maximumSize(DEFAULT_SIZE).expireAfterWrite(Duration.ofHours(1)));
+            case CAFFEINE_FULL -> useCaffeine(Caffeine.newBuilder().maximumSize(KEYS));
+            case SYNC_CACHE -> useNearCache(DEFAULT_SIZE);
+            case SYNC_CACHE_FULL -> useNearCache(KEYS);
             case SYNC_CACHE_SPRING -> {
                 Cache cache = Objects.requireNonNull(fixture.nearCacheApplication()
                         .getBean(CacheManager.class)
@@ -130,7 +136,12 @@ public class CacheHits {
     }
 
     private void useCaffeine(Caffeine<Object, Object> builder) {
-        var cache = builder.maximumSize(CacheFixture.OPTIONS.maximumSize()).<String, String>build();
+        var cache = builder.<String, String>build();
+        use(cache::put, cache::getIfPresent);
+    }
+
+    private void useNearCache(long size) {
+        SyncCache<String, String> cache = fixture.node(CacheFixture.OPTIONS.withMaximumSize(size));
         use(cache::put, cache::getIfPresent);
     }
 
@@ -149,5 +160,6 @@ public class CacheHits {
             put.accept(key, CacheFixture.VALUE);
         }
         read = get;
+        System.gc(); // Compacts the entries, as in an application that has run for a while.
     }
 }
