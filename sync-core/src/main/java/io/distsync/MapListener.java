@@ -13,6 +13,9 @@ public interface MapListener<V> {
     /**
      * Receives all entries in scope. Any other key in scope is absent. After a reset, a snapshot may repeat entries
      * that the listener has already received.
+     *
+     * <p>The entries include every change up to {@code head}, and the following changes start there. An entry can be
+     * newer than the head, because a large snapshot is read in pages. Skip a change that is not newer than its entry.
      */
     default void onSnapshot(List<MapEntry<V>> entries, Version head) throws Exception {}
 
