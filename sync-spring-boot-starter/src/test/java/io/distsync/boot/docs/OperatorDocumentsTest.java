@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.distsync.boot.autoconfigure.SyncAutoConfiguration;
 import io.distsync.boot.autoconfigure.endpoint.SyncEndpoint;
 import io.distsync.boot.autoconfigure.observation.SyncObservation;
+import io.distsync.boot.autoconfigure.shard.SyncShardsProperties;
 import io.distsync.log.LogEvent;
 import io.distsync.testsupport.docs.LogStatement;
 import io.distsync.testsupport.docs.Repository;
@@ -30,6 +31,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.boot.context.properties.bind.DataObjectPropertyName;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
@@ -87,7 +89,15 @@ class OperatorDocumentsTest {
         }
         return row != null
                 || known.contains(name.group(1))
-                || known.stream().anyMatch(it -> it.startsWith(name.group(1) + "."));
+                || known.stream().anyMatch(it -> it.startsWith(name.group(1) + "."))
+                || isShardGroupProperty(name.group(1));
+    }
+
+    /** The configuration metadata does not describe the values of a map. */
+    private static boolean isShardGroupProperty(String name) {
+        return Stream.of(SyncShardsProperties.Group.class.getRecordComponents())
+                .map(component -> DataObjectPropertyName.toDashedForm(component.getName()))
+                .anyMatch(property -> name.matches("sync\\.shards\\.groups\\.[^.]+\\." + property));
     }
 
     @ParameterizedTest
@@ -123,7 +133,7 @@ class OperatorDocumentsTest {
         Set<String> paths = new TreeSet<>();
         paths(SyncEndpoint.ServiceDescriptor.class, "", paths);
         paths(SyncEndpoint.TopicDescriptor.class, "", paths);
-        String sources = Stream.of("Health", "ServerInfo", "CircuitBreakerBackend")
+        String sources = Stream.of("Health", "ServerInfo", "CircuitBreakerBackend", "StatusSection")
                 .flatMap(name -> Repository.publishedSources().stream()
                         .filter(source -> source.getFileName().toString().contains(name)))
                 .map(Repository::read)
