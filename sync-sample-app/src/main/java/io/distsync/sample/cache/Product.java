@@ -1,0 +1,3 @@
+package io.distsync.sample.cache;
+
+record Product(String name, long priceCents) {}

@@ -1,0 +1,63 @@
+// The near cache: reads by level, and a change that evicts a row on all nodes.
+
+import { addPanel, $, row, pill, setText, integers } from './panel.js';
+
+const MODE_LEVELS = { NORMAL: 'good', L2_ONLY: 'warn', LOCAL_ONLY: 'bad' };
+
+const panel = addPanel({
+  id: 'cache',
+  title: 'Near cache',
+  markup: `
+    <p class="hint">A database query takes 300 ms. Read twice, change a row on any node, and read again.</p>
+    <dl class="figures">
+      <div><dt>Memory hits</dt><dd id="cache-memory">0</dd></div>
+      <div><dt>Store hits</dt><dd id="cache-store">0</dd></div>
+      <div><dt>Misses</dt><dd id="cache-misses">0</dd></div>
+    </dl>
+    <table>
+      <thead><tr><th scope="col">Product</th><th scope="col">Last read</th><th scope="col">Took</th></tr></thead>
+      <tbody id="cache-rows"></tbody>
+    </table>
+    <div class="actions">
+      <button id="cache-read" class="button primary" type="button">Read all</button>
+      <button id="cache-raise" class="button" type="button">Raise the price of tea</button>
+    </div>`,
+});
+
+const mode = Object.assign(document.createElement('span'), { id: 'cache-mode', className: 'pill' });
+panel.card.querySelector('.head').append(mode);
+
+const rows = new Map();
+const price = (product) => (product.priceCents / 100).toFixed(2);
+
+const refresh = panel.poll('api/cache', (view) => {
+  for (const name of view.products.filter((product) => !rows.has(product))) {
+    rows.set(name, $('cache-rows').appendChild(row(name, '–', '–')));
+    rows.get(name).cells[1].id = `cache-price-${name}`;
+  }
+  pill(mode, view.mode, MODE_LEVELS[view.mode]);
+  setText($('cache-memory'), integers.format(view.memoryHits));
+  setText($('cache-store'), integers.format(view.storeHits));
+  setText($('cache-misses'), integers.format(view.misses));
+});
+
+async function read([name, { cells }]) {
+  const reading = await panel.send('GET', `api/cache/products/${encodeURIComponent(name)}`);
+  if (reading) {
+    setText(cells[1], price(reading.product));
+    setText(cells[2], reading.micros < 1_000 ? `${reading.micros} µs` : `${Math.round(reading.micros / 1_000)} ms`);
+  }
+}
+
+$('cache-read').addEventListener('click', async () => {
+  panel.say('');
+  await Promise.all([...rows].map(read));
+  refresh();
+});
+
+$('cache-raise').addEventListener('click', async () => {
+  const product = await panel.send('POST', 'api/cache/products/tea/raise');
+  if (product) {
+    panel.say(`Tea costs ${price(product)}. The row was evicted.`, 'good');
+  }
+});
