@@ -130,7 +130,7 @@ public final class Aggregates<S, C, E> {
         Aggregate<S> before = loaded.aggregate();
         // The receipt is read after the events, so the decider never sees the effect of the same command.
         String receiptKey = commandId == null ? null : Keys.commandReceipt(stream, commandId);
-        Receipt receipt = receiptKey == null ? null : readReceipt(receiptKey);
+        Receipt receipt = receiptKey == null ? null : Receipt.find(log.map(), receiptKey);
         if (receipt != null) {
             return receipt.first() > before.version()
                     ? null
@@ -157,10 +157,6 @@ public final class Aggregates<S, C, E> {
         } catch (WrongVersionException conflict) {
             return null;
         }
-    }
-
-    private @Nullable Receipt readReceipt(String key) {
-        return log.map().get(key).map(stored -> Receipt.of(key, stored.value())).orElse(null);
     }
 
     private List<E> eventsOf(String stream, Receipt receipt) {

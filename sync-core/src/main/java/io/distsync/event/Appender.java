@@ -29,6 +29,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedDeque;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Commits the appends of one node in batches, and preserves their order within each stream. */
@@ -182,7 +183,7 @@ final class Appender {
         batch.removeIf(PendingAppend::isDone);
     }
 
-    /** Reads the unknown tails and the size in parallel, and refuses the batch if the event store is full. */
+    /** Reads the unknown tails and the size in parallel, and refuses and empties the batch if the event store is full. */
     private void readMissingState(List<PendingAppend> batch) {
         Map<String, CompletableFuture<MapPage<byte[]>>> reads = new HashMap<>();
         for (PendingAppend each : batch) {
@@ -200,8 +201,11 @@ final class Appender {
             totals = Totals.of(topic.map().read(Totals.SELECTION).entries());
         }
         if (totals.bytes() >= maxBytes) {
-            throw new RejectedException("event store '" + Text.quote(store) + "' holds " + totals.bytes()
-                    + " bytes, and its limit is " + maxBytes + "; trim it or raise maxBytes");
+            RejectedException full = new RejectedException("event store '" + Text.quote(store) + "' holds "
+                    + totals.bytes() + " bytes, and its limit is " + maxBytes + "; trim it or raise maxBytes");
+            batch.forEach(each -> failUnlessRepeated(each, full));
+            batch.clear();
+            return;
         }
         reads.forEach((stream, read) -> tails.put(stream, Tail.of(Futures.join(read))));
     }
@@ -264,39 +268,53 @@ final class Appender {
         } else {
             succeedIfRepeated(
                     pending,
-                    receipt,
+                    () -> receipt.read(topic.map(), pending.stream()),
                     new RejectedException("event id '" + Text.quote(ids.get(0)) + "' was already appended to stream '"
                             + Text.quote(pending.stream()) + "', in a different or trimmed batch"));
         }
     }
 
     private void refuse(PendingAppend pending, long actualVersion) {
-        Append append = pending.append();
-        Expected expected = append.expected();
-        WrongVersionException failure = new WrongVersionException(append.stream(), expected, actualVersion);
-        if (!append.ids().isEmpty() && expected.minimum() < actualVersion) {
-            succeedIfRepeated(
-                    pending, new Receipt(expected.minimum() + 1, append.ids().size()), failure);
+        Expected expected = pending.append().expected();
+        WrongVersionException failure = new WrongVersionException(pending.stream(), expected, actualVersion);
+        if (expected.minimum() < actualVersion) {
+            failUnlessRepeated(pending, failure);
         } else {
             pending.fail(failure);
         }
     }
 
+    private void failUnlessRepeated(PendingAppend pending, SyncException failure) {
+        if (pending.append().ids().isEmpty()) {
+            pending.fail(failure);
+        } else {
+            succeedIfRepeated(pending, () -> readEarlierEvents(pending.append()), failure);
+        }
+    }
+
+    /** Reads the events at the numbers that an earlier call of the same append would have used. */
+    private List<StoredEvent> readEarlierEvents(Append append) {
+        Receipt numbers = append.receiptKey() == null
+                ? new Receipt(append.expected().minimum() + 1, append.ids().size())
+                : Receipt.find(topic.map(), append.receiptKey());
+        return numbers == null ? List.of() : numbers.read(topic.map(), append.stream());
+    }
+
     /** Returns the earlier result if the stored events have the ids of the append. The dispatcher reads them. */
-    private void succeedIfRepeated(PendingAppend pending, Receipt numbers, SyncException otherwise) {
-        var unused = CompletableFuture.supplyAsync(() -> numbers.read(topic.map(), pending.stream()), topic::complete)
-                .whenComplete((stored, failure) -> {
-                    if (failure != null) {
-                        pending.fail(Objects.requireNonNullElse(failure.getCause(), failure));
-                    } else if (stored.stream()
-                            .map(StoredEvent::id)
-                            .toList()
-                            .equals(pending.append().ids())) {
-                        StoredEvent last = stored.get(stored.size() - 1);
-                        pending.succeed(new AppendResult(last.number(), last.position()));
-                    } else {
-                        pending.fail(otherwise);
-                    }
-                });
+    private void succeedIfRepeated(
+            PendingAppend pending, Supplier<List<StoredEvent>> earlier, SyncException otherwise) {
+        var unused = CompletableFuture.supplyAsync(earlier, topic::complete).whenComplete((stored, failure) -> {
+            if (failure != null) {
+                pending.fail(Objects.requireNonNullElse(failure.getCause(), failure));
+            } else if (stored.stream()
+                    .map(StoredEvent::id)
+                    .toList()
+                    .equals(pending.append().ids())) {
+                StoredEvent last = stored.get(stored.size() - 1);
+                pending.succeed(new AppendResult(last.number(), last.position()));
+            } else {
+                pending.fail(otherwise);
+            }
+        });
     }
 }

@@ -4,12 +4,17 @@ import io.distsync.SyncMap;
 import io.distsync.version.Version;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** The numbers of the events that one append or command has written. A receipt expires with the idempotency window. */
 record Receipt(long first, int count) {
 
     static Receipt of(String key, byte[] value) {
         return Binary.decode(key, value, in -> new Receipt(in.readLong(), in.readUnsignedByte()));
+    }
+
+    static @Nullable Receipt find(SyncMap<byte[]> map, String key) {
+        return map.get(key).map(stored -> of(key, stored.value())).orElse(null);
     }
 
     byte[] encode() {

@@ -188,6 +188,24 @@ abstract class EventAppendConformance extends EventTestBase {
     }
 
     @Test
+    @DisplayName("V2: a full event store still returns the earlier result of a repeated append")
+    void repeatedAppendToFullStore() {
+        Node node = new Node();
+        EventStore<Event> full = node.open(Accounts.TYPES, builder -> builder.maxBytes(1));
+
+        for (Expected expected : List.of(Expected.absent(), Expected.any())) {
+            List<NewEvent<Booked>> events = withIds(expected.toString());
+            AppendResult result = node.store.appendOnce("a", expected, events);
+
+            assertThat(full.appendOnce("a", expected, events)).isEqualTo(result);
+            assertThatThrownBy(() -> full.appendOnce("a", expected, withIds("new")))
+                    .isInstanceOf(RejectedException.class)
+                    .hasMessageContaining("its limit is 1;");
+        }
+        assertThat(node.all()).hasSize(2);
+    }
+
+    @Test
     @DisplayName("V2: repetitions that wait for the same commit are applied once")
     void queuedRepetitions() {
         Pause firstCommit = new Pause();
