@@ -29,6 +29,9 @@ final class ObservationSyncTracing implements SyncTracing {
             "projection:",
             "readmodel:");
 
+    /** Appends are observed. The listener of an event store only wakes its readers, and would start a trace per commit. */
+    private static final String EVENTS_PREFIX = "events:";
+
     private final ObservationRegistry registry;
 
     ObservationSyncTracing(ObservationRegistry registry) {
@@ -60,7 +63,7 @@ final class ObservationSyncTracing implements SyncTracing {
 
     @Override
     public void deliver(String topic, String listener, Map<String, String> headers, Call call) throws Exception {
-        if (isRecipeTopic(topic)) {
+        if (isRecipeTopic(topic) || topic.startsWith(EVENTS_PREFIX)) {
             call.run();
             return;
         }

@@ -16,6 +16,11 @@ import io.distsync.backend.local.LocalSyncBackend;
 import io.distsync.boot.autoconfigure.AppState;
 import io.distsync.boot.autoconfigure.SyncAutoConfiguration;
 import io.distsync.counter.SyncCounters;
+import io.distsync.election.SyncElections;
+import io.distsync.event.EventStore;
+import io.distsync.event.EventTypes;
+import io.distsync.event.Expected;
+import io.distsync.event.MapReadModel;
 import io.distsync.lock.SyncLocks;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
@@ -35,6 +40,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Collectors;
@@ -210,6 +216,30 @@ class SyncObservationTest {
             }
 
             assertThat(spans.all).isEmpty();
+        });
+    }
+
+    @Test
+    void appendIsObservedButItsProjectionIsNot() {
+        traced.run(context -> {
+            SyncService service = context.getBean(SyncService.class);
+            MapReadModel<String, String> traces = MapReadModel.of(
+                    service,
+                    "traces",
+                    String.class,
+                    event -> Set.of(event.stream()),
+                    (key, row, event) -> event.correlationId().orElse(null));
+            try (EventStore<String> store = EventStore.open(
+                    service, "notes", EventTypes.of(String.class).with("note", String.class))) {
+                store.projection("traces", traces).start(context.getBean(SyncElections.class));
+                store.append("a", Expected.absent(), List.of("text"));
+                await().atMost(TIMEOUT).until(() -> traces.get("a").isPresent() && store.bytes() > 0);
+            }
+
+            assertThat(spans.all).singleElement().satisfies(append -> {
+                assertThat(append.getAttributes().get(TOPIC)).isEqualTo("events:notes");
+                assertThat(traces.get("a")).contains(append.getTraceId());
+            });
         });
     }
 
