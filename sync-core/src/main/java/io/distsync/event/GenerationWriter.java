@@ -1,5 +1,6 @@
 package io.distsync.event;
 
+import io.distsync.error.NotAppliedException;
 import io.distsync.event.ProjectionStatus.FailedEvent;
 import io.distsync.lease.FencingToken;
 import io.distsync.log.LogEvent;
@@ -71,9 +72,17 @@ final class GenerationWriter<E> {
         try {
             process(cursor.next(StoreCursor.MAX_PAGE_EVENTS), 1);
         } catch (EventsGoneException e) {
+            verifyCheckpoint(); // A read model that has lost the same commits needs no rebuild.
             halt(progress.asGone(), e);
         }
         return !cursor.isAtEnd();
+    }
+
+    /** Fails as an outage does if the read model no longer has the checkpoint of this writer. */
+    void verifyCheckpoint() throws SQLException {
+        if (!definition.model().open(token, progress.generation()).equals(checkpoint)) {
+            throw new NotAppliedException("the read model of projection " + definition + " has another checkpoint");
+        }
     }
 
     private void process(List<StoredEvent> candidates, int attempt) throws SQLException {
@@ -159,7 +168,12 @@ final class GenerationWriter<E> {
 
             List<StoredEvent> found =
                     new Receipt(parked.number(), 1).read(definition.events().map(), parked.stream());
-            if (found.isEmpty() || isUnprocessed(found.get(0))) {
+            if (found.isEmpty() || !found.get(0).position().equals(parked.position())) {
+                // A failover has lost the event, and another event may have its number.
+                save(progress.withoutParked(parked::equals));
+                continue;
+            }
+            if (isUnprocessed(found.get(0))) {
                 continue;
             }
             Throwable failure = tryApply(

@@ -127,12 +127,12 @@ public final class MapReadModel<E, V> extends ReadModel<E> {
     }
 
     private boolean confirmActive(long generation, Map<String, Versioned<byte[]>> stored) {
-        long active = activeGeneration(stored);
+        long active = decodeActive(stored);
         lastActive = active;
         return active == generation;
     }
 
-    private static long activeGeneration(Map<String, Versioned<byte[]>> stored) {
+    private static long decodeActive(Map<String, Versioned<byte[]>> stored) {
         Versioned<byte[]> active = stored.get(ACTIVE);
         return active == null ? 0 : Binary.decode(ACTIVE, active.value(), DataInputStream::readLong);
     }
@@ -143,9 +143,13 @@ public final class MapReadModel<E, V> extends ReadModel<E> {
     }
 
     @Override
-    long claim(FencingToken token) {
+    void claim(FencingToken token) {
         commit(token, commit -> {});
-        return activeGeneration(read(List.of(ACTIVE)));
+    }
+
+    @Override
+    long activeGeneration() {
+        return decodeActive(read(List.of(ACTIVE)));
     }
 
     @Override
@@ -232,7 +236,7 @@ public final class MapReadModel<E, V> extends ReadModel<E> {
             }
             // The check protects the rows if a failover has undone the activation.
             Map<String, Versioned<byte[]>> stored = read(List.of(ACTIVE));
-            if (activeGeneration(stored) != generation) {
+            if (decodeActive(stored) != generation) {
                 throw superseded(name);
             }
             commit(token, commit -> {

@@ -60,7 +60,10 @@ public final class MemoryReadModel<E, S> extends ReadModel<E> {
     }
 
     @Override
-    long claim(FencingToken token) {
+    void claim(FencingToken token) {}
+
+    @Override
+    long activeGeneration() {
         return active.generation;
     }
 

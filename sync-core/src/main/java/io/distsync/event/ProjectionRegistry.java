@@ -21,7 +21,11 @@ final class ProjectionRegistry {
     private final Map<String, Projection> open = new ConcurrentHashMap<>();
 
     ProjectionRegistry(SyncService service, String store) {
-        records = service.map(Topic.of(TopicName.of("projection:", store), ProjectionRecord.class)
+        records = records(service, store);
+    }
+
+    static SyncMap<ProjectionRecord> records(SyncService service, String store) {
+        return service.map(Topic.of(TopicName.of("projection:", store), ProjectionRecord.class)
                 .withInitial(() -> ProjectionRecord.INITIAL)
                 .withRetention(TopicOptions.Retention.changes(Limits.MAX_MUTATIONS)));
     }

@@ -1,6 +1,7 @@
 package io.distsync.event;
 
 import io.distsync.concurrent.Backoff;
+import io.distsync.error.NotAppliedException;
 import io.distsync.event.ProjectionRecord.Commands;
 import io.distsync.event.ProjectionRecord.Report;
 import io.distsync.lease.FencingToken;
@@ -23,7 +24,7 @@ final class Projector<E> implements Runnable {
     private static final Backoff BACKOFF = new Backoff(Duration.ofMillis(20), Duration.ofSeconds(5));
     private static final Duration REPORT_INTERVAL = Duration.ofMillis(100);
 
-    /** Limits the delay while the feed is interrupted. */
+    /** Limits the delay while the feed is interrupted, and after the read model has lost writes. */
     private static final Duration POLL_INTERVAL = Duration.ofSeconds(5);
 
     private final ProjectionDefinition<E> definition;
@@ -35,6 +36,7 @@ final class Projector<E> implements Runnable {
     private Report report = ProjectionRecord.INITIAL.report();
     private @Nullable Report storedReport;
     private long storedAtNanos;
+    private long verifiedAtNanos;
     private int retries;
 
     Projector(
@@ -71,6 +73,7 @@ final class Projector<E> implements Runnable {
             store(report.with(active.progress()).withParkedRetries(commands.parkedRetries()));
         }
         while (isOwner.getAsBoolean() && !control.takeCommandsChanged()) {
+            verifyIfDue(active);
             boolean hasMore = !commands.stopped() && active.step();
             if (!commands.stopped() && rebuild != null) {
                 hasMore |= rebuild.step();
@@ -95,7 +98,9 @@ final class Projector<E> implements Runnable {
         report = record.report();
         storedReport = report;
         long requested = record.commands().generation();
-        long active = model.claim(token);
+        model.claim(token);
+        long active = model.activeGeneration();
+        verifiedAtNanos = time.nanos();
         if (active == 0) {
             store(report.withGenerations(Progress.start(requested), null));
             model.open(token, requested);
@@ -108,6 +113,19 @@ final class Projector<E> implements Runnable {
         report = report.withGenerations(report.of(active), requested > active ? report.of(requested) : null);
         storedAtNanos = time.nanos() - REPORT_INTERVAL.toNanos();
         return record.commands();
+    }
+
+    /** A failover of the read model can undo an activation or the last batch, and no further event may reveal that. */
+    private void verifyIfDue(GenerationWriter<E> active) throws SQLException {
+        if (time.nanos() - verifiedAtNanos < POLL_INTERVAL.toNanos()) {
+            return;
+        }
+        verifiedAtNanos = time.nanos();
+        if (model.activeGeneration() != active.progress().generation()) {
+            throw new NotAppliedException(
+                    "the read model of projection " + definition + " has another active generation");
+        }
+        active.verifyCheckpoint();
     }
 
     private GenerationWriter<E> writer(Progress reported, Commands commands) throws SQLException {

@@ -18,12 +18,11 @@ public abstract sealed class ReadModel<E> permits MemoryReadModel, MapReadModel,
     /** Returns whether all nodes share the contents, so that only the elected owner may write. */
     abstract boolean isShared();
 
-    /**
-     * Records the token, so that the writes of earlier owners fail.
-     *
-     * @return the active generation, or 0 if there is none
-     */
-    abstract long claim(FencingToken token) throws SQLException;
+    /** Records the token, so that the writes of earlier owners fail. */
+    abstract void claim(FencingToken token) throws SQLException;
+
+    /** Returns the active generation, or 0 if there is none. */
+    abstract long activeGeneration() throws SQLException;
 
     /** Returns the checkpoint of a generation, and creates the generation if necessary. */
     abstract Checkpoint open(FencingToken token, long generation) throws SQLException;

@@ -108,7 +108,7 @@ public final class SqlReadModel<E> extends ReadModel<E> {
     }
 
     @Override
-    long claim(FencingToken token) throws SQLException {
+    void claim(FencingToken token) throws SQLException {
         String start = Checkpoint.START.text();
         transactions.run(connection -> {
             if (select(connection).isEmpty()) {
@@ -120,6 +120,10 @@ public final class SqlReadModel<E> extends ReadModel<E> {
                 update(connection, token, "token = ? WHERE generation >= 0", token.toString());
             }
         });
+    }
+
+    @Override
+    long activeGeneration() throws SQLException {
         return row().generation();
     }
 

@@ -84,6 +84,29 @@ abstract class ProjectionConformance extends ProjectionTestBase {
     }
 
     @Test
+    @DisplayName("V6: retrying a parked event of another history does not apply the event that now has its number")
+    void lostParkedEvent() {
+        Node node = new Node();
+        Version first = node.book("a", 1);
+        Running running = start(node, Kind.MAP, FailurePolicy.PARK);
+        assertThat(running.sumAt(first)).isEqualTo(1);
+        running.projection().close();
+        Progress parked = Progress.start(1)
+                .afterFailure(
+                        new ProjectionStatus.FailedEvent("a", 1, inOtherHistory(first), "lost"), FailurePolicy.PARK);
+        ProjectionRegistry.records(node.service(), node.store.name())
+                .update(
+                        "sum",
+                        record -> new ProjectionRecord(
+                                record.commands().retryParked(), record.report().with(parked)));
+
+        Running restarted = start(node, Kind.MAP, FailurePolicy.PARK);
+
+        assertThat(restarted.sumAt(node.book("a", 2))).isEqualTo(3);
+        restarted.when(status -> status.active().parked().isEmpty());
+    }
+
+    @Test
     @DisplayName("V6: a projection skips no event during an outage of its database")
     void databaseOutage() {
         Node node = new Node();
