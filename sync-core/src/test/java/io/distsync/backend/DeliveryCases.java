@@ -37,6 +37,7 @@ abstract class DeliveryCases {
         try (RecordingSubscriber throwing = topic.follow(Version.ABSENT, Scope.entries(), exception);
                 RecordingSubscriber failing = topic.follow(Version.ABSENT, Scope.entries(), error);
                 RecordingSubscriber healthy = topic.followEntries()) {
+            List.of(throwing, failing, healthy).forEach(subscriber -> subscriber.awaitAt(topic.head()));
             for (int i = 1; i <= 5; i++) {
                 topic.put("a", "" + i);
             }

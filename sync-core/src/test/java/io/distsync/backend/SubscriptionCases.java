@@ -303,6 +303,7 @@ abstract class SubscriptionCases {
                 RecordingSubscriber log = topic.follow(Version.ABSENT, Scope.log());
                 RecordingSubscriber keys = topic.follow(Version.ABSENT, Scope.keys(Set.of("a")))) {
             entries.awaitState(FeedState.CURRENT);
+            keys.awaitState(FeedState.CURRENT);
             assertThat(entries.texts()).isEmpty();
 
             Version first = topic.put("a", "1");
