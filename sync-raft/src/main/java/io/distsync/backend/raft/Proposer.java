@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -97,9 +98,12 @@ final class Proposer {
             inFlight.put(id, batch);
             Proposal proposal = new Proposal(
                     batch.term(), id, batch.calls().stream().map(Call::command).toList());
-            leader.send(new Request.Propose(proposal)).thenAccept(reply -> {
+            CompletionStage<Reply> call = leader.send(new Request.Propose(proposal));
+            // A refusal that waited in the loop could be overtaken by an event that makes the outcome unknown.
+            Executor executor = call.toCompletableFuture().isDone() ? Runnable::run : loop;
+            call.thenAccept(reply -> {
                 if (reply instanceof Reply.Unavailable) {
-                    loop.execute(() -> onRefused(id, reply.reason()));
+                    executor.execute(() -> onRefused(id, reply.reason()));
                 }
             });
         }

@@ -19,8 +19,9 @@ class ProposerTest {
     private static final long DEADLINE = 100;
 
     private final List<Proposal> sent = new ArrayList<>();
+    private final List<Runnable> loop = new ArrayList<>();
     private long term = 1;
-    private Reply reply = new Reply.Unknown("not leader");
+    private CompletableFuture<Reply> reply = completedFuture(new Reply.Unknown("not leader"));
 
     private final Proposer proposer = new Proposer(
             new LeaderLink() {
@@ -32,10 +33,10 @@ class ProposerTest {
                 @Override
                 public CompletionStage<Reply> send(Request request) {
                     sent.add(((Request.Propose) request).proposal());
-                    return completedFuture(reply);
+                    return reply;
                 }
             },
-            Runnable::run);
+            loop::add);
 
     @Test
     void entryThatTheNextLeaderCommitsSucceedsWithoutASecondProposal() {
@@ -83,7 +84,7 @@ class ProposerTest {
 
     @Test
     void refusedCommandIsNotAppliedAndNeverSentAfterItsDeadline() {
-        reply = Leadership.NOT_LEADER;
+        reply = completedFuture(Leadership.NOT_LEADER);
         var result = submit();
         proposer.tick(DEADLINE - 1);
 
@@ -92,6 +93,29 @@ class ProposerTest {
 
         assertThatThrownBy(() -> result.getNow("pending")).hasCauseInstanceOf(BackendUnavailableException.class);
         assertThat(sent).hasSize(2);
+    }
+
+    @Test
+    void immediateRefusalKeepsTheOutcomeKnownAcrossARestore() {
+        reply = completedFuture(Leadership.NOT_LEADER);
+        var result = submit();
+
+        proposer.onRestored();
+        proposer.tick(DEADLINE);
+
+        assertThatThrownBy(() -> result.getNow("pending")).hasCauseInstanceOf(BackendUnavailableException.class);
+    }
+
+    @Test
+    void refusalOfARemoteLeaderMeansNotApplied() {
+        reply = new CompletableFuture<>();
+        var result = submit();
+
+        reply.complete(Leadership.NOT_LEADER);
+        loop.forEach(Runnable::run);
+        proposer.tick(DEADLINE);
+
+        assertThatThrownBy(() -> result.getNow("pending")).hasCauseInstanceOf(BackendUnavailableException.class);
     }
 
     @Test
