@@ -20,7 +20,7 @@ abstract class RaftServiceSuites {
     class Service extends SyncServiceConformance {
         @Override
         protected ServiceFixture createFixture() {
-            return cluster().serviceFixture();
+            return cluster().fixture();
         }
     }
 
@@ -28,7 +28,7 @@ abstract class RaftServiceSuites {
     class Locks extends LockConformance {
         @Override
         protected ServiceFixture createFixture() {
-            return cluster().serviceFixture();
+            return cluster().fixture();
         }
     }
 
@@ -36,7 +36,7 @@ abstract class RaftServiceSuites {
     class Semaphores extends SemaphoreConformance {
         @Override
         protected ServiceFixture createFixture() {
-            return cluster().serviceFixture();
+            return cluster().fixture();
         }
     }
 
@@ -44,7 +44,7 @@ abstract class RaftServiceSuites {
     class Counters extends CounterConformance {
         @Override
         protected ServiceFixture createFixture() {
-            return cluster().serviceFixture();
+            return cluster().fixture();
         }
     }
 
@@ -52,7 +52,7 @@ abstract class RaftServiceSuites {
     class Elections extends ElectionConformance {
         @Override
         protected ServiceFixture createFixture() {
-            return cluster().serviceFixture();
+            return cluster().fixture();
         }
     }
 
@@ -60,7 +60,7 @@ abstract class RaftServiceSuites {
     class Registry extends RegistryConformance {
         @Override
         protected ServiceFixture createFixture() {
-            return cluster().serviceFixture();
+            return cluster().fixture();
         }
     }
 
@@ -68,7 +68,7 @@ abstract class RaftServiceSuites {
     class Configuration extends ConfigConformance {
         @Override
         protected ServiceFixture createFixture() {
-            return cluster().serviceFixture();
+            return cluster().fixture();
         }
     }
 
@@ -76,7 +76,7 @@ abstract class RaftServiceSuites {
     class Shards extends ShardConformance {
         @Override
         protected ServiceFixture createStore() {
-            return cluster().serviceFixture();
+            return cluster().fixture();
         }
     }
 }

@@ -2,17 +2,17 @@ package io.distsync.backend.raft;
 
 import static java.util.Objects.requireNonNull;
 
-import io.distsync.ServiceFixture;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.extension.AfterAllCallback;
 import org.junit.jupiter.api.extension.BeforeAllCallback;
+import org.junit.jupiter.api.extension.BeforeEachCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
 
 /** Runs one cluster for a test class and its nested classes. At the end, all members must have the same state. */
-final class SharedCluster implements BeforeAllCallback, AfterAllCallback {
+final class SharedCluster implements BeforeAllCallback, BeforeEachCallback, AfterAllCallback {
 
     static final Duration SWEEP = Duration.ofMillis(100);
 
@@ -31,20 +31,41 @@ final class SharedCluster implements BeforeAllCallback, AfterAllCallback {
     @Override
     public void beforeAll(ExtensionContext context) {
         if (depth++ == 0) {
-            cluster = new TestCluster(Stream.of("a", "b", "c").limit(size).toArray(String[]::new));
-            cluster.with(builder -> builder.time(clock).sweep(SWEEP).snapshotThresholdBytes(2 << 20))
-                    .startAll();
+            start();
+        }
+    }
+
+    /**
+     * Replaces a cluster that has dropped an idle topic. The first commit to any new topic is then {@code TooOld}, but
+     * the suites expect a store without that history.
+     */
+    @Override
+    public void beforeEach(ExtensionContext context) {
+        ReplicatedStore store = get().members().get(0).node().store();
+        if (TestCluster.retrying(store::current).topics().snapshot().droppedEpoch() != 0) {
+            stop();
+            start();
         }
     }
 
     @Override
     public void afterAll(ExtensionContext context) {
         if (--depth == 0) {
-            try (TestCluster finished = get()) {
-                finished.awaitConvergence();
-            } finally {
-                cluster = null;
-            }
+            stop();
+        }
+    }
+
+    private void start() {
+        cluster = new TestCluster(Stream.of("a", "b", "c").limit(size).toArray(String[]::new));
+        cluster.with(builder -> builder.time(clock).sweep(SWEEP).snapshotThresholdBytes(2 << 20))
+                .startAll();
+    }
+
+    private void stop() {
+        try (TestCluster finished = get()) {
+            finished.awaitConvergence();
+        } finally {
+            cluster = null;
         }
     }
 
@@ -57,7 +78,7 @@ final class SharedCluster implements BeforeAllCallback, AfterAllCallback {
         return get().members().get(clients.getAndIncrement() % size).node().store();
     }
 
-    ServiceFixture serviceFixture() {
+    RaftFixture fixture() {
         return new RaftFixture(this);
     }
 }

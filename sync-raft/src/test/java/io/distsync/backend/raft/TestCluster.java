@@ -26,6 +26,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -270,7 +271,8 @@ final class TestCluster implements AutoCloseable {
         return eventually()
                 .ignoreExceptionsMatching(
                         e -> e instanceof BackendUnavailableException || e instanceof OutcomeUnknownException)
-                .until(() -> answer(call.get()), result -> true);
+                .until(() -> Collections.singletonList(answer(call.get())), result -> true) // Awaitility rejects null
+                .get(0);
     }
 
     static Commit commit(SyncBackend member, TopicOptions options, Mutation... mutations) {

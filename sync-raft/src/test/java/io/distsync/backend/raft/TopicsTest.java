@@ -96,7 +96,10 @@ class TopicsTest {
         assertThat(List.of(
                         HexFormat.of().formatHex(entry(7, LEASED).encode()),
                         topics.snapshot().digest().hash()))
-                .containsExactly("GOLD1", "GOLD2");
+                .containsExactly(
+                        "0107e80701010101335705666972737401020000000256016100000046016601"
+                                + "020301410161015302696488274ee8070001ffffffffffffffff7f00",
+                        "5b1bfb8b6d1f9928604ad8816f232030");
     }
 
     private static Object comparableResult(Topics.Effects effects) {
