@@ -2,6 +2,8 @@ package io.distsync.backend.raft;
 
 import io.distsync.log.LogEvent;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.locks.ReadWriteLock;
+import java.util.concurrent.locks.ReentrantReadWriteLock;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
@@ -11,6 +13,7 @@ import org.apache.ratis.proto.RaftProtos.RequestVoteReplyProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
 import org.apache.ratis.proto.RaftProtos.StartLeaderElectionRequestProto;
 import org.apache.ratis.proto.grpc.RaftServerProtocolServiceGrpc;
+import org.apache.ratis.thirdparty.com.google.common.util.concurrent.Uninterruptibles;
 import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 import org.apache.ratis.thirdparty.io.grpc.ForwardingServerCall.SimpleForwardingServerCall;
 import org.apache.ratis.thirdparty.io.grpc.ForwardingServerCallListener.SimpleForwardingServerCallListener;
@@ -35,12 +38,16 @@ import org.slf4j.LoggerFactory;
  */
 final class PortGuard implements ServerInterceptor {
 
+    /* Threads. RPC threads hold the read lock while Ratis receives a message. Only drain() takes the write lock. */
+
     private static final Logger log = LoggerFactory.getLogger(PortGuard.class);
 
     private final Settings settings;
     private final ByteString id;
     private final Supplier<Stream<String>> memberAddresses;
     private final AtomicLong rejections = new AtomicLong();
+    private final ReadWriteLock deliveries = new ReentrantReadWriteLock();
+    private volatile boolean draining;
 
     PortGuard(Settings settings, String id, Supplier<Stream<String>> memberAddresses) {
         this.settings = settings;
@@ -62,6 +69,27 @@ final class PortGuard implements ServerInterceptor {
         return raft
                 ? checkingAddressee(call, next.startCall(withoutShutdown(call), headers))
                 : next.startCall(call, headers);
+    }
+
+    /** Drops further Raft messages and waits for the current ones. A closing server would log each as an error. */
+    void drain() {
+        draining = true;
+        if (Uninterruptibles.tryLockUninterruptibly(deliveries.writeLock(), settings.electionTimeout())) {
+            deliveries.writeLock().unlock();
+        }
+    }
+
+    private boolean deliverUnlessDraining(Runnable delivery) {
+        deliveries.readLock().lock();
+        try {
+            if (draining) {
+                return false;
+            }
+            delivery.run();
+            return true;
+        } finally {
+            deliveries.readLock().unlock();
+        }
     }
 
     private boolean isFromMember(ServerCall<?, ?> call) {
@@ -92,7 +120,7 @@ final class PortGuard implements ServerInterceptor {
                     return;
                 }
                 if (header(message).getReplyId().equals(id)) {
-                    super.onMessage(message);
+                    rejected = !deliverUnlessDraining(() -> super.onMessage(message));
                 } else {
                     rejected = true;
                     call.close(

@@ -34,10 +34,12 @@ final class RatisServer implements AutoCloseable {
 
     private final RaftServer server;
     private final Peer self;
+    private final PortGuard guard;
 
-    private RatisServer(RaftServer server, Peer self) {
+    private RatisServer(RaftServer server, Peer self, PortGuard guard) {
         this.server = server;
         this.self = self;
+        this.guard = guard;
     }
 
     static RatisServer start(
@@ -65,7 +67,7 @@ final class RatisServer implements AutoCloseable {
                 .build();
         try {
             server.start();
-            return new RatisServer(server, identity.self());
+            return new RatisServer(server, identity.self(), guard);
         } catch (IOException | RuntimeException e) {
             IOUtils.cleanup(log, server);
             if (e instanceof ExitUtils.ExitException) {
@@ -109,6 +111,7 @@ final class RatisServer implements AutoCloseable {
 
     @Override
     public void close() {
+        guard.drain();
         IOUtils.cleanup(log, server);
     }
 }

@@ -11,6 +11,10 @@ import static java.util.concurrent.CompletableFuture.failedFuture;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
 import io.distsync.NothingLeftBehind;
 import io.distsync.backend.Commit;
 import io.distsync.backend.Mutation;
@@ -23,12 +27,14 @@ import io.distsync.testsupport.tier.FullBuildTest;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.slf4j.LoggerFactory;
 
 @FullBuildTest
 class RaftMembershipTest {
@@ -226,6 +232,31 @@ class RaftMembershipTest {
                             RaftStartupException.class,
                             e -> assertThat(e.reason()).isEqualTo(Reason.OTHER_CLUSTER));
         }
+    }
+
+    @Test
+    void closingMemberLogsNoErrorForTheMessagesOfItsSuccessor() {
+        Logger ratis = (Logger) LoggerFactory.getLogger("org.apache.ratis");
+        ListAppender<ILoggingEvent> events = new ListAppender<>();
+        events.list = new CopyOnWriteArrayList<>();
+        events.start();
+        try (TestCluster cluster = new TestCluster("a", "b", "c").startAll()) {
+            ratis.addAppender(events);
+            for (int i = 0; i < 3; i++) {
+                String leader = cluster.leader();
+                put(cluster.member(leader), "key", leader);
+                cluster.stop(leader);
+                assertThat(value(cluster.start(leader), "key")).isEqualTo(leader);
+            }
+        } finally {
+            ratis.detachAppender(events);
+        }
+
+        assertThat(events.list)
+                .filteredOn(event -> event.getLevel().equals(Level.ERROR))
+                .extracting(ILoggingEvent::getThrowableProxy)
+                .noneMatch(cause ->
+                        cause != null && String.valueOf(cause.getMessage()).contains("current state is CLOS"));
     }
 
     /** After an unknown outcome, the repeated call may find the member already removed. */
