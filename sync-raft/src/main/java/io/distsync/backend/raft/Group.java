@@ -81,6 +81,11 @@ final class Group {
         return division.getRaftLog().getLastCommittedIndex();
     }
 
+    /** Returns the last entry that this member has forced to disk. */
+    long flushIndex() {
+        return division.getRaftLog().getFlushIndex();
+    }
+
     long appliedIndex() {
         return machine.getLastAppliedTermIndex().getIndex();
     }

@@ -4,12 +4,12 @@ import io.distsync.log.LogEvent;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.ReadWriteLock;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
 import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
-import org.apache.ratis.proto.RaftProtos.RequestVoteReplyProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
 import org.apache.ratis.proto.RaftProtos.StartLeaderElectionRequestProto;
 import org.apache.ratis.proto.grpc.RaftServerProtocolServiceGrpc;
@@ -45,14 +45,16 @@ final class PortGuard implements ServerInterceptor {
     private final Settings settings;
     private final ByteString id;
     private final Supplier<Stream<String>> memberAddresses;
+    private final LongSupplier flushIndex;
     private final AtomicLong rejections = new AtomicLong();
     private final ReadWriteLock deliveries = new ReentrantReadWriteLock();
     private volatile boolean draining;
 
-    PortGuard(Settings settings, String id, Supplier<Stream<String>> memberAddresses) {
+    PortGuard(Settings settings, String id, Supplier<Stream<String>> memberAddresses, LongSupplier flushIndex) {
         this.settings = settings;
         this.id = ByteString.copyFromUtf8(id);
         this.memberAddresses = memberAddresses;
+        this.flushIndex = flushIndex;
     }
 
     @Override
@@ -67,7 +69,7 @@ final class PortGuard implements ServerInterceptor {
             return new ServerCall.Listener<>() {};
         }
         return raft
-                ? checkingAddressee(call, next.startCall(withoutShutdown(call), headers))
+                ? checkingAddressee(call, next.startCall(correctingReplies(call), headers))
                 : next.startCall(call, headers);
     }
 
@@ -153,16 +155,12 @@ final class PortGuard implements ServerInterceptor {
                 : RaftRpcRequestProto.getDefaultInstance();
     }
 
-    /** Keeps a removed member running, so that an operator can add it again. Ratis would order it to shut down. */
-    private static <Q, R> ServerCall<Q, R> withoutShutdown(ServerCall<Q, R> call) {
+    private <Q, R> ServerCall<Q, R> correctingReplies(ServerCall<Q, R> call) {
         return new SimpleForwardingServerCall<>(call) {
             @Override
-            @SuppressWarnings("unchecked") // the copy has the type of the message
+            @SuppressWarnings("unchecked") // the correction has the type of the message
             public void sendMessage(R message) {
-                super.sendMessage(
-                        message instanceof RequestVoteReplyProto vote
-                                ? (R) vote.toBuilder().setShouldShutdown(false).build()
-                                : message);
+                super.sendMessage((R) RatisReplies.correct(message, flushIndex.getAsLong()));
             }
         };
     }

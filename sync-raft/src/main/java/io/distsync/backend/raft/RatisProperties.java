@@ -60,6 +60,9 @@ final class RatisProperties {
         Log.setSegmentSizeMax(properties, SizeInBytes.valueOf(segmentBytes));
         Log.setPreallocatedSize(properties, SizeInBytes.valueOf(Math.min(segmentBytes, PREALLOCATED_BYTES)));
         Log.setSegmentCacheNumMax(properties, 2);
+        // By default, a follower appends through the common pool, which the application can exhaust. It also
+        // acknowledges a batch without storing it if a pending batch starts at the same index.
+        Log.setAppendEntriesComposeEnabled(properties, false);
         Log.setPurgeGap(properties, 1);
         Log.Appender.setBufferByteLimit(properties, SizeInBytes.valueOf(Settings.MAX_ENTRY_BYTES));
         Log.Appender.setSnapshotChunkSizeMax(properties, SizeInBytes.ONE_MB);
