@@ -364,6 +364,7 @@ public final class Nodes implements AutoCloseable {
         return Thread.getAllStackTraces().keySet().stream()
                 .map(Thread::getName)
                 .filter(name -> name.startsWith("distsync-"))
+                .filter(name -> !name.startsWith("distsync-raft")) // the members are the store and outlive a test
                 .toList();
     }
 
