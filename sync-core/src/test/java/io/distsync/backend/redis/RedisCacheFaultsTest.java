@@ -80,7 +80,7 @@ class RedisCacheFaultsTest {
     @Test
     void connectionResets() {
         run("resets", round -> {
-            FaultProxy proxy = nodes.get(round % nodes.size()).proxy;
+            FaultProxy proxy = victim(round).proxy;
             int accepted = proxy.accepted();
             proxy.cut();
             eventually().until(() -> proxy.accepted() > accepted);
@@ -90,7 +90,7 @@ class RedisCacheFaultsTest {
     @Test
     void halfOpenConnections() {
         run("half-open", round -> {
-            List<Node> silenced = List.of(nodes.get(round % nodes.size()), nodes.get((round + 1) % nodes.size()));
+            List<Node> silenced = List.of(victim(round), victim(round + 1));
             silenced.forEach(node -> node.proxy.hold());
             pause(3_000);
             awaitMode(silenced, CacheMode.LOCAL_ONLY);
@@ -125,6 +125,11 @@ class RedisCacheFaultsTest {
             long before = rejectedFills();
             eventually().until(() -> rejectedFills() > before);
         });
+    }
+
+    /** Starts with the readers, so that they miss invalidations even in a run of one round. */
+    private Node victim(int round) {
+        return nodes.get((round + 1) % nodes.size());
     }
 
     private void run(String name, IntConsumer fault) {
