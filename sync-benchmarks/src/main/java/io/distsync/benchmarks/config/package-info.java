@@ -1,0 +1,5 @@
+/** Measurements of live configuration. */
+@NullMarked
+package io.distsync.benchmarks.config;
+
+import org.jspecify.annotations.NullMarked;
