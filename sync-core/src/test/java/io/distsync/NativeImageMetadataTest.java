@@ -70,6 +70,12 @@ class NativeImageMetadataTest {
                         "io.distsync.Setters java.lang.Class.getMethods",
                         "io.distsync.codec.WrittenTypes java.lang.Class.getDeclaredFields",
                         "io.distsync.codec.WrittenTypes java.lang.reflect.Field.getModifiers",
+                        // Cache keys, which each application must register itself.
+                        "io.distsync.cache.KeyIds java.lang.Class.getDeclaredFields",
+                        "io.distsync.cache.KeyIds java.lang.Class.getMethod",
+                        "io.distsync.cache.KeyIds java.lang.reflect.Field.get",
+                        "io.distsync.cache.KeyIds java.lang.reflect.Field.getModifiers",
+                        "io.distsync.cache.KeyIds java.lang.reflect.Field.getName",
                         // The scripts.
                         "io.distsync.backend.redis.Scripts java.lang.Class.getResourceAsStream");
     }
@@ -103,6 +109,8 @@ class NativeImageMetadataTest {
         for (JavaCodeUnit factory : topicFactories()) {
             List<JavaClass> types = factory.getReferencedClassObjects().stream()
                     .map(ReferencedClassObject::getRawType)
+                    .filter(type ->
+                            !factory.getName().equals("<clinit>") || !type.equals(factory.getOwner())) // its logger
                     .toList();
             assertThat(types)
                     .as("type of the topic in " + factory.getFullName())
@@ -111,6 +119,7 @@ class NativeImageMetadataTest {
                 addWithParts(written, type.reflect());
             }
         }
+        written.remove(RawFormat.class); // marks topics that store bytes instead of JSON
 
         assertThat(REGISTERED
                         .at("/reflection")
