@@ -6,6 +6,7 @@ import io.distsync.SyncService;
 import io.distsync.SyncTopic;
 import io.distsync.Topic;
 import io.distsync.Versioned;
+import io.distsync.boot.EachShard;
 import io.distsync.boot.LeaderOnly;
 import io.distsync.boot.SyncListener;
 import io.distsync.boot.SyncLocked;
@@ -16,6 +17,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.aot.hint.BindingReflectionHintsRegistrar;
 import org.springframework.aot.hint.ExecutableMode;
@@ -42,7 +44,15 @@ import org.springframework.util.ReflectionUtils;
 final class SyncAotProcessor implements BeanFactoryInitializationAotProcessor {
 
     private static final List<Class<? extends Annotation>> ANNOTATIONS =
-            List.of(SyncListener.class, SyncLocked.class, LeaderOnly.class);
+            List.of(SyncListener.class, SyncLocked.class, LeaderOnly.class, EachShard.class);
+
+    /** The starter looks for these classes at run time, and a native image finds only registered classes. */
+    private static final List<String> OPTIONAL_CLASSES = List.of(
+            "jakarta.validation.Validator",
+            "org.springframework.data.redis.connection.RedisConnectionFactory",
+            "org.springframework.transaction.support.TransactionSynchronizationManager",
+            "org.yaml.snakeyaml.Yaml",
+            "reactor.core.publisher.Mono");
 
     /** Generic types whose type argument is a state type. */
     private static final Set<Class<?>> STATE_CONTAINERS =
@@ -55,8 +65,12 @@ final class SyncAotProcessor implements BeanFactoryInitializationAotProcessor {
             return null;
         }
         return (context, code) -> {
-            HintRegistrar registrar =
-                    new HintRegistrar(context.getRuntimeHints().reflection());
+            ReflectionHints hints = context.getRuntimeHints().reflection();
+            Stream.concat(
+                            OPTIONAL_CLASSES.stream(),
+                            Stream.of(SyncMode.values()).flatMap(mode -> mode.clientClasses().stream()))
+                    .forEach(name -> hints.registerTypeIfPresent(beans.getBeanClassLoader(), name));
+            HintRegistrar registrar = new HintRegistrar(hints);
             annotatedTypes(beans).forEach(registrar::registerState);
             for (String name : beans.getBeanDefinitionNames()) {
                 Class<?> type = RegisteredBean.of(beans, name).getBeanClass();

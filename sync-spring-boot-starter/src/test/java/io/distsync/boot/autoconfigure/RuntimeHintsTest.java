@@ -12,9 +12,13 @@ import io.distsync.SyncMap;
 import io.distsync.SyncStatus;
 import io.distsync.Topic;
 import io.distsync.Versioned;
+import io.distsync.boot.EachShard;
 import io.distsync.boot.LeaderOnly;
 import io.distsync.boot.SyncListener;
 import io.distsync.boot.SyncLocked;
+import io.distsync.boot.autoconfigure.cache.SyncCacheAutoConfiguration;
+import io.distsync.boot.autoconfigure.config.SyncConfigEndpointProperties;
+import io.distsync.boot.autoconfigure.config.SyncConfigProperties;
 import io.distsync.boot.autoconfigure.declared.Declared;
 import io.distsync.boot.autoconfigure.election.SyncElectionAutoConfiguration;
 import io.distsync.boot.autoconfigure.endpoint.RecipeDescriptors;
@@ -22,7 +26,11 @@ import io.distsync.boot.autoconfigure.endpoint.SyncEndpoint;
 import io.distsync.boot.autoconfigure.endpoint.SyncEndpointAutoConfiguration;
 import io.distsync.boot.autoconfigure.endpoint.SyncEndpointWebExtension;
 import io.distsync.boot.autoconfigure.lock.SyncLockAutoConfiguration;
+import io.distsync.boot.autoconfigure.raft.SyncRaftProperties;
 import io.distsync.boot.autoconfigure.registry.SyncRegistrationAutoConfiguration;
+import io.distsync.boot.autoconfigure.shard.SyncShardsAutoConfiguration;
+import io.lettuce.core.RedisClient;
+import java.lang.reflect.Modifier;
 import java.lang.reflect.RecordComponent;
 import java.nio.file.Path;
 import java.util.Arrays;
@@ -47,6 +55,7 @@ import org.springframework.boot.actuate.autoconfigure.endpoint.web.WebEndpointAu
 import org.springframework.boot.actuate.endpoint.annotation.ReadOperation;
 import org.springframework.boot.autoconfigure.AutoConfigurationPackage;
 import org.springframework.boot.context.properties.ConfigurationProperties;
+import org.springframework.boot.context.properties.EnableConfigurationProperties;
 import org.springframework.boot.test.util.TestPropertyValues;
 import org.springframework.context.annotation.AnnotationConfigApplicationContext;
 import org.springframework.context.annotation.Bean;
@@ -56,6 +65,9 @@ import org.springframework.context.aot.ApplicationContextAotGenerator;
 import org.springframework.core.io.FileSystemResource;
 import org.springframework.core.io.support.PropertiesLoaderUtils;
 import org.springframework.javapoet.ClassName;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
+import org.yaml.snakeyaml.Yaml;
+import reactor.core.publisher.Mono;
 
 /** Tests that the native-image hints cover all reflective access. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
@@ -91,6 +103,7 @@ class RuntimeHintsTest {
             TestPropertyValues.of(
                             "sync.mode=kafka",
                             "sync.registry.register=true",
+                            "sync.shards.groups.tenants.count=4",
                             "management.endpoints.web.exposure.include=*")
                     .applyTo(context);
             context.register(
@@ -100,6 +113,8 @@ class RuntimeHintsTest {
                     SyncLockAutoConfiguration.class,
                     SyncElectionAutoConfiguration.class,
                     SyncRegistrationAutoConfiguration.class,
+                    SyncCacheAutoConfiguration.class,
+                    SyncShardsAutoConfiguration.class,
                     EndpointAutoConfiguration.class,
                     WebEndpointAutoConfiguration.class,
                     SyncEndpointAutoConfiguration.class);
@@ -126,8 +141,49 @@ class RuntimeHintsTest {
                         "ListenerTarget java.lang.reflect.Method.invoke",
                         // Lock name expressions.
                         "LockName org.springframework.expression.Expression.getValue",
+                        // Cached values, which each application must register itself.
+                        "CacheValueFormat tools.jackson.databind.json.JsonMapper.readValue",
+                        "CacheValueFormat tools.jackson.databind.json.JsonMapper.writeValueAsBytes",
+                        "ObjectLayout java.lang.Class.getClassLoader",
+                        "ObjectLayout java.lang.ClassLoader.getPlatformClassLoader",
+                        "ObjectLayout java.lang.reflect.Field.getDeclaringClass",
+                        "ObjectLayout java.lang.reflect.Field.getModifiers",
+                        "ObjectLayout java.lang.reflect.Field.getName",
+                        "ObjectLayout java.lang.reflect.Field.getType",
+                        "ObjectLayout org.springframework.beans.BeanUtils.instantiateClass",
+                        "ObjectLayout org.springframework.util.ReflectionUtils.doWithFields",
+                        "ObjectLayout org.springframework.util.ReflectionUtils.findField",
+                        "ObjectLayout org.springframework.util.ReflectionUtils.getAllDeclaredMethods",
+                        "TrustedClasses java.lang.reflect.Field.getGenericType",
+                        "TrustedClasses java.lang.reflect.Field.getModifiers",
+                        "TrustedClasses org.springframework.util.ClassUtils.resolveClassName",
+                        "TrustedClasses org.springframework.util.ReflectionUtils.doWithFields",
+                        "ValueDecoder java.lang.reflect.Array.newInstance",
+                        "ValueDecoder org.springframework.util.ReflectionUtils.setField",
+                        "ValueEncoder java.lang.reflect.Field.getType",
+                        "ValueEncoder org.springframework.util.ReflectionUtils.getField",
+                        // Spring Boot registers the constructors of properties classes.
+                        "PropertiesType java.lang.Class.getDeclaredConstructors",
+                        // Checks for optional libraries.
+                        "CachedCall java.lang.Class.getClassLoader",
+                        "CachedCall org.springframework.util.ClassUtils.isPresent",
+                        "ConfigFiles java.lang.Class.getClassLoader",
+                        "ConfigFiles org.springframework.util.ClassUtils.isPresent",
+                        "OnNearCacheCondition org.springframework.util.ClassUtils.isPresent",
+                        "PropertiesBinder org.springframework.util.ClassUtils.isPresent",
+                        "SeparateCacheStore org.springframework.util.ClassUtils.isPresent",
+                        "StartupBackend java.lang.Class.getClassLoader",
+                        "StartupBackend org.springframework.util.ClassUtils.isPresent",
+                        "SyncCacheManager java.lang.Class.getClassLoader",
+                        "SyncCacheManager org.springframework.util.ClassUtils.isPresent",
                         // Reports a missing library. Unreachable if the library was present at build time.
                         "UnavailableModeConfiguration org.springframework.util.ClassUtils.isPresent");
+    }
+
+    @Test
+    void optionalLibrariesCanBeDetected() {
+        assertThat(Stream.of(TransactionSynchronizationManager.class, Mono.class, Yaml.class, RedisClient.class))
+                .allSatisfy(type -> assertThat(reflection().onType(type)).accepts(hints));
     }
 
     @Test
@@ -181,7 +237,7 @@ class RuntimeHintsTest {
         assertThat(CODE.stream()
                         .filter(type -> type.isAnnotatedWith(ConfigurationProperties.class))
                         .flatMap(type -> withNested(type.reflect()))
-                        .filter(Class::isRecord))
+                        .filter(type -> type.isRecord() && !Modifier.isPrivate(type.getModifiers())))
                 .hasSizeGreaterThan(10)
                 .allSatisfy(type -> assertThat(type.getDeclaredConstructors())
                         .allSatisfy(constructor -> assertThat(reflection().onConstructorInvocation(constructor))
@@ -263,7 +319,13 @@ class RuntimeHintsTest {
 
     record Order(String id) {}
 
+    /** Also enables the properties that belong to another mode or need the {@code sync:} import. */
     @Configuration(proxyBeanMethods = false)
+    @EnableConfigurationProperties({
+        SyncRaftProperties.class,
+        SyncConfigProperties.class,
+        SyncConfigEndpointProperties.class
+    })
     @AutoConfigurationPackage(basePackageClasses = Declared.class)
     @Import({Jobs.class, Inheriting.class, WorkImplementation.class})
     static class Application {
@@ -300,6 +362,9 @@ class RuntimeHintsTest {
 
         @LeaderOnly("importer")
         void leading() {}
+
+        @EachShard("tenants")
+        void sharded() {}
     }
 
     static class Inherited<T> {
