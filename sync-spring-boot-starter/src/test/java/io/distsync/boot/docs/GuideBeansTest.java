@@ -35,6 +35,9 @@ class GuideBeansTest {
     private static final Set<String> RELATED_TYPES =
             Set.of("ExtensibleLockProvider", "ExpirableLockRegistry", "RenewableLockRegistry", "ServiceInstance");
 
+    /** These beans need {@code @EnableCaching} or the {@code sync:} import, so their own packages test them. */
+    private static final Set<String> OPT_IN_TYPES = Set.of("CacheManager", "SyncConfig");
+
     @Test
     void tableHasEveryBeanThatAnApplicationCanUse() {
         new ApplicationContextRunner()
@@ -66,6 +69,7 @@ class GuideBeansTest {
                 .map(row -> row.split("\\|", -1)[1])
                 .filter(bean -> !bean.contains("defined by you"))
                 .flatMap(bean -> NAME.matcher(bean).results().map(name -> name.group(1)))
+                .filter(name -> !OPT_IN_TYPES.contains(name))
                 .collect(Collectors.toCollection(TreeSet::new));
     }
 
