@@ -10,7 +10,6 @@ import java.util.UUID;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
-import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DisplayName;
@@ -227,10 +226,12 @@ abstract class CacheTransactionConformance extends CachingNodes {
         return prices.plain(key, this::select);
     }
 
+    /** Checks one node at a time, so that the reads of one node cannot repair another. */
     void assertAllNodesRead(Price expected, Function<Prices, Price> read) {
-        eventually(() -> assertThat(
-                        IntStream.range(0, nodes.size()).mapToObj(this::prices).map(read))
-                .containsOnly(expected));
+        for (int node = 0; node < nodes.size(); node++) {
+            Prices prices = prices(node);
+            eventually(() -> assertThat(read.apply(prices)).isEqualTo(expected));
+        }
     }
 
     private void inTransaction(Consumer<TransactionStatus> work) {
