@@ -147,3 +147,75 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} cannot register"
           runbook: docs/runbook.md#a-service-has-no-instances
+      - alert: SyncCacheDegraded
+        expr: min by (application, instance) (sync_cache_mode{mode="normal"}) == 0
+        for: 2m
+        labels:
+          severity: warning
+        annotations:
+          summary: "The caches of {{ $labels.instance }} are degraded"
+          runbook: docs/runbook.md#caches-are-degraded
+      - alert: SyncConfigRejected
+        expr: min by (application, instance) (sync_config_valid) == 0
+        for: 2m
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.instance }} rejects the newest configuration"
+          runbook: docs/runbook.md#a-configuration-change-has-no-effect
+      - alert: SyncShardsUnowned
+        expr: min by (application, group) (sync_shards_unowned_shards) > 0
+        for: 5m
+        labels:
+          severity: critical
+        annotations:
+          summary: "Shards of {{ $labels.group }} have no owner"
+          runbook: docs/runbook.md#shards-have-no-owner
+      - alert: SyncProjectionFailed
+        expr: max by (application, store, projection) (sync_projection_state{state="failed"}) > 0
+        for: 1m
+        labels:
+          severity: critical
+        annotations:
+          summary: "Projection {{ $labels.projection }} of {{ $labels.store }} has failed"
+          runbook: docs/runbook.md#a-projection-has-stopped-or-lags
+      - alert: SyncProjectionBehind
+        expr: max by (application, store, projection) (sync_projection_lag_revisions) > 10000
+        for: 10m
+        labels:
+          severity: warning
+        annotations:
+          summary: "Projection {{ $labels.projection }} of {{ $labels.store }} lags"
+          runbook: docs/runbook.md#a-projection-has-stopped-or-lags
+      - alert: SyncEventStoreFull
+        expr: max by (application, store) (sync_events_size_bytes / sync_events_limit_bytes) > 0.8
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: "Event store {{ $labels.store }} is {{ $value | humanizePercentage }} full"
+          runbook: docs/runbook.md#an-event-store-is-full
+      - alert: SyncRaftNoMajority
+        expr: max by (application, instance) (sync_raft_majority) == 0
+        for: 1m
+        labels:
+          severity: critical
+        annotations:
+          summary: "{{ $labels.instance }} reaches no majority"
+          runbook: docs/runbook.md#a-raft-member-has-no-majority
+      - alert: SyncRaftMemberBehind
+        expr: max by (application) (sync_raft_lag) > 100
+        for: 10m
+        labels:
+          severity: warning
+        annotations:
+          summary: "A Raft member of {{ $labels.application }} is down or lags"
+          runbook: docs/runbook.md#a-raft-member-is-down
+      - alert: SyncRaftElections
+        expr: max by (application) (changes(sync_raft_term[15m])) > 5
+        for: 1m
+        labels:
+          severity: warning
+        annotations:
+          summary: "The Raft leader of {{ $labels.application }} changes often"
+          runbook: docs/runbook.md#raft-elections-are-frequent

@@ -12,6 +12,7 @@ import io.distsync.testsupport.redis.RedisServer;
 import io.distsync.testsupport.redis.RedisServer.Durability;
 import io.distsync.testsupport.tier.FullBuildTest;
 import io.distsync.testsupport.tier.ServerTest;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -26,6 +27,7 @@ import java.util.stream.Collectors;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.springframework.boot.SpringApplication;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.yaml.snakeyaml.Yaml;
@@ -45,7 +47,7 @@ class DashboardTest {
 
     private static final Pattern SAMPLE = Pattern.compile("^([a-zA-Z_]\\w*)(?:\\{(.*)})? \\S+$", Pattern.MULTILINE);
     private static final Pattern LABEL = Pattern.compile("(\\w+)=\"((?:[^\"\\\\]|\\\\.)*)\"");
-    private static final Pattern FAMILY = Pattern.compile("^# TYPE (sync_\\w+) ", Pattern.MULTILINE);
+    private static final Pattern FAMILY = Pattern.compile("^# TYPE ((?:sync|cache)_\\w+) ", Pattern.MULTILINE);
     private static final Pattern LABEL_PLACEHOLDER = Pattern.compile("\\{\\{\\s*(?:\\$labels\\.)?(\\w+)\\s*}}");
     private static final Pattern RUNBOOK_ROW =
             Pattern.compile("^\\|.*\\| (.*`Sync.*) \\| \\[[^\\]]*]\\((#[^)]*)\\) \\|$", Pattern.MULTILINE);
@@ -92,7 +94,7 @@ class DashboardTest {
         assertThat(anchors).containsAll(linked.values());
     }
 
-    /** Compares the queries with the metrics of a node in Kafka mode, which exposes every meter. */
+    /** Compares the queries with the metrics of nodes in Kafka and Raft mode, which together expose every meter. */
     @Nested
     @ServerTest
     @FullBuildTest
@@ -104,11 +106,12 @@ class DashboardTest {
         private static Map<String, Map<String, Set<String>>> exposed;
 
         @BeforeAll
-        static void scrape() {
+        static void scrape(@TempDir Path directory) {
+            String raftMetrics = scrapeRaftNode(directory);
             try (RedisServer redis = RedisServer.start(Durability.NONE);
                     KafkaBroker kafka = EmbeddedKafka.launch();
                     ConfigurableApplicationContext context = start(redis, kafka)) {
-                Api api = new Api(Integer.parseInt(context.getEnvironment().getRequiredProperty("local.server.port")));
+                Api api = api(context);
                 api.post("/api/state/increment");
                 api.post("/api/guarded/write");
                 context.getBean(SyncSemaphores.class)
@@ -118,7 +121,7 @@ class DashboardTest {
                         .close();
                 await().atMost(TIMEOUT)
                         .until(() -> api.get("/actuator/prometheus").text().contains("\nsync_leader{"));
-                String text = api.get("/actuator/prometheus").text();
+                String text = api.get("/actuator/prometheus").text() + raftMetrics;
                 families = FAMILY.matcher(text)
                         .results()
                         .map(found -> found.group(1))
@@ -241,12 +244,28 @@ class DashboardTest {
                 .toList();
     }
 
+    private static String scrapeRaftNode(Path directory) {
+        try (ConfigurableApplicationContext context = SpringApplication.run(
+                SampleApplication.class,
+                "--server.port=0",
+                "--spring.main.banner-mode=off",
+                "--sync.mode=raft",
+                "--sync.raft.directory=" + directory)) {
+            return api(context).get("/actuator/prometheus").text();
+        }
+    }
+
+    private static Api api(ConfigurableApplicationContext context) {
+        return new Api(context.getEnvironment().getRequiredProperty("local.server.port", Integer.class));
+    }
+
     private static ConfigurableApplicationContext start(RedisServer redis, KafkaBroker kafka) {
         SpringApplication application = new SpringApplication(SampleApplication.class, LeaderJob.class);
         return application.run(
                 "--server.port=0",
                 "--spring.main.banner-mode=off",
                 "--sync.mode=kafka",
+                "--sync.shards.groups.tenants.count=4",
                 "--spring.data.redis.host=127.0.0.1",
                 "--spring.data.redis.port=" + redis.port(),
                 "--spring.kafka.bootstrap-servers=" + kafka.bootstrapServers());
