@@ -286,6 +286,8 @@ public final class EventStore<E> implements AutoCloseable {
      * Erases the data and metadata of an event, and the snapshot of its stream. The stream name, number, id and position
      * remain. Read models keep their copies until they are rebuilt.
      *
+     * <p>Erasing a trimmed event also erases the snapshot. A trimmed aggregate cannot be loaded without its snapshot.
+     *
      * @return false if the event does not exist, or was already erased or trimmed
      */
     public boolean erase(String stream, long number) {

@@ -29,6 +29,9 @@ final class Removals {
         while (number <= Tail.of(topic.map().read(Tail.selection(stream))).number()) {
             Chunk chunk = Chunk.holding(topic.map(), stream, number).orElse(null);
             boolean live = chunk != null && chunk.event(number).isLive();
+            if (chunk != null && !live && !chunk.event(number).isTrimmed()) {
+                return false; // A snapshot that was taken after the erasure is free of the data.
+            }
             CommitOutcome<byte[]> outcome = topic.map().commit(commit -> {
                 if (chunk != null && live) {
                     commit.expect(chunk.key(), chunk.version())

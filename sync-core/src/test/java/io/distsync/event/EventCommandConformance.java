@@ -212,4 +212,20 @@ abstract class EventCommandConformance extends EventTestBase {
                 .map(MapEntry::key)
                 .toList();
     }
+
+    @Test
+    @DisplayName("V7: a repeated erasure keeps a snapshot that was taken after the first erasure")
+    void repeatedErasure() {
+        Node node = new Node();
+        var accounts = node.store.aggregates(Accounts.BALANCE.withSnapshots(Long.class, "v1", 100));
+        Version first = node.book("a", 1);
+        node.book("a", 2, 4);
+        node.store.erase("a", 2);
+        accounts.snapshot("a");
+        node.store.trim(first);
+
+        assertThat(node.store.erase("a", 2)).isFalse();
+
+        assertThat(accounts.load("a").state()).isEqualTo(5);
+    }
 }
