@@ -9,7 +9,7 @@ public enum FailurePolicy {
     /** Stops before the event, until an operator resumes or skips, or until the projection restarts. */
     STOP,
 
-    /** Logs and counts the event, and continues. */
+    /** Logs and counts the event, and continues. Stops if the event cannot be decoded. */
     SKIP,
 
     /** Keeps the event for {@link Projection#retryParked()}, and continues. Stops if 256 events are parked. */

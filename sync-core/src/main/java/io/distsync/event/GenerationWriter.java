@@ -1,6 +1,7 @@
 package io.distsync.event;
 
 import io.distsync.error.NotAppliedException;
+import io.distsync.error.UndecodableStateException;
 import io.distsync.event.ProjectionStatus.FailedEvent;
 import io.distsync.lease.FencingToken;
 import io.distsync.log.LogEvent;
@@ -144,7 +145,7 @@ final class GenerationWriter<E> {
 
     private void onFailedEvent(StoredEvent event, Throwable failure) throws SQLException {
 
-        FailurePolicy policy = skips.contains(event.position()) ? FailurePolicy.SKIP : definition.policy();
+        FailurePolicy policy = policyFor(event, failure);
         Progress next = progress.afterFailure(
                 new FailedEvent(
                         event.stream(),
@@ -159,6 +160,17 @@ final class GenerationWriter<E> {
         save(next);
         logOmitted(event, policy, failure);
         apply(List.of(), checkpoint.at(event.position()));
+    }
+
+    /** Only a command skips an undecodable event, because a newer release of the application may know its type. */
+    private FailurePolicy policyFor(StoredEvent event, Throwable failure) {
+        if (skips.contains(event.position())) {
+            return FailurePolicy.SKIP;
+        }
+        FailurePolicy configured = definition.policy();
+        return configured == FailurePolicy.SKIP && failure instanceof UndecodableStateException
+                ? FailurePolicy.STOP
+                : configured;
     }
 
     /** The checkpoint names the last retried event, so a crash before the report does not apply that event twice. */

@@ -16,8 +16,8 @@ import java.util.stream.Stream;
 /** Distinguishes the failures of a store or database from the failures that an event causes. */
 final class Outages {
 
-    /** The SQLSTATE classes for connections, rollbacks, exhausted resources and operator intervention. */
-    private static final List<String> SQL_STATES = List.of("08", "40", "53", "57");
+    /** The SQLSTATE classes for connections, rollbacks, exhausted resources and operator intervention, and PostgreSQL's timeouts for locks and idle transactions. */
+    private static final List<String> SQL_STATES = List.of("08", "40", "53", "57", "55P03", "25P03");
 
     private static final int MAX_CAUSES = 20;
 
@@ -41,6 +41,7 @@ final class Outages {
                 || failure instanceof DeadlineExceededException
                 || failure instanceof OutcomeUnknownException
                 || failure instanceof ServiceClosedException
-                || failure instanceof ConflictException;
+                || failure instanceof ConflictException
+                || failure instanceof OutOfMemoryError;
     }
 }

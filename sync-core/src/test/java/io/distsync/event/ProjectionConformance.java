@@ -25,6 +25,7 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The rules for projections. */
 abstract class ProjectionConformance extends ProjectionTestBase {
@@ -107,13 +108,29 @@ abstract class ProjectionConformance extends ProjectionTestBase {
     }
 
     @Test
+    @DisplayName("V6: a projection skips an event of an unknown type only on command")
+    void unknownType() {
+        Node node = new Node();
+        node.open(EventTypes.of(String.class).with("newer", String.class), builder -> builder)
+                .append("a", Expected.any(), List.of("text"));
+        Version end = node.book("a", 1);
+        Running running = start(node, Kind.MEMORY, FailurePolicy.SKIP);
+
+        assertThat(running.when(State.FAILED).problem()).contains("event 1", "UndecodableStateException");
+        running.projection().skip();
+
+        assertThat(running.sumAt(end)).isEqualTo(1);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"08006", "55P03"})
     @DisplayName("V6: a projection skips no event during an outage of its database")
-    void databaseOutage() {
+    void databaseOutage(String sqlState) {
         Node node = new Node();
         Version end = node.book("a", 1, 2);
         Running running = start(node, Kind.SQL, FailurePolicy.SKIP, event -> {
             if (!repaired) {
-                throw new IllegalStateException(new SQLException("connection reset", "08006"));
+                throw new IllegalStateException(new SQLException("unavailable", sqlState));
             }
             return event.amount();
         });
