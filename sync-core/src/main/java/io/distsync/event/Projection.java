@@ -125,6 +125,8 @@ public final class Projection implements AutoCloseable {
     /**
      * Replays all retained events into a new generation. The active generation stays current and serves reads until the
      * new generation has caught up. A second call restarts the rebuild.
+     *
+     * <p>After a trim, the new generation lacks the effects of the trimmed events.
      */
     public void rebuild() {
         long active = control.current().report().active().generation();

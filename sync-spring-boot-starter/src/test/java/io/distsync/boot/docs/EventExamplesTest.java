@@ -152,7 +152,10 @@ class EventExamplesTest {
                 MemoryReadModel.of(() -> 0L, (sum, event) -> sum + event.data().change());
 
         AppendResult result = events.append("ada", Expected.any(), List.of(new Deposited(500)));
-        projection.whenProcessed(result.position()).get(30, TimeUnit.SECONDS);
+        projection
+                .whenProcessed(result.position())
+                .orTimeout(30, TimeUnit.SECONDS)
+                .join();
         Optional<Long> balance = balances.get("ada");
 
         assertThat(balance).contains(500L);
