@@ -32,6 +32,9 @@ record BindingPolicy(KeyRule keys, DocumentSources sources, PropertiesBinder bin
 
     @Override
     public void validate(ConfigSnapshot candidate) {
+        candidate
+                .documents()
+                .forEach(document -> KeyRule.checkLists(document.values().keySet()));
         binder.bind(candidate);
     }
 

@@ -94,10 +94,11 @@ final class ConfigImport {
                     ? read(MANDATORY_TIMEOUT, config -> config.newest(sources.profiles(), binder::accepts))
                     : Optional.empty();
             sources.install(valid.filter(binder::accepts)
+                    .filter(snapshot -> optional || isStored(snapshot))
                     .orElseThrow(() -> new ImportException(
                             "The configuration of '" + application + "' is invalid with " + sources.installed()
                                     + ", and no earlier valid version is available",
-                            "Correct the properties in the store, or override them on the command line.",
+                            "Correct the properties in the store, or override them on the command line. A new Raft member needs local values for all required properties.",
                             e)));
         } finally {
             // Logging is not initialized while load() runs.
@@ -111,6 +112,11 @@ final class ConfigImport {
                                 skipReason);
             }
         }
+    }
+
+    /** The history ends with the empty documents, but a mandatory import must not replace stored values with defaults. */
+    private static boolean isStored(ConfigSnapshot snapshot) {
+        return snapshot.documents().stream().anyMatch(document -> document.version() > 0);
     }
 
     private Optional<ConfigSnapshot> read(

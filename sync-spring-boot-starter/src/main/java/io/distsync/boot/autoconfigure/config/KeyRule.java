@@ -2,7 +2,9 @@ package io.distsync.boot.autoconfigure.config;
 
 import io.distsync.config.InvalidConfigException;
 import java.util.List;
+import java.util.Set;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
 
@@ -19,7 +21,7 @@ record KeyRule(List<ConfigurationPropertyName> prefixes) {
             .map(KeyRule::name)
             .toList();
 
-    private static final ConfigurationPropertyName LOG_LEVELS = name("logging.level");
+    static final ConfigurationPropertyName LOG_LEVELS = name("logging.level");
 
     /** The binder drops other characters, so different keys would become one property. */
     private static final Pattern SYNTAX = Pattern.compile("(?:[\\w.-]++|\\[[^\\[\\]]++])++");
@@ -50,8 +52,22 @@ record KeyRule(List<ConfigurationPropertyName> prefixes) {
         if (!allows(key)) {
             String reason = isReserved(name(key))
                     ? "is reserved; the store cannot set keys under " + RESERVED
-                    : "is outside the prefixes " + prefixes + "; add its prefix to sync.config.prefixes";
+                    : "is outside the prefixes " + prefixes
+                            + "; list these prefixes and the new one in sync.config.prefixes";
             throw new InvalidConfigException(List.of("'" + key + "' " + reason));
+        }
+    }
+
+    /** Rejects a list in both forms, because the binder would silently ignore the indexed keys. */
+    static void checkLists(Set<String> keys) {
+        Set<ConfigurationPropertyName> names = keys.stream().map(KeyRule::name).collect(Collectors.toSet());
+        for (ConfigurationPropertyName name : names) {
+            for (int i = 1; i < name.getNumberOfElements(); i++) {
+                if (name.isNumericIndex(i) && names.contains(name.chop(i))) {
+                    throw new InvalidConfigException(
+                            List.of("'" + name.chop(i) + "' hides '" + name + "'; remove one form of the list"));
+                }
+            }
         }
     }
 

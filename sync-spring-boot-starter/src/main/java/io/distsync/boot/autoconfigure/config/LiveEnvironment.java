@@ -80,7 +80,8 @@ final class LiveEnvironment implements StoreResetListener, AutoCloseable {
         if (index < 0) {
             throw new IllegalStateException("LiveProperties cannot bind " + type.getName()
                     + ". Give it a @ConfigurationProperties prefix outside " + KeyRule.RESERVED
-                    + ", and register it with @EnableConfigurationProperties or @ConfigurationPropertiesScan.");
+                    + ", and register it with @EnableConfigurationProperties or @ConfigurationPropertiesScan."
+                    + " It must not need injection or an initialization callback.");
         }
         return new View<>(live, type, index);
     }

@@ -16,6 +16,7 @@ import org.springframework.boot.context.properties.ConfigurationPropertiesBindin
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
 import org.springframework.boot.context.properties.bind.BindException;
 import org.springframework.boot.context.properties.bind.BindHandler;
+import org.springframework.boot.context.properties.bind.Bindable;
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.boot.context.properties.bind.PropertySourcesPlaceholdersResolver;
 import org.springframework.boot.context.properties.bind.handler.IgnoreErrorsBindHandler;
@@ -27,6 +28,7 @@ import org.springframework.boot.context.properties.source.ConfigurationPropertyS
 import org.springframework.boot.context.properties.source.ConfigurationPropertySources;
 import org.springframework.boot.context.properties.source.UnboundElementsSourceFilter;
 import org.springframework.boot.convert.ApplicationConversionService;
+import org.springframework.boot.logging.LogLevel;
 import org.springframework.boot.validation.MessageInterpolatorFactory;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.ConfigurableApplicationContext;
@@ -95,7 +97,22 @@ final class PropertiesBinder {
      * @throws InvalidConfigException with the problems of all types
      */
     List<Object> bind(ConfigSnapshot candidate) {
-        return withPreview(candidate, this::bindPreview);
+        return withPreview(candidate, () -> {
+            if (candidate.values().keySet().stream().map(KeyRule::name).anyMatch(KeyRule.LOG_LEVELS::isAncestorOf)) {
+                checkLogLevels();
+            }
+            return bindPreview();
+        });
+    }
+
+    /** An unknown level would fail the next startup before any fallback. */
+    private void checkLogLevels() {
+        BindProblems recorder = new BindProblems(new PropertySourcesPlaceholdersResolver(preview));
+        try {
+            new Binder(adapters, recorder).bind(KeyRule.LOG_LEVELS, Bindable.mapOf(String.class, LogLevel.class));
+        } catch (BindException e) {
+            throw new InvalidConfigException(recorder.describe(e));
+        }
     }
 
     private List<Object> bindPreview() {

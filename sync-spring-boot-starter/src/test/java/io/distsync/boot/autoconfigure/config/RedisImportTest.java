@@ -92,8 +92,7 @@ class RedisImportTest extends ConfigApplications {
         App first = start(on(server.port()), IMPORT);
         first.write(first.change("default", "pool.max-connections=hunter2").force());
 
-        assertThatThrownBy(() -> start(on(server.port()).properties("pool.max-connections=unset"), IMPORT))
-                .hasStackTraceContaining("no earlier valid version");
+        assertThatThrownBy(() -> start(on(server.port()), IMPORT)).hasStackTraceContaining("no earlier valid version");
         assertThat(output).contains("Correct the properties in the store").doesNotContain("hunter2");
     }
 
