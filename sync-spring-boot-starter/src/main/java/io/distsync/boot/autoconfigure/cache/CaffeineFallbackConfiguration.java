@@ -31,6 +31,8 @@ class CaffeineFallbackConfiguration {
         return manager -> {
             if (!environment.containsProperty("spring.cache.type")
                     && !environment.containsProperty("spring.cache.caffeine.spec")) {
+                // A method with sync = true must stay on the thread that has the caller's transaction.
+                manager.setCaffeine(Caffeine.newBuilder().executor(Runnable::run));
                 manager.setAsyncCacheMode(true);
             }
         };

@@ -1,6 +1,7 @@
 package io.distsync.boot.autoconfigure.cache;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 
 import io.distsync.boot.autoconfigure.InvalidSyncPropertyException;
 import io.distsync.boot.autoconfigure.SyncAutoConfiguration;
@@ -88,6 +89,15 @@ class SyncCacheAutoConfigurationTest {
     @Test
     void existingApplicationWithTheSimpleProviderStillCachesEveryForm() {
         withBootModule.withPropertyValues("sync.enabled=false").run(context -> {
+            Thread caller = Thread.currentThread();
+            context.getBean(Prices.class).sync("thread", () -> {
+                assertThat(Thread.currentThread()).isSameAs(caller);
+                return new Prices.Price(1);
+            });
+            assertThatIllegalStateException()
+                    .isThrownBy(() -> context.getBean(Prices.class).sync("failure", () -> {
+                        throw new IllegalStateException();
+                    }));
             for (Prices.Form form : Prices.Form.values()) {
                 Prices prices = context.getBean(Prices.class);
                 Prices.Price first = form.read(prices, form, () -> new Prices.Price(1));
