@@ -68,7 +68,10 @@ enum Container {
             }
         }
         Container general = value instanceof Map ? MAP : value instanceof Set ? SET : LIST;
-        if (isInternalToJdk(value) || (declared.isInterface() && declared.isAssignableFrom(general.type))) {
+        // A collection of another library may load its elements lazily, or compare them in its own way.
+        boolean ordinary = ObjectLayout.isJdkClass(value.getClass())
+                || value.getClass().getName().startsWith("kotlin.collections.");
+        if (isInternalToJdk(value) || (ordinary && declared.isInterface() && declared.isAssignableFrom(general.type))) {
             return general;
         }
         throw new IllegalArgumentException(value.getClass().getName() + " is not a supported collection");

@@ -53,7 +53,7 @@ final class ObjectLayout {
             throw new IllegalArgumentException(type.getName() + " has no fields with reflection hints");
         }
         this.signature = Stream.concat(
-                        Stream.of(type.getName()), fields.stream().map(Field::getName))
+                        Stream.of(type.getName()), fields.stream().map(ObjectLayout::describe))
                 .toList();
         this.hasSerializationHooks = Stream.of(ReflectionUtils.getAllDeclaredMethods(type))
                 .anyMatch(method -> SERIALIZATION_HOOKS.contains(method.getName()));
@@ -119,6 +119,13 @@ final class ObjectLayout {
                 .sorted(Comparator.comparing((Field field) -> !isScalar(field.getType()))
                         .thenComparing(Field::getName))
                 .toList();
+    }
+
+    /** Includes a generic type, because an assignment by reflection does not check type arguments. */
+    private static String describe(Field field) {
+        return field.getGenericType() instanceof Class
+                ? field.getName()
+                : field.getName() + ":" + field.getGenericType().getTypeName();
     }
 
     private static boolean isScalar(Class<?> type) {

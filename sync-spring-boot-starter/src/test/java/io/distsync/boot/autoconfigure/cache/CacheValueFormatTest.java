@@ -30,6 +30,7 @@ import org.springframework.core.ResolvableType;
 import org.springframework.data.domain.PageImpl;
 import org.springframework.data.domain.PageRequest;
 import org.springframework.data.domain.Sort;
+import org.springframework.util.LinkedCaseInsensitiveMap;
 
 class CacheValueFormatTest {
 
@@ -145,12 +146,23 @@ class CacheValueFormatTest {
                 new TreeSet<>(String.CASE_INSENSITIVE_ORDER),
                 EnumSet.of(DayOfWeek.MONDAY),
                 SimpleKey.EMPTY,
+                new Row(new LinkedCaseInsensitiveMap<>()),
                 cycle)) {
             assertThatIllegalArgumentException()
                     .isThrownBy(() -> writer.encode(value))
                     .withMessageContaining(value.getClass().getName());
         }
     }
+
+    @Test
+    void changedTypeArgumentOfAFieldIsUndecodable() {
+        String stored = new String(writer.encode(new Days(Set.of())), StandardCharsets.UTF_8);
+        byte[] older = stored.replace("java.time.DayOfWeek", "java.lang.String").getBytes(StandardCharsets.UTF_8);
+
+        assertThatThrownBy(() -> writer.decode(older)).hasMessageContaining("another version");
+    }
+
+    record Row(Map<String, Object> columns) {}
 
     record Item(int id, String name) {}
 
