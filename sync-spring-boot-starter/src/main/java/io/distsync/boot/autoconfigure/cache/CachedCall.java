@@ -23,11 +23,13 @@ final class CachedCall {
             ClassUtils.isPresent("reactor.core.publisher.Mono", CachedCall.class.getClassLoader());
 
     private final boolean asynchronous;
-    private final List<CacheLookup.Miss<?>> unfilled = new ArrayList<>();
+    private final @Nullable CachedCall outer;
+    private final List<Load> unfilled = new ArrayList<>();
     private CompletableFuture<?> writes = NO_WRITES;
     private boolean ended;
 
-    CachedCall(boolean asynchronous) {
+    CachedCall(boolean asynchronous, @Nullable CachedCall outer) {
+        this.outer = outer;
         this.asynchronous = asynchronous;
     }
 
@@ -44,10 +46,10 @@ final class CachedCall {
     }
 
     /** Abandons the miss at the end of the call, unless it was claimed. Other callers then stop waiting for it. */
-    void track(CacheLookup.Miss<?> miss) {
+    void track(String cache, Object key, CacheLookup.Miss<?> miss) {
         synchronized (this) {
             if (!ended) {
-                unfilled.add(miss);
+                unfilled.add(new Load(cache, key, miss));
                 return;
             }
         }
@@ -56,7 +58,22 @@ final class CachedCall {
 
     /** Transfers the responsibility for a miss to the caller, or returns {@code false} if it was abandoned. */
     synchronized boolean claim(CacheLookup.Miss<?> miss) {
-        return unfilled.remove(miss);
+        return unfilled.removeIf(load -> load.miss().equals(miss));
+    }
+
+    /** Prevents this call from waiting for an enclosing call that loads the same key. */
+    void releaseEnclosing(String cache, Object key) {
+        for (CachedCall call = outer; call != null; call = call.outer) {
+            for (Load load : call.loads()) {
+                if (load.cache().equals(cache) && load.key().equals(key)) {
+                    load.miss().abandon();
+                }
+            }
+        }
+    }
+
+    private synchronized List<Load> loads() {
+        return List.copyOf(unfilled);
     }
 
     /** Starts a write after the earlier writes of this call, even if they failed. */
@@ -90,7 +107,7 @@ final class CachedCall {
     }
 
     void end() {
-        List<CacheLookup.Miss<?>> abandoned;
+        List<Load> abandoned;
         synchronized (this) {
             ended = true;
             if (unfilled.isEmpty()) {
@@ -99,8 +116,10 @@ final class CachedCall {
             abandoned = List.copyOf(unfilled);
             unfilled.clear();
         }
-        abandoned.forEach(CacheLookup.Miss::abandon);
+        abandoned.forEach(load -> load.miss().abandon());
     }
+
+    private record Load(String cache, Object key, CacheLookup.Miss<?> miss) {}
 
     /** Isolates the optional dependency on Reactor. */
     private static final class Publishers {

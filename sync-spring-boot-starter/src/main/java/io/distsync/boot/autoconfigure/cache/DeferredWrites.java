@@ -1,6 +1,8 @@
 package io.distsync.boot.autoconfigure.cache;
 
+import io.distsync.cache.CacheLookup;
 import io.distsync.cache.SyncCache;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -18,6 +20,7 @@ final class DeferredWrites {
     private static final int MAX_IN_FLIGHT = 256;
 
     private final Map<Object, CacheWrite.Keyed> byKey = new LinkedHashMap<>();
+    private final List<CacheLookup.Miss<?>> awaited = new ArrayList<>();
     private boolean cleared;
 
     void add(CacheWrite write) {
@@ -27,6 +30,9 @@ final class DeferredWrites {
         } else if (write instanceof CacheWrite.Fill && (affects(keyed.key()) || byKey.size() >= MAX_FILLS)) {
             write.discard();
         } else {
+            if (write instanceof CacheWrite.Fill fill) {
+                awaited.add(fill.miss());
+            }
             CacheWrite replaced = byKey.put(keyed.key(), keyed);
             if (replaced != null) {
                 replaced.discard();
@@ -39,12 +45,15 @@ final class DeferredWrites {
         return cleared || byKey.containsKey(key);
     }
 
+    /** Returns the value that the transaction has put. A loaded value does not count, because it misses evictions. */
     Cache.@Nullable ValueWrapper read(Object key) {
-        CacheWrite write = byKey.get(key);
-        if (write instanceof CacheWrite.Put put) {
-            return new SimpleValueWrapper(put.value());
-        }
-        return write instanceof CacheWrite.Fill fill ? new SimpleValueWrapper(fill.value()) : null;
+        return byKey.get(key) instanceof CacheWrite.Put put ? new SimpleValueWrapper(put.value()) : null;
+    }
+
+    /** Ends the wait of other callers for the loaded values. The values can still be applied. */
+    void releaseWaiters() {
+        awaited.forEach(CacheLookup.Miss::abandon);
+        awaited.clear();
     }
 
     /** Drops all values but keeps their invalidations. The result is correct whichever changes the database keeps. */

@@ -1,6 +1,7 @@
 package io.distsync.boot.autoconfigure.cache;
 
 import io.distsync.cache.CacheLookup;
+import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
@@ -24,7 +25,14 @@ final class OperationCache extends SpringCache {
     @Override
     public @Nullable ValueWrapper get(Object key) {
         hasRead = true;
+        call.releaseEnclosing(getName(), key);
         return super.get(key);
+    }
+
+    @Override
+    public <T> @Nullable T get(Object key, Callable<T> loader) {
+        call.releaseEnclosing(getName(), key);
+        return super.get(key, loader);
     }
 
     @Override
@@ -49,12 +57,13 @@ final class OperationCache extends SpringCache {
         if (call.isAsynchronous() && transactions.seesUncommittedData()) {
             return wrap(cache.getEntry(key)); // Takes no token: the load may outlast the transaction.
         }
-        return remember(cache.lookup(key));
+        return remember(key, cache.lookup(key));
     }
 
     @Override
     CompletableFuture<@Nullable ValueWrapper> readAsync(Object key) {
-        return call.writes().thenCompose(done -> cache.lookupAsync(key)).thenApply(this::remember);
+        call.releaseEnclosing(getName(), key);
+        return call.writes().thenCompose(done -> cache.lookupAsync(key)).thenApply(lookup -> remember(key, lookup));
     }
 
     @Override
@@ -66,10 +75,10 @@ final class OperationCache extends SpringCache {
         }
     }
 
-    private @Nullable ValueWrapper remember(CacheLookup<Object> lookup) {
+    private @Nullable ValueWrapper remember(Object key, CacheLookup<Object> lookup) {
         if (lookup instanceof CacheLookup.Miss<Object> found) {
             miss = found;
-            call.track(found);
+            call.track(getName(), key, found);
         }
         return wrap(lookup);
     }

@@ -32,7 +32,7 @@ final class SyncCacheInterceptor extends CacheInterceptor {
     protected @Nullable Object execute(
             CacheOperationInvoker invoker, Object target, Method method, @Nullable Object[] args) {
         CachedCall outer = CURRENT.get();
-        CachedCall call = new CachedCall(isAsynchronous(method));
+        CachedCall call = new CachedCall(isAsynchronous(method), outer);
         CURRENT.set(call);
         try {
             return call.endWith(super.execute(invoker, target, method, args));

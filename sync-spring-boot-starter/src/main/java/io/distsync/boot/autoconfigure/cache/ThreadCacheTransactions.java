@@ -75,6 +75,9 @@ final class ThreadCacheTransactions implements CacheTransactions {
 
         @Override
         public void suspend() {
+            if (!completing) {
+                writes.releaseWaiters(); // The inner transaction would wait for its own thread.
+            }
             if (current() == writes) {
                 TransactionSynchronizationManager.unbindResource(ThreadCacheTransactions.this);
             }

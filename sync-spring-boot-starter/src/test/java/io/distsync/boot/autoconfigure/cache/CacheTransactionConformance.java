@@ -143,7 +143,7 @@ abstract class CacheTransactionConformance extends CachingNodes {
         transaction.setReadOnly(readOnly);
         transaction.executeWithoutResult(status -> {
             read(prices(0));
-            assertThat(prices(0).plain(key, () -> NEW)).isEqualTo(OLD);
+
             assertThat(outside(() -> cache(0).get(key, Price.class))).isEqualTo(readOnly ? OLD : null);
         });
 
@@ -210,6 +210,22 @@ abstract class CacheTransactionConformance extends CachingNodes {
                 .hasMessage("no reply");
 
         assertThat(cache(0).get(key)).isNull();
+    }
+
+    @Test
+    @DisplayName("N13: a load of an open transaction neither delays an inner transaction nor hides its eviction")
+    void deferredLoadHidesNoEviction() {
+        inTransaction(outer -> {
+            read(prices(0));
+            inTransaction(inner -> {
+                read(prices(0));
+                update(NEW);
+                prices(0).evict(key);
+            });
+            assertThat(read(prices(0))).isEqualTo(NEW);
+        });
+
+        assertAllNodesRead(NEW, this::read);
     }
 
     Price select() {

@@ -133,8 +133,7 @@ abstract class SpringCacheConformance extends CacheTransactionConformance {
         Cache cache = nodes.get(0).getBean(SyncCacheManager.class).getCache(Prices.SETTLING);
         assertThat(cache.get(key)).isNull();
         update(NEW);
-        // Without a shared level, the token is local and does not know of an eviction that is still in the feed.
-        prices(sharesValues() ? 1 : 0).evictSettling(key);
+        prices(1).evictSettling(key);
 
         cache.put(key, OLD);
 
@@ -150,6 +149,12 @@ abstract class SpringCacheConformance extends CacheTransactionConformance {
         cache(0).put(key, update(NEW));
 
         assertAllNodesRead(NEW, this::read);
+    }
+
+    @Test
+    @DisplayName("N12: nested methods with the same key do not wait for each other")
+    void nestedCallDoesNotWaitForItself() {
+        assertThat(prices(0).plain(key, () -> read(prices(0)))).isEqualTo(OLD);
     }
 
     @Test
