@@ -91,7 +91,11 @@ final class ProblemHandler extends ResponseEntityExceptionHandler {
             String field = cause.getPath().get(0).getPropertyName();
             return respond(e, invalid(field, "'" + field + "' is of the wrong type or out of range."), request);
         }
-        return respond(e, problem(HttpStatus.BAD_REQUEST, "The body must be a JSON object of at most 64 kB."), request);
+        String detail = "The body must be a JSON object of at most 64 kB.";
+        if (request.getDescription(false).endsWith("/api/state")) {
+            detail += " Example: {\"counter\": 1, \"note\": \"text\"}";
+        }
+        return respond(e, problem(HttpStatus.BAD_REQUEST, detail), request);
     }
 
     private @Nullable ResponseEntity<Object> respond(Exception e, ProblemDetail problem, WebRequest request) {
