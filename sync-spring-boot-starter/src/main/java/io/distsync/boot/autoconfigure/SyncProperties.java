@@ -12,7 +12,7 @@ import org.springframework.util.unit.DataSize;
 /**
  * Configuration properties for the synchronisation service.
  *
- * @param enabled Whether to enable the synchronisation service. When disabled, no beans or threads are created.
+ * @param enabled Whether to enable the synchronisation service. When disabled, no service or threads are created.
  * @param mode Backend that stores and distributes the state.
  * @param prefix Prefix for every key, channel and Kafka topic, to separate applications that share a store. At most 100
  *     characters of A-Z a-z 0-9 . _ - : and /. Not used in local mode.

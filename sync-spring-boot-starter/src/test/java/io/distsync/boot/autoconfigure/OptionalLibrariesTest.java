@@ -133,9 +133,15 @@ class OptionalLibrariesTest {
                         "CircuitBreakerGuard");
     }
 
+    /** {@code LiveProperties} then supplies fixed values, and Spring Boot's own cache provider must keep working. */
     @Test
-    void noBeansExistWhenDisabled() {
-        assertThat(WholeApplication.beans("--sync.enabled=false")).containsExactly("WholeApplication");
+    void onlyFallbacksExistWhenDisabled() {
+        assertThat(WholeApplication.beans("--sync.enabled=false"))
+                .containsExactlyInAnyOrder(
+                        "WholeApplication",
+                        "SyncConfigAutoConfiguration",
+                        "LiveProperties",
+                        "SyncCacheAutoConfiguration");
     }
 
     @Test
