@@ -391,7 +391,8 @@ public abstract class LockConformance extends RecipeConformance {
         String waiterKey = lastKey(a, "x");
         for (int i = 0; i < 4; i++) {
             awaitRenewal(grant::remaining);
-            nodes.advance(Duration.ofMillis(600));
+            awaitRenewal(grant::remaining); // the waiter renews between two renewals of the holder
+            nodes.advance(Duration.ofMillis(400));
         }
         awaitRenewal(grant::remaining);
         assertThat(lastKey(a, "x")).as("the key of the waiter's entry").isEqualTo(waiterKey);
