@@ -2,9 +2,11 @@ package io.distsync.backend.raft;
 
 import io.distsync.ServiceFixture;
 import io.distsync.SyncServiceConformance;
+import io.distsync.cache.CacheConformance;
 import io.distsync.config.ConfigConformance;
 import io.distsync.counter.CounterConformance;
 import io.distsync.election.ElectionConformance;
+import io.distsync.event.EventStoreConformance;
 import io.distsync.lock.LockConformance;
 import io.distsync.registry.RegistryConformance;
 import io.distsync.semaphore.SemaphoreConformance;
@@ -66,6 +68,22 @@ abstract class RaftServiceSuites {
 
     @Nested
     class Configuration extends ConfigConformance {
+        @Override
+        protected ServiceFixture createFixture() {
+            return cluster().fixture();
+        }
+    }
+
+    @Nested
+    class Caches extends CacheConformance {
+        @Override
+        protected ServiceFixture createFixture() {
+            return cluster().fixture();
+        }
+    }
+
+    @Nested
+    class Events extends EventStoreConformance {
         @Override
         protected ServiceFixture createFixture() {
             return cluster().fixture();
