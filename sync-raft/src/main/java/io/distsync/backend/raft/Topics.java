@@ -237,8 +237,11 @@ final class Topics {
         return stores.size();
     }
 
-    /** Reads a topic at a log time. Returns nothing if a lease is due, which requires a {@link Command.Read}. */
+    /** Reads a topic at a log time. Returns nothing if a lease is due or the topic is marked, which requires a {@link Command.Read}. */
     synchronized Optional<Page> peek(String topic, Selection selection, long now) {
+        if (idleSince.containsKey(topic)) {
+            return Optional.empty();
+        }
         TopicStore store = stores.get(topic);
         return Optional.ofNullable(store == null ? ABSENT : store.peek(selection, Math.max(now, logMillis)));
     }

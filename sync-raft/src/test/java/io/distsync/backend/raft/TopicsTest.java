@@ -87,6 +87,14 @@ class TopicsTest {
         assertThat(topics.dueSweep(1_000_000)).isEmpty();
     }
 
+    @Test
+    void readOfAMarkedTopicGoesThroughTheLog() {
+        Topics topics = new Topics(new Snapshot(1, 0, 0, Map.of("first", 0L), List.of()));
+
+        assertThat(topics.peek("first", Selection.none(), 0)).isEmpty();
+        assertThat(topics.peek("second", Selection.none(), 0)).isPresent();
+    }
+
     /** Existing directories and running members depend on these bytes. */
     @Test
     void storedFormatsDoNotChange() {
