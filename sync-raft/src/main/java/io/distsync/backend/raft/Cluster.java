@@ -2,9 +2,11 @@ package io.distsync.backend.raft;
 
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.UUID;
 import org.apache.ratis.protocol.RaftGroup;
 import org.apache.ratis.protocol.RaftGroupId;
+import org.apache.ratis.protocol.RaftPeer;
 
 /**
  * One formation of a cluster.
@@ -24,6 +26,17 @@ record Cluster(UUID id, List<Peer> founders) {
         List<Peer> peers = founders.stream().anyMatch(founder -> founder.id().equals(self.id())) ? founders : List.of();
         return RaftGroup.valueOf(
                 RaftGroupId.valueOf(id), peers.stream().map(Peer::toRatis).toList());
+    }
+
+    /**
+     * Returns the only founder, if there is one, at its configured address. The first log entry may list it at an address
+     * from before the cluster grew, and Ratis keeps the first address that it learns for an id.
+     */
+    List<RaftPeer> loneFounderAt(Map<String, Address> voters) {
+        Address address = founders.size() == 1 ? voters.get(founders.get(0).name()) : null;
+        return address == null
+                ? List.of()
+                : List.of(new Peer(founders.get(0).id(), address.toString(), true).toRatis());
     }
 
     void write(Encoder out) {

@@ -66,6 +66,9 @@ final class RatisServer implements AutoCloseable {
                 .setParameters(parameters)
                 .build();
         try {
+            if (cluster != null) {
+                server.getServerRpc().addRaftPeers(cluster.loneFounderAt(settings.voters()));
+            }
             server.start();
             return new RatisServer(server, identity.self(), guard);
         } catch (IOException | RuntimeException e) {
@@ -101,17 +104,22 @@ final class RatisServer implements AutoCloseable {
     }
 
     /** Returns the group of the cluster, and starts it if the server started without one. */
-    Group group(Cluster cluster) throws IOException {
+    Group group(Cluster cluster, Settings settings) throws IOException {
         RaftGroup group = cluster.initialGroup(self);
         if (!server.getGroupIds().iterator().hasNext()) {
+            server.getServerRpc().addRaftPeers(cluster.loneFounderAt(settings.voters()));
             server.groupManagement(GroupManagementRequest.newAdd(ClientId.randomId(), server.getId(), 0, group, false));
         }
         return new Group(server.getDivision(group.getGroupId()), self);
     }
 
+    /** Stops receiving Raft messages. The guard needs the group for its replies until then. */
+    void drain() {
+        guard.drain();
+    }
+
     @Override
     public void close() {
-        guard.drain();
         IOUtils.cleanup(log, server);
     }
 }

@@ -159,7 +159,7 @@ final class Supervisor implements AutoCloseable {
         Optional<Cluster> cluster = discovery.poll(directory.identity());
         if (cluster.isPresent()) {
             directory.join(cluster.get());
-            router.setGroup(requireNonNull(server).group(cluster.get()));
+            router.setGroup(requireNonNull(server).group(cluster.get(), settings));
         }
     }
 
@@ -186,7 +186,7 @@ final class Supervisor implements AutoCloseable {
         server = RatisServer.start(
                 settings, identity, group -> newStateMachine(), Transport.service(router::serve), guard);
         Cluster cluster = identity.cluster();
-        router.setGroup(cluster == null ? null : server.group(cluster));
+        router.setGroup(cluster == null ? null : server.group(cluster, settings));
         failure = null;
     }
 
@@ -196,8 +196,9 @@ final class Supervisor implements AutoCloseable {
     }
 
     private void stopServer() {
-        router.setGroup(null);
         if (server != null) {
+            server.drain();
+            router.setGroup(null);
             server.close();
             server = null;
         }

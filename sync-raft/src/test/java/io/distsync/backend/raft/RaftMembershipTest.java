@@ -25,6 +25,7 @@ import io.distsync.error.RejectedException;
 import io.distsync.error.SyncException;
 import io.distsync.testsupport.tier.FullBuildTest;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -257,6 +258,29 @@ class RaftMembershipTest {
                 .extracting(ILoggingEvent::getThrowableProxy)
                 .noneMatch(cause ->
                         cause != null && String.valueOf(cause.getMessage()).contains("current state is CLOS"));
+    }
+
+    @Test
+    void newMemberReachesAFounderThatStartedWithoutAnAddress() {
+        try (TestCluster cluster = new TestCluster()) {
+            put(cluster.start("a"), "key", "alone");
+            cluster.stop("a");
+            Stream.of("a", "b").forEach(cluster::assignAddress);
+            RaftSyncBackend a = cluster.start("a");
+            cluster.start("b");
+            retrying(() -> a.addMember("b", cluster.address("b")));
+
+            for (String round : List.of("joined", "restarted")) {
+                eventually().until(() -> {
+                    answer(a.node().router().handOver());
+                    return cluster.leader().equals("b");
+                });
+                put(cluster.member("b"), "key", round);
+                assertThat(value(a, "key")).isEqualTo(round);
+                cluster.stop("b");
+                cluster.start("b");
+            }
+        }
     }
 
     /** After an unknown outcome, the repeated call may find the member already removed. */
