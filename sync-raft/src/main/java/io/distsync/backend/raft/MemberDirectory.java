@@ -135,6 +135,9 @@ final class MemberDirectory implements AutoCloseable {
         if (cluster != null && !Files.isDirectory(cluster.storage(path).resolve(LOG))) {
             throw new IOException("the Raft log is missing; restore it, or empty the directory and restart the member");
         }
+        if (cluster != null) {
+            new SnapshotFiles(cluster.storage(path)).deleteIncomplete(); // they may fill the disk
+        }
         Path probe = path.resolve("probe.tmp");
         try {
             Files.write(probe, new byte[RatisProperties.PREALLOCATED_BYTES]);

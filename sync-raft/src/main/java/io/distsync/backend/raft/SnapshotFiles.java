@@ -9,7 +9,6 @@ import java.nio.file.Path;
 import org.apache.ratis.io.MD5Hash;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.storage.FileInfo;
-import org.apache.ratis.server.storage.RaftStorage;
 import org.apache.ratis.statemachine.SnapshotRetentionPolicy;
 import org.apache.ratis.statemachine.impl.SimpleStateMachineStorage;
 import org.apache.ratis.statemachine.impl.SingleFileSnapshotInfo;
@@ -32,6 +31,8 @@ final class SnapshotFiles extends SimpleStateMachineStorage {
         }
     };
 
+    private static final String TEMPORARY = "snapshot.tmp";
+
     private final Path root;
     private volatile @Nullable SingleFileSnapshotInfo latest;
     private boolean installing;
@@ -50,10 +51,10 @@ final class SnapshotFiles extends SimpleStateMachineStorage {
         }
     }
 
-    @Override
-    public void init(RaftStorage storage) throws IOException {
-        super.init(storage);
-        FileUtils.deleteFully(getTmpDir()); // the remains of interrupted transfers
+    /** Deletes the remains of interrupted transfers and writes, while no server runs. */
+    void deleteIncomplete() throws IOException {
+        FileUtils.deleteFully(getTmpDir());
+        Files.deleteIfExists(root.resolve(TEMPORARY));
     }
 
     @Override
@@ -95,7 +96,7 @@ final class SnapshotFiles extends SimpleStateMachineStorage {
 
     /** Stores a snapshot, unless the leader has sent a newer one in the meantime. */
     void write(Snapshot snapshot, TermIndex position) throws IOException {
-        Path temporary = root.resolve("snapshot.tmp");
+        Path temporary = root.resolve(TEMPORARY);
         try {
             MD5Hash checksum;
             try (OutputStream out = Files.newOutputStream(temporary)) {

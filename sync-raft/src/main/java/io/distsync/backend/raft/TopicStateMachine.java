@@ -55,6 +55,9 @@ final class TopicStateMachine extends BaseStateMachine {
     private final Executor snapshotExecutor;
     private final Observer observer;
 
+    /** Guards {@code logRequired} and its file. */
+    private final Object markerLock = new Object();
+
     /** Keeps the members from writing their snapshots at the same time. */
     private final double thresholdFactor = ThreadLocalRandom.current().nextDouble(1, 1.25);
 
@@ -63,6 +66,7 @@ final class TopicStateMachine extends BaseStateMachine {
     private volatile @Nullable Throwable logFailure;
     private volatile @Nullable String snapshotProblem;
     private volatile boolean paused;
+    private boolean logRequired;
     private long bytesSinceSnapshot;
 
     TopicStateMachine(Settings settings, Path root, Executor snapshotExecutor, Observer observer) {
@@ -95,7 +99,7 @@ final class TopicStateMachine extends BaseStateMachine {
         restore();
         // Ratis opens its log after this call.
         logFiles.checkContinues(files.latestIndex());
-        logFiles.repair();
+        logFiles.repair(files.latestIndex());
     }
 
     @Override
@@ -112,7 +116,11 @@ final class TopicStateMachine extends BaseStateMachine {
     public void pause() {
         try {
             files.beginInstallation();
-            paused = true;
+            synchronized (markerLock) {
+                paused = true;
+                logRequired = false;
+                logFiles.setRequired(false); // Ratis deletes the log after the installation
+            }
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
@@ -150,6 +158,7 @@ final class TopicStateMachine extends BaseStateMachine {
 
     @Override
     public void notifyTermIndexUpdated(long term, long index) {
+        requireLog();
         super.notifyTermIndexUpdated(term, index);
         observer.onApplied(term, Topics.Effects.empty(RequestId.NONE));
     }
@@ -165,6 +174,15 @@ final class TopicStateMachine extends BaseStateMachine {
     @Override
     public void close() {
         writing.join();
+    }
+
+    private void requireLog() {
+        synchronized (markerLock) {
+            if (!logRequired && !paused) {
+                logFiles.setRequired(true);
+                logRequired = true;
+            }
+        }
     }
 
     private void startSnapshotIfDue(TermIndex position) {

@@ -22,6 +22,7 @@ import io.distsync.version.Version;
 import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
@@ -173,8 +174,37 @@ class RaftSnapshotTest {
                     .isInstanceOf(RaftStartupException.class)
                     .hasMessageContaining("checksum");
 
+            byte[] overlong = content.getBytes(StandardCharsets.ISO_8859_1);
+            overlong[8] |= (byte) 0x80; // the length of the first entry now exceeds the file
+            overlong[9] = 0x7F;
+            Files.write(file, overlong);
+            assertThatThrownBy(() -> cluster.start("a")).hasMessageContaining("checksum");
+
             Files.write(file, torn);
             assertThat(value(cluster.start("a"), "key")).isEqualTo("complete");
+        }
+    }
+
+    @Test
+    void memberRecoversFromACrashDuringTheInstallationOfASnapshot() throws IOException {
+        try (TestCluster cluster = cluster()) {
+            put(cluster.start("a"), "key", "1");
+            cluster.stop("a");
+            Path segment = cluster.openSegmentFile("a");
+            byte[] outdated = Files.readAllBytes(segment);
+            writeUntilSnapshot(cluster.start("a"));
+            cluster.stop("a");
+            cluster.files("a", "log[-_].*").forEach(file -> TestCluster.delete(file.toPath()));
+            Files.write(segment, outdated);
+            Path transfer = Files.createDirectories(
+                    segment.resolveSibling("../tmp/snapshot-1").normalize());
+
+            put(cluster.start("a"), "other", "2");
+            cluster.stop("a");
+
+            assertThat(value(cluster.start("a"), "other")).isEqualTo("2");
+            assertThat(value(cluster.member("a"), "key")).isEqualTo("1");
+            assertThat(transfer).doesNotExist();
         }
     }
 

@@ -53,7 +53,7 @@ class RaftStartupTest {
     @Test
     @DisplayName("A7: a member refuses a directory that is in use, foreign, incomplete or of an unknown format")
     void unsuitableDirectoryIsRefused() throws IOException {
-        cluster.start("a");
+        put(cluster.start("a"), "key", "1");
         assertRefused(
                 cluster.builder("a"),
                 Reason.DIRECTORY_LOCKED,
@@ -70,6 +70,8 @@ class RaftStartupTest {
         Files.delete(identity);
         assertRefused(cluster.builder("a"), Reason.DIRECTORY_UNUSABLE, "'identity' is missing");
         Files.write(identity, original);
+        TestCluster.delete(cluster.openSegmentFile("a"));
+        assertRefused(cluster.builder("a"), Reason.DIRECTORY_UNUSABLE, "the Raft log is missing");
         cluster.erase("a/ratis");
         assertRefused(cluster.builder("a"), Reason.DIRECTORY_UNUSABLE, "the Raft log is missing");
     }
