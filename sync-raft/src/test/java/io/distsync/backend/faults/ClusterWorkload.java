@@ -46,7 +46,7 @@ final class ClusterWorkload implements AutoCloseable {
 
     private static final Logger log = LoggerFactory.getLogger(ClusterWorkload.class);
     private static final int TASKS_PER_MEMBER = 4;
-    private static final int CALL_DELAY_MILLIS = 100;
+    private static final int CALL_DELAY_MILLIS = 200;
     private static final int SAMPLE_DELAY_MILLIS = 500;
 
     private final ProcessCluster cluster;

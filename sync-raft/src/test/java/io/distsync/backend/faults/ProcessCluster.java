@@ -11,6 +11,7 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -29,6 +30,14 @@ final class ProcessCluster implements AutoCloseable {
     /* Threads. Only the test thread injects faults. Workers look up the current process of their member. */
 
     private static final Pattern SEGMENT = Pattern.compile("log_(?:inprogress_)?(\\d+)");
+
+    /** The suite spends most of its time starting JVMs. */
+    private static final List<String> QUICK_START = List.of(
+            "-Xmn16m",
+            "-XX:MetaspaceSize=128m",
+            "-XX:+UnlockDiagnosticVMOptions",
+            "-XX:-BytecodeVerificationRemote",
+            "-XX:+UseTransparentHugePages");
 
     private final Path directory;
     private final List<String> names;
@@ -95,8 +104,9 @@ final class ProcessCluster implements AutoCloseable {
     void start(String name) {
         try {
             Path hosts = Files.write(directory.resolve(name + ".hosts"), network.hosts(name));
-            List<String> options =
-                    List.of("-Xmx256m", "-Djdk.net.hosts.file=" + hosts, "-cp", System.getProperty("java.class.path"));
+            List<String> options = new ArrayList<>(QUICK_START);
+            options.addAll(
+                    List.of("-Xmx256m", "-Djdk.net.hosts.file=" + hosts, "-cp", System.getProperty("java.class.path")));
             List<String> arguments = List.of(
                     name,
                     directory.resolve(name).toString(),
