@@ -60,6 +60,11 @@ final class EtcdCluster implements AutoCloseable {
         return load;
     }
 
+    /** Returns the number of transactions so far, including those whose comparison failed. */
+    long transactions() {
+        return clients.stream().mapToLong(EtcdClient::transactions).sum();
+    }
+
     private static String name(int port) {
         return "etcd-" + port;
     }

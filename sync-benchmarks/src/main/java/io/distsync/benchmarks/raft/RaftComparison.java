@@ -29,7 +29,7 @@ public final class RaftComparison {
     /** The size of a run. */
     record Plan(int rounds, int warmUpMillis, int millis, int threads, int entries, List<String> options) {
         static final Plan FULL =
-                new Plan(5, 8_000, 1_000, 50, 100_000, List.of("-Xms256m", "-Xmx256m", "-XX:+AlwaysPreTouch"));
+                new Plan(5, 4_000, 1_000, 50, 100_000, List.of("-Xms256m", "-Xmx256m", "-XX:+AlwaysPreTouch"));
         static final Plan QUICK = new Plan(1, 0, 100, 3, 500, List.of("-Xmx256m", "-XX:TieredStopAtLevel=1"));
     }
 
@@ -85,11 +85,15 @@ public final class RaftComparison {
         }
         for (int round = 0; round < plan.rounds(); round++) {
             record("Busy processors before a round", busyProcessors());
-            double base = measureThroughput(baseline);
+            long transactions = etcd.transactions();
+            Load base = measureThroughput(baseline);
+            record(
+                    plan.threads() + " threads, transactions per update: etcd",
+                    (double) (etcd.transactions() - transactions) / base.count());
             for (Contender contender : List.of(leader, follower, spread, inMemory)) {
                 record(
                         plan.threads() + " threads, ratio to etcd: " + contender.name(),
-                        measureThroughput(contender) / base);
+                        measureThroughput(contender).perSecond() / base.perSecond());
             }
             for (Contender contender : List.of(baseline, leader, follower, inMemory)) {
                 record(
@@ -118,11 +122,10 @@ public final class RaftComparison {
                 .sum();
     }
 
-    private double measureThroughput(Contender contender) {
-        double perSecond =
-                contender.updates().apply(plan.threads(), plan.millis()).perSecond();
-        record(plan.threads() + " threads, updates/s: " + contender.name(), perSecond);
-        return perSecond;
+    private Load measureThroughput(Contender contender) {
+        Load load = contender.updates().apply(plan.threads(), plan.millis());
+        record(plan.threads() + " threads, updates/s: " + contender.name(), load.perSecond());
+        return load;
     }
 
     private void measureRecovery(RaftCluster raft) {
