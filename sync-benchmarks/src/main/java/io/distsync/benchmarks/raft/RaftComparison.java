@@ -30,7 +30,8 @@ public final class RaftComparison {
     record Plan(int rounds, int warmUpMillis, int millis, int threads, int entries, List<String> options) {
         static final Plan FULL =
                 new Plan(5, 4_000, 1_000, 50, 100_000, List.of("-Xms256m", "-Xmx256m", "-XX:+AlwaysPreTouch"));
-        static final Plan QUICK = new Plan(1, 0, 100, 3, 500, List.of("-Xmx256m", "-XX:TieredStopAtLevel=1"));
+        static final Plan QUICK =
+                new Plan(1, 0, 100, 3, 500, List.of("-Xmx256m", "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC"));
     }
 
     private record Contender(String name, BiFunction<Integer, Integer, Load> updates) {}
