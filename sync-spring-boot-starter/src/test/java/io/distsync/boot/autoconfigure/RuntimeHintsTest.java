@@ -147,6 +147,7 @@ class RuntimeHintsTest {
                         "ObjectLayout java.lang.Class.getClassLoader",
                         "ObjectLayout java.lang.ClassLoader.getPlatformClassLoader",
                         "ObjectLayout java.lang.reflect.Field.getDeclaringClass",
+                        "ObjectLayout java.lang.reflect.Field.getGenericType",
                         "ObjectLayout java.lang.reflect.Field.getModifiers",
                         "ObjectLayout java.lang.reflect.Field.getName",
                         "ObjectLayout java.lang.reflect.Field.getType",
@@ -162,8 +163,10 @@ class RuntimeHintsTest {
                         "ValueDecoder org.springframework.util.ReflectionUtils.setField",
                         "ValueEncoder java.lang.reflect.Field.getType",
                         "ValueEncoder org.springframework.util.ReflectionUtils.getField",
-                        // Spring Boot registers the constructors of properties classes.
+                        // Spring Boot registers the bound members of properties classes.
                         "PropertiesType java.lang.Class.getDeclaredConstructors",
+                        "PropertiesType org.springframework.util.ReflectionUtils.doWithFields",
+                        "PropertiesType org.springframework.util.ReflectionUtils.doWithMethods",
                         // Checks for optional libraries.
                         "CachedCall java.lang.Class.getClassLoader",
                         "CachedCall org.springframework.util.ClassUtils.isPresent",
