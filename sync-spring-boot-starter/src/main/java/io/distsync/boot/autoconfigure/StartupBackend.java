@@ -7,13 +7,13 @@ import io.distsync.backend.RequestId;
 import io.distsync.backend.SyncBackend;
 import io.distsync.backend.local.LocalSyncBackend;
 import io.distsync.backend.raft.RaftSyncBackend;
-import io.distsync.boot.autoconfigure.raft.SyncRaftProperties;
 import io.distsync.time.TimeSource;
 import io.distsync.version.Version;
 import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.List;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.springframework.boot.LazyInitializationBeanFactoryPostProcessor;
 import org.springframework.boot.autoconfigure.ssl.SslAutoConfiguration;
 import org.springframework.boot.context.properties.bind.Binder;
@@ -33,14 +33,18 @@ public final class StartupBackend {
     private StartupBackend() {}
 
     /** Passes a backend that can read the topic in the configured mode to the reader, and closes it afterwards. */
-    public static <R> R read(ConfigurableEnvironment environment, String topic, Function<SyncBackend, R> reader) {
+    public static <R> R read(
+            ConfigurableEnvironment environment,
+            String topic,
+            Supplier<Path> raftDirectory,
+            Function<SyncBackend, R> reader) {
         SyncMode mode = SyncMode.configured(environment);
         // The auto-configuration reports a missing client library, unless the application has its own backend.
         boolean hasClient = mode.clientClasses().stream()
                 .allMatch(name -> ClassUtils.isPresent(name, StartupBackend.class.getClassLoader()));
         return switch (hasClient ? mode : SyncMode.LOCAL) {
             case REDIS, KAFKA -> Redis.read(environment, reader);
-            case RAFT -> Raft.read(environment, topic, reader);
+            case RAFT -> Raft.read(raftDirectory.get(), topic, reader);
             case LOCAL -> readAndClose(LocalSyncBackend.create(), reader);
         };
     }
@@ -58,10 +62,7 @@ public final class StartupBackend {
     private static final class Raft {
 
         /** Passes an in-memory copy to the reader. Its entries have new versions, in the original order. */
-        static <R> R read(ConfigurableEnvironment environment, String topic, Function<SyncBackend, R> reader) {
-            Path directory = Binder.get(environment)
-                    .bindOrCreate("sync.raft", SyncRaftProperties.class)
-                    .determineDirectory();
+        static <R> R read(Path directory, String topic, Function<SyncBackend, R> reader) {
             List<Entry> entries = RaftSyncBackend.readOffline(directory, topic).entries().stream()
                     .sorted(Comparator.comparing(Entry::version))
                     .toList();

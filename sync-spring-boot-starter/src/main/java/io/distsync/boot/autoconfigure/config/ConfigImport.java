@@ -2,6 +2,7 @@ package io.distsync.boot.autoconfigure.config;
 
 import io.distsync.SyncService;
 import io.distsync.boot.autoconfigure.StartupBackend;
+import io.distsync.boot.autoconfigure.raft.SyncRaftProperties;
 import io.distsync.codec.Codec;
 import io.distsync.config.ConfigSnapshot;
 import io.distsync.config.InvalidConfigException;
@@ -119,21 +120,28 @@ final class ConfigImport {
         return snapshot.documents().stream().anyMatch(document -> document.version() > 0);
     }
 
+    private Path raftDirectory() {
+        return Binder.get(environment)
+                .bindOrCreate("sync.raft", SyncRaftProperties.class)
+                .determineDirectory();
+    }
+
     private Optional<ConfigSnapshot> read(
             Duration defaultTimeout, Function<SyncConfig, Optional<ConfigSnapshot>> reader) {
         try {
-            return StartupBackend.read(environment, TopicName.of(TOPIC_PREFIX, application), backend -> {
-                try (SyncService service = SyncService.builder(backend)
-                                .name("import")
-                                .codec(Objects.requireNonNullElseGet(codec, Codec::json))
-                                .timeout(Objects.requireNonNullElse(properties.importTimeout(), defaultTimeout))
-                                .shutdownGrace(Duration.ZERO)
-                                .build();
-                        SyncConfig config =
-                                SyncConfig.builder(service, application).build()) {
-                    return reader.apply(config);
-                }
-            });
+            return StartupBackend.read(
+                    environment, TopicName.of(TOPIC_PREFIX, application), this::raftDirectory, backend -> {
+                        try (SyncService service = SyncService.builder(backend)
+                                        .name("import")
+                                        .codec(Objects.requireNonNullElseGet(codec, Codec::json))
+                                        .timeout(Objects.requireNonNullElse(properties.importTimeout(), defaultTimeout))
+                                        .shutdownGrace(Duration.ZERO)
+                                        .build();
+                                SyncConfig config =
+                                        SyncConfig.builder(service, application).build()) {
+                            return reader.apply(config);
+                        }
+                    });
         } catch (SyncException | BeansException | UncheckedIOException e) {
             if (!optional) {
                 throw new ImportException(
