@@ -1,10 +1,10 @@
 package io.distsync.backend.raft;
 
 import io.distsync.log.LogEvent;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.ReadWriteLock;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
-import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
@@ -45,16 +45,20 @@ final class PortGuard implements ServerInterceptor {
     private final Settings settings;
     private final ByteString id;
     private final Supplier<Stream<String>> memberAddresses;
-    private final LongSupplier flushIndex;
+    private final Supplier<Optional<Group>> runningGroup;
     private final AtomicLong rejections = new AtomicLong();
     private final ReadWriteLock deliveries = new ReentrantReadWriteLock();
     private volatile boolean draining;
 
-    PortGuard(Settings settings, String id, Supplier<Stream<String>> memberAddresses, LongSupplier flushIndex) {
+    PortGuard(
+            Settings settings,
+            String id,
+            Supplier<Stream<String>> memberAddresses,
+            Supplier<Optional<Group>> runningGroup) {
         this.settings = settings;
         this.id = ByteString.copyFromUtf8(id);
         this.memberAddresses = memberAddresses;
-        this.flushIndex = flushIndex;
+        this.runningGroup = runningGroup;
     }
 
     @Override
@@ -68,9 +72,15 @@ final class PortGuard implements ServerInterceptor {
                     new Metadata());
             return new ServerCall.Listener<>() {};
         }
-        return raft
-                ? checkingAddressee(call, next.startCall(correctingReplies(call), headers))
-                : next.startCall(call, headers);
+        if (!raft) {
+            return next.startCall(call, headers);
+        }
+        Group group = runningGroup.get().orElse(null);
+        if (group == null) { // Without the flush index, this member could acknowledge an unwritten entry.
+            call.close(Status.UNAVAILABLE.withDescription("this member has not opened its log"), new Metadata());
+            return new ServerCall.Listener<>() {};
+        }
+        return checkingAddressee(call, next.startCall(correctingReplies(call, group), headers));
     }
 
     /** Drops further Raft messages and waits for the current ones. A closing server would log each as an error. */
@@ -155,12 +165,12 @@ final class PortGuard implements ServerInterceptor {
                 : RaftRpcRequestProto.getDefaultInstance();
     }
 
-    private <Q, R> ServerCall<Q, R> correctingReplies(ServerCall<Q, R> call) {
+    private static <Q, R> ServerCall<Q, R> correctingReplies(ServerCall<Q, R> call, Group group) {
         return new SimpleForwardingServerCall<>(call) {
             @Override
             @SuppressWarnings("unchecked") // the correction has the type of the message
             public void sendMessage(R message) {
-                super.sendMessage((R) RatisReplies.correct(message, flushIndex.getAsLong()));
+                super.sendMessage((R) RatisReplies.correct(message, group.flushIndex()));
             }
         };
     }

@@ -113,7 +113,7 @@ final class RatisServer implements AutoCloseable {
         return new Group(server.getDivision(group.getGroupId()), self);
     }
 
-    /** Stops receiving Raft messages. The guard needs the group for its replies until then. */
+    /** Stops receiving Raft messages. */
     void drain() {
         guard.drain();
     }

@@ -178,11 +178,7 @@ final class Supervisor implements AutoCloseable {
     private void startServer() throws IOException {
         directory.verify();
         Identity identity = directory.identity();
-        PortGuard guard = new PortGuard(
-                settings,
-                identity.self().id(),
-                router::memberAddresses,
-                () -> router.group().map(Group::flushIndex).orElse(Long.MAX_VALUE));
+        PortGuard guard = new PortGuard(settings, identity.self().id(), router::memberAddresses, router::group);
         server = RatisServer.start(
                 settings, identity, group -> newStateMachine(), Transport.service(router::serve), guard);
         Cluster cluster = identity.cluster();
