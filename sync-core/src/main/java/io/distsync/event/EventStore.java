@@ -286,17 +286,28 @@ public final class EventStore<E> implements AutoCloseable {
      * Erases the data and metadata of an event, and the snapshot of its stream. The stream name, number, id and position
      * remain. Read models keep their copies until they are rebuilt.
      *
-     * <p>Erasing a trimmed event also erases the snapshot. A trimmed aggregate cannot be loaded without its snapshot.
-     *
      * @return false if the event does not exist, or was already erased or trimmed
+     * @throws RejectedException if the stream was trimmed and has a snapshot, which its events cannot restore. Nothing is
+     *     erased; see {@link #eraseAcceptingLoss}
      */
     public boolean erase(String stream, long number) {
-        return removals.erase(Arguments.stream(stream), Arguments.atLeast("number", number, 1));
+        return removals.erase(Arguments.stream(stream), Arguments.atLeast("number", number, 1), false);
+    }
+
+    /**
+     * Performs an {@link #erase} even if it removes the snapshot of a trimmed stream. <b>That aggregate can never be loaded
+     * again</b>, so first copy the state that you need to a new stream.
+     *
+     * @return as in {@link #erase}. For a trimmed event, the result is false although the snapshot is removed
+     */
+    public boolean eraseAcceptingLoss(String stream, long number) {
+        return removals.erase(Arguments.stream(stream), Arguments.atLeast("number", number, 1), true);
     }
 
     /**
      * Removes all events up to and including a position, in several commits. Streams keep their versions. An aggregate
-     * can be loaded afterwards only if its snapshot covers its trimmed events.
+     * can be loaded afterwards only if its snapshot covers its trimmed events. After a trim, {@link Projection#rebuild} is
+     * refused, and so is {@link #erase} in a trimmed stream with a snapshot.
      *
      * @return the number of removed events
      * @throws RejectedException if a projection still needs one of the events

@@ -33,12 +33,14 @@ final class GenerationWriter<E> {
     /**
      * Opens the generation at its checkpoint.
      *
+     * @param needsAllEvents whether an empty generation halts instead of starting after trimmed events
      * @param store makes the progress durable before it returns
      */
     GenerationWriter(
             ProjectionDefinition<E> definition,
             FencingToken token,
             Progress reported,
+            boolean needsAllEvents,
             List<Version> skips,
             Consumer<Progress> store)
             throws SQLException {
@@ -47,7 +49,9 @@ final class GenerationWriter<E> {
         this.skips = skips;
         this.store = store;
         this.checkpoint = definition.model().open(token, reported.generation());
-        this.cursor = new StoreCursor(definition.events().map(), checkpoint.position());
+        this.cursor = needsAllEvents
+                ? StoreCursor.strict(definition.events().map(), checkpoint.position())
+                : new StoreCursor(definition.events().map(), checkpoint.position());
         long retried = checkpoint.retriedRevision();
         this.progress = reported.at(checkpoint.position())
                 .withoutParked(event -> event.position().revision() == retried);

@@ -26,6 +26,9 @@ record Progress(
 
     static final int MAX_PARKED = 256;
 
+    static final String TRIMMED_REMEDY =
+            "to replay only the retained events, call rebuildAcceptingLoss or send rebuild-accepting-loss";
+
     static Progress start(long generation) {
         return new Progress(generation, Version.ABSENT, false, null, List.of(), 0, Version.ABSENT);
     }
@@ -80,6 +83,9 @@ record Progress(
 
     /** Returns the reason why this generation has halted. */
     String problem() {
+        if (gone && position.isAbsent()) {
+            return "the first events were trimmed or lost; " + TRIMMED_REMEDY;
+        }
         return failed == null
                 ? "checkpoint " + position
                         + " is gone, because the store has lost or trimmed events; rebuild the projection"

@@ -7,6 +7,7 @@ import io.distsync.election.LeaderTerm;
 import io.distsync.election.LeadershipListener;
 import io.distsync.election.RevocationReason;
 import io.distsync.election.SyncElections;
+import io.distsync.error.RejectedException;
 import io.distsync.error.ServiceClosedException;
 import io.distsync.lease.CloseAwaiter;
 import io.distsync.lease.FencingToken;
@@ -123,14 +124,32 @@ public final class Projection implements AutoCloseable {
     }
 
     /**
-     * Replays all retained events into a new generation. The active generation stays current and serves reads until the
+     * Replays all events into a new generation. The active generation stays current and serves reads until the
      * new generation has caught up. A second call restarts the rebuild.
      *
-     * <p>After a trim, the new generation lacks the effects of the trimmed events.
+     * <p>If a concurrent trim overtakes this call, the rebuild fails in {@link #status()} and replaces nothing.
+     *
+     * @throws RejectedException if the event store was trimmed. No rebuild starts; see {@link #rebuildAcceptingLoss}
      */
     public void rebuild() {
+        if (definition.events().map().get(Keys.TRIMMED).isPresent()) {
+            throw new RejectedException("a rebuild of projection " + definition
+                    + " would lose the effects of trimmed events; " + Progress.TRIMMED_REMEDY);
+        }
+        requestRebuild(false);
+    }
+
+    /**
+     * Performs a {@link #rebuild} from the oldest retained event, even after a trim. <b>The read model permanently loses
+     * the effects of the trimmed events.</b>
+     */
+    public void rebuildAcceptingLoss() {
+        requestRebuild(true);
+    }
+
+    private void requestRebuild(boolean acceptsLoss) {
         long active = control.current().report().active().generation();
-        control.command(commands -> commands.rebuildAfter(active));
+        control.command(commands -> commands.rebuildAfter(active, acceptsLoss));
     }
 
     /**

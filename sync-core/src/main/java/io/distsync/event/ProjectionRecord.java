@@ -9,38 +9,48 @@ import org.jspecify.annotations.Nullable;
 record ProjectionRecord(Commands commands, Report report) {
 
     static final ProjectionRecord INITIAL = new ProjectionRecord(
-            new Commands(false, 1, 0, 0, List.of()), new Report(Version.ABSENT, Progress.start(0), null, 0, null));
+            new Commands(false, 1, false, 0, 0, List.of()),
+            new Report(Version.ABSENT, Progress.start(0), null, 0, null));
 
     /**
      * The requests of operators.
      *
      * @param generation the generation that should be active
+     * @param acceptsLoss whether the rebuild of that generation may start after trimmed events
      * @param resumes the number of requests to resume. Every change of the commands retries a failed event
      * @param parkedRetries the number of requests to retry the parked events
      * @param skips the positions of the events to skip if they fail, also in later generations
      */
-    record Commands(boolean stopped, long generation, long resumes, long parkedRetries, List<Version> skips) {
+    record Commands(
+            boolean stopped,
+            long generation,
+            boolean acceptsLoss,
+            long resumes,
+            long parkedRetries,
+            List<Version> skips) {
 
         Commands stop() {
-            return new Commands(true, generation, resumes, parkedRetries, skips);
+            return new Commands(true, generation, acceptsLoss, resumes, parkedRetries, skips);
         }
 
         Commands resume() {
-            return new Commands(false, generation, resumes + 1, parkedRetries, skips);
+            return new Commands(false, generation, acceptsLoss, resumes + 1, parkedRetries, skips);
         }
 
-        Commands rebuildAfter(long active) {
-            return new Commands(stopped, Math.max(generation, active) + 1, resumes, parkedRetries, skips);
+        Commands rebuildAfter(long active, boolean acceptingLoss) {
+            return new Commands(
+                    stopped, Math.max(generation, active) + 1, acceptingLoss, resumes, parkedRetries, skips);
         }
 
         Commands retryParked() {
-            return new Commands(stopped, generation, resumes, parkedRetries + 1, skips);
+            return new Commands(stopped, generation, acceptsLoss, resumes, parkedRetries + 1, skips);
         }
 
         Commands skip(Version position) {
             return new Commands(
                     stopped,
                     generation,
+                    acceptsLoss,
                     resumes,
                     parkedRetries,
                     Stream.concat(skips.stream(), Stream.of(position))

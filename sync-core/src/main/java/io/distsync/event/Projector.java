@@ -129,8 +129,15 @@ final class Projector<E> implements Runnable {
     }
 
     private GenerationWriter<E> writer(Progress reported, Commands commands) throws SQLException {
+        // Commands and events are in different topics, so a trim can overtake the check in Projection.rebuild.
+        boolean needsAllEvents = reported.generation() > report.active().generation() && !commands.acceptsLoss();
         return new GenerationWriter<>(
-                definition, token, reported, commands.skips(), progress -> store(report.with(progress)));
+                definition,
+                token,
+                reported,
+                needsAllEvents,
+                commands.skips(),
+                progress -> store(report.with(progress)));
     }
 
     private void finishRebuild(Progress rebuilt) throws SQLException {

@@ -6,6 +6,8 @@ import io.distsync.InternalRawMap;
 import io.distsync.Versioned;
 import io.distsync.error.NotAppliedException;
 import io.distsync.error.OutcomeUnknownException;
+import io.distsync.error.RejectedException;
+import io.distsync.log.Text;
 import io.distsync.version.Version;
 import java.util.List;
 import java.util.Map;
@@ -25,14 +27,16 @@ final class Removals {
         this.topic = topic;
     }
 
-    boolean erase(String stream, long number) {
+    boolean erase(String stream, long number, boolean acceptsLoss) {
         while (number <= Tail.of(topic.map().read(Tail.selection(stream))).number()) {
             Chunk chunk = Chunk.holding(topic.map(), stream, number).orElse(null);
             boolean live = chunk != null && chunk.event(number).isLive();
             if (chunk != null && !live && !chunk.event(number).isTrimmed()) {
                 return false; // A snapshot that was taken after the erasure is free of the data.
             }
+            Map<String, Version> expected = acceptsLoss ? Map.of() : requireDispensableSnapshot(stream);
             CommitOutcome<byte[]> outcome = topic.map().commit(commit -> {
+                expected.forEach(commit::expect);
                 if (chunk != null && live) {
                     commit.expect(chunk.key(), chunk.version())
                             .put(chunk.key(), chunk.without(event -> event.number() == number, StoredEvent::erased));
@@ -46,6 +50,21 @@ final class Removals {
             }
         }
         return false;
+    }
+
+    /** Returns the entry versions which prove that the stream is complete or has no snapshot. */
+    private Map<String, Version> requireDispensableSnapshot(String stream) {
+        String trimmedMarker = Keys.chunk(stream, 0);
+        if (topic.map().get(trimmedMarker).isEmpty()) {
+            return Map.of(trimmedMarker, Version.ABSENT);
+        }
+        Optional<Versioned<byte[]>> snapshot = topic.map().get(Keys.snapshot(stream));
+        if (snapshot.isPresent() && snapshot.get().value().length > 0) {
+            throw new RejectedException(
+                    "stream '" + Text.quote(stream) + "' was trimmed, so an erasure would remove a snapshot"
+                            + " that its events cannot restore; copy the state that you need to a new stream, then call eraseAcceptingLoss");
+        }
+        return Map.of(Keys.snapshot(stream), snapshot.map(Versioned::version).orElse(Version.ABSENT));
     }
 
     /** Returns the number of trimmed events. The guard runs before each commit and may throw. */

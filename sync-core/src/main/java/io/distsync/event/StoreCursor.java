@@ -39,6 +39,13 @@ final class StoreCursor implements Cursor {
         this.position = after;
     }
 
+    /** Returns a cursor for which {@link Version#ABSENT} means the first event ever, so it fails if that event was trimmed. */
+    static StoreCursor strict(SyncMap<byte[]> map, Version after) {
+        StoreCursor cursor = new StoreCursor(map, after);
+        cursor.atOldest = false;
+        return cursor;
+    }
+
     @Override
     public List<StoredEvent> next(int requested) {
         int limit = Math.min(requested, MAX_PAGE_EVENTS);

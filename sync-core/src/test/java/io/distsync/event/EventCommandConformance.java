@@ -9,6 +9,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.distsync.InternalRawMap;
 import io.distsync.MapEntry;
 import io.distsync.Together;
+import io.distsync.error.RejectedException;
 import io.distsync.event.Accounts.Event;
 import io.distsync.event.Accounts.Noted;
 import io.distsync.version.Version;
@@ -160,7 +161,7 @@ abstract class EventCommandConformance extends EventTestBase {
 
         assertThat(accounts.handle("covered", 4L).state()).isEqualTo(7);
         assertThatThrownBy(() -> accounts.handle("uncovered", 1L)).isInstanceOf(EventsGoneException.class);
-        assertThat(node.store.erase("covered", 1)).isFalse();
+        assertThat(node.store.eraseAcceptingLoss("covered", 1)).isFalse();
         assertThatThrownBy(() -> accounts.load("covered")).isInstanceOf(EventsGoneException.class);
     }
 
@@ -227,5 +228,65 @@ abstract class EventCommandConformance extends EventTestBase {
         assertThat(node.store.erase("a", 2)).isFalse();
 
         assertThat(accounts.load("a").state()).isEqualTo(5);
+    }
+
+    @Test
+    @DisplayName("V7: an erasure removes the snapshot of a trimmed stream only if the caller accepts the loss")
+    void erasureAfterTrim() {
+        Node node = new Node();
+        Aggregates<Long, Long, Event> accounts = withSnapshots(node, "1");
+        Version first = node.book("a", 1);
+        node.book("a", 2, 4);
+        accounts.snapshot("a");
+        new Node().store.trim(first);
+
+        for (long number : List.of(1L, 2L)) {
+            assertThatThrownBy(() -> node.store.erase("a", number))
+                    .isInstanceOf(RejectedException.class)
+                    .hasMessageContainingAll("stream 'a'", "eraseAcceptingLoss");
+        }
+        assertThat(amounts(node.all())).containsExactly(2L, 4L);
+        assertThat(accounts.load("a").state()).isEqualTo(7);
+
+        assertThat(node.store.eraseAcceptingLoss("a", 2)).isTrue();
+        assertThat(amounts(node.all())).containsExactly(4L);
+        assertThatThrownBy(() -> accounts.load("a")).isInstanceOf(EventsGoneException.class);
+    }
+
+    @Test
+    @DisplayName("V7: a trim does not prevent erasures in complete streams or in streams without a snapshot")
+    void harmlessErasureAfterTrim() {
+        Node node = new Node();
+        Aggregates<Long, Long, Event> accounts = withSnapshots(node, "1");
+        node.store.trim(node.book("trimmed", 1));
+        node.book("trimmed", 2, 4);
+        node.book("complete", 8, 16);
+        accounts.snapshot("complete");
+
+        assertThat(node.store.erase("trimmed", 2)).isTrue();
+        assertThat(node.store.erase("trimmed", 3)).isTrue();
+        assertThat(node.store.erase("complete", 1)).isTrue();
+
+        assertThat(accounts.load("complete").state()).isEqualTo(16);
+    }
+
+    @Test
+    @DisplayName("V7: an erasure is refused if a concurrent trim makes the snapshot the only copy of the state")
+    void erasureDuringTrim() {
+        Node node = new Node();
+        Aggregates<Long, Long, Event> accounts = withSnapshots(node, "1");
+        Version first = node.book("a", 1);
+        node.book("a", 2);
+        accounts.snapshot("a");
+        Pause committing = new Pause();
+        Node operator = new Node(committing);
+        CompletableFuture<Boolean> erasure = inBackground(() -> operator.store.erase("a", 2));
+        committing.awaitReached();
+
+        node.store.trim(first);
+        committing.release();
+
+        assertThatThrownBy(erasure::join).hasCauseInstanceOf(RejectedException.class);
+        assertThat(accounts.load("a").state()).isEqualTo(3);
     }
 }

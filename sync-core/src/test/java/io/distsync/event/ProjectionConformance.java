@@ -320,4 +320,60 @@ abstract class ProjectionConformance extends ProjectionTestBase {
         assertThat(operator.store.removeProjection("sum")).isTrue();
         assertThat(operator.store.trim(node.book("a", 4))).isEqualTo(2);
     }
+
+    @ParameterizedTest
+    @EnumSource(names = {"MAP", "SQL"})
+    @DisplayName("V7: a rebuild after a trim replaces the read model only if the caller accepts the loss")
+    void rebuildAfterTrim(Kind kind) {
+        Node node = new Node();
+        Node operator = new Node();
+        Version first = node.book("a", 1);
+        Running running = start(node, kind, FailurePolicy.STOP);
+        assertThat(running.sumAt(first)).isEqualTo(1);
+        eventually().ignoreException(RejectedException.class).until(() -> operator.store.trim(first) == 1);
+
+        assertThatThrownBy(running.projection()::rebuild)
+                .isInstanceOf(RejectedException.class)
+                .hasMessageContainingAll("sum", "rebuildAcceptingLoss");
+        assertThat(running.sumAt(node.book("a", 2))).isEqualTo(3);
+
+        running.projection().stop();
+        assertThat(running.when(State.STOPPED).rebuild()).isNull();
+        running.projection().rebuildAcceptingLoss();
+        running.projection().resume();
+        running.when(status -> status.active().number() == 2);
+        assertThat(running.sum()).isEqualTo(2);
+    }
+
+    @Test
+    @DisplayName("V7: a rebuild that a concurrent trim overtakes fails, and the active generation stays current")
+    void rebuildDuringTrim() {
+        Node node = new Node();
+        Version first = node.book("a", 1);
+        Running running = start(node, Kind.MAP, FailurePolicy.STOP);
+        assertThat(running.sumAt(first)).isEqualTo(1);
+        Pause committing = new Pause();
+        Node operator = new Node(committing);
+        Projection remote = operator.store.projection(
+                "sum", model(operator, Kind.MAP, Event::amount).contents());
+        CompletableFuture<?> request = inBackground(() -> {
+            remote.rebuild();
+            return true;
+        });
+        committing.awaitReached();
+
+        eventually().ignoreException(RejectedException.class).until(() -> node.store.trim(first) == 1);
+        committing.release();
+        request.join();
+
+        ProjectionStatus outcome = running.when(
+                status -> status.state() == State.FAILED || status.active().number() > 1);
+        assertThat(outcome.problem()).contains("trimmed", "rebuildAcceptingLoss");
+        assertThat(running.sumAt(node.book("a", 2))).isEqualTo(3);
+
+        remote.rebuildAcceptingLoss();
+        running.when(
+                status -> status.state() == State.RUNNING && status.active().number() == 3);
+        assertThat(running.sum()).isEqualTo(2);
+    }
 }

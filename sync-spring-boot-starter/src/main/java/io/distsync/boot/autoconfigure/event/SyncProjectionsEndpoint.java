@@ -1,5 +1,6 @@
 package io.distsync.boot.autoconfigure.event;
 
+import io.distsync.error.RejectedException;
 import io.distsync.event.Projection;
 import io.distsync.event.ProjectionStatus;
 import io.distsync.log.Text;
@@ -31,7 +32,8 @@ public final class SyncProjectionsEndpoint {
     /**
      * Stores a command for the projection's owner, which may be another node.
      *
-     * @param command {@code stop}, {@code resume}, {@code rebuild}, {@code skip} or {@code retry-parked}
+     * @param command {@code stop}, {@code resume}, {@code rebuild}, {@code rebuild-accepting-loss}, {@code skip} or
+     *     {@code retry-parked}. After a trim, {@code rebuild} is an invalid request; see {@link Projection#rebuildAcceptingLoss}
      */
     @WriteOperation
     public void command(String store, String projection, String command) {
@@ -45,12 +47,22 @@ public final class SyncProjectionsEndpoint {
         switch (command) {
             case "stop" -> target.stop();
             case "resume" -> target.resume();
-            case "rebuild" -> target.rebuild();
+            case "rebuild" -> rebuild(target);
+            case "rebuild-accepting-loss" -> target.rebuildAcceptingLoss();
             case "skip" -> skip(target);
             case "retry-parked" -> target.retryParked();
             default ->
-                throw invalid("command must be stop, resume, rebuild, skip or retry-parked, but is '"
-                        + Text.quote(command) + "'");
+                throw invalid(
+                        "command must be stop, resume, rebuild, rebuild-accepting-loss, skip or retry-parked, but is '"
+                                + Text.quote(command) + "'");
+        }
+    }
+
+    private static void rebuild(Projection projection) {
+        try {
+            projection.rebuild();
+        } catch (RejectedException e) {
+            throw invalid(String.valueOf(e.getMessage()));
         }
     }
 

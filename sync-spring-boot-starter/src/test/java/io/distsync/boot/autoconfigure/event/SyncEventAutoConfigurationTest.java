@@ -13,6 +13,7 @@ import io.distsync.boot.autoconfigure.SyncAutoConfiguration;
 import io.distsync.boot.autoconfigure.metrics.DocumentedMeters;
 import io.distsync.boot.test.SyncTestAutoConfiguration;
 import io.distsync.boot.test.SyncTestStore;
+import io.distsync.election.SyncElections;
 import io.distsync.event.EventStore;
 import io.distsync.event.EventTypes;
 import io.distsync.event.Expected;
@@ -26,6 +27,7 @@ import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.Callable;
+import java.util.stream.Stream;
 import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.Test;
 import org.springframework.boot.actuate.endpoint.InvalidEndpointRequestException;
@@ -124,6 +126,26 @@ class SyncEventAutoConfigurationTest {
             assertThatThrownBy(() -> endpoint.command("numbers", "sum", "halt")).hasMessageContaining("but is 'halt'");
             assertThatThrownBy(() -> endpoint.command("numbers", "sum", "skip"))
                     .isInstanceOf(InvalidEndpointRequestException.class);
+        });
+    }
+
+    @Test
+    void endpointRebuildsAfterTrimOnlyIfCallerAcceptsLoss() {
+        withoutEvents.run(context -> {
+            Numbers numbers = new Numbers(context.getBean(SyncService.class));
+            try (EventStore<String> store = numbers.store()) {
+                numbers.append("1");
+                store.trim(store.position());
+                Projection projection = numbers.projection().start(context.getBean(SyncElections.class));
+                SyncProjectionsEndpoint endpoint = new SyncProjectionsEndpoint(() -> Stream.of(projection));
+
+                assertThatThrownBy(() -> endpoint.command("numbers", "sum", "rebuild"))
+                        .isInstanceOf(InvalidEndpointRequestException.class)
+                        .hasMessageContaining("rebuild-accepting-loss");
+                endpoint.command("numbers", "sum", "rebuild-accepting-loss");
+
+                eventually().until(() -> projection.status().active().number() == 2);
+            }
         });
     }
 
