@@ -14,16 +14,31 @@ class ServerRightsTest {
     /** Matches the command name in a call, or in a table that is unpacked into a call. */
     private static final Pattern COMMAND = Pattern.compile("(?:redis\\.p?call\\(\\s*|\\{)'([A-Z]{3,})'");
 
+    /** The handshake must not require their commands, because a user without caches may lack them. */
+    private static final Set<String> CACHE_SCRIPTS = Set.of("cache.lua", "cache-write.lua");
+
     @Test
     void permissionCheckCoversEveryCommandOfTheScripts() {
         Set<String> used = Repository.files("sync-core/src/main/resources/io/distsync/backend/redis", ".lua").stream()
                 .filter(script -> !script.endsWith("rights.lua"))
+                .filter(script -> CACHE_SCRIPTS.stream().noneMatch(script::endsWith))
                 .flatMap(script -> commands(Repository.read(script)))
                 .collect(Collectors.toSet());
 
         assertThat(used).contains("HSET", "XADD", "ZADD");
         assertThat(Scripts.load("rights.lua"))
                 .contains(used.stream().map(command -> "'" + command + "'").toList());
+    }
+
+    @Test
+    void guideListsTheCommandsThatOnlyCachesNeed() {
+        String checked = Scripts.load("rights.lua");
+        String guide = Repository.read("docs/guide.md");
+
+        assertThat(CACHE_SCRIPTS.stream().flatMap(script -> commands(Scripts.load(script))))
+                .filteredOn(command -> !checked.contains("'" + command + "'"))
+                .isNotEmpty()
+                .allMatch(command -> guide.contains("`" + command + "`"));
     }
 
     private static Stream<String> commands(String script) {
