@@ -15,7 +15,7 @@ final class SumDatabase implements AutoCloseable {
     private boolean created;
 
     SumDatabase() {
-        source.setURL("jdbc:h2:mem:" + UUID.randomUUID() + ";DB_CLOSE_DELAY=-1");
+        source.setURL("jdbc:h2:mem:" + UUID.randomUUID() + ";DB_CLOSE_DELAY=-1;LOCK_TIMEOUT=30000");
     }
 
     SqlReadModel<Event> readModel(ToLongFunction<Event> value) {
