@@ -35,6 +35,7 @@ final class MemberConnection extends DelegatingBackend {
     private final Set<RequestId> commits = ConcurrentHashMap.newKeySet();
     private final Set<RequestId> applied = ConcurrentHashMap.newKeySet();
     private final Set<RequestId> conflicts = ConcurrentHashMap.newKeySet();
+    private final Set<RequestId> undecided = ConcurrentHashMap.newKeySet();
     private final AtomicInteger renewals = new AtomicInteger();
     private final AtomicInteger reads = new AtomicInteger();
     private final List<Runnable> heldDeliveries = new ArrayList<>();
@@ -55,6 +56,11 @@ final class MemberConnection extends DelegatingBackend {
 
     int commits() {
         return commits.size();
+    }
+
+    /** Excludes attempts that ended without a decision, because the service repeats them under a new request id. */
+    int distinctCommits() {
+        return commits.size() - undecided.size();
     }
 
     int applied() {
@@ -108,11 +114,14 @@ final class MemberConnection extends DelegatingBackend {
 
     CompletionStage<CommitResult> send(Commit commit) {
         commits.add(commit.request());
+        undecided.remove(commit.request());
         return super.commit(commit).whenComplete((result, failure) -> {
             if (result instanceof CommitResult.Conflict) {
                 conflicts.add(commit.request());
-            } else if (failure == null) {
+            } else if (result instanceof CommitResult.Committed) {
                 applied.add(commit.request());
+            } else {
+                undecided.add(commit.request());
             }
         });
     }

@@ -118,14 +118,14 @@ public abstract class ShardConformance extends HandOverConformance {
     void spareMemberMovesNothing() {
         Joined owner = join(1);
         Shard shard = owner.awaitShard();
-        int before = commits();
+        int before = distinctCommits();
 
         Joined spare = join(1);
         owner.awaitMembers(2);
         spare.group().close();
         owner.awaitMembers(1);
 
-        assertThat(commits()).isEqualTo(before + 2);
+        assertThat(distinctCommits()).isEqualTo(before + 2);
         assertThat(shard.isActive()).isTrue();
     }
 

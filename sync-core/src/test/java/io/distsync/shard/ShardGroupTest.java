@@ -241,7 +241,7 @@ class ShardGroupTest extends ShardTestBase {
         assertThatIllegalArgumentException().isThrownBy(() -> OPTIONS.withMaxShards(0));
         assertThatIllegalArgumentException().isThrownBy(() -> OPTIONS.withStopTimeout(Duration.ZERO));
         assertThatIllegalArgumentException().isThrownBy(() -> OPTIONS.withSettleTime(Duration.ofSeconds(-1)));
-        assertThat(commits()).isZero();
+        assertThat(node.connection.commits()).isZero();
     }
 
     @Test

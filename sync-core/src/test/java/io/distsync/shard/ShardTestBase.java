@@ -147,8 +147,8 @@ public abstract class ShardTestBase extends RecipeConformance {
         nodes.advance(MANUAL.plusSeconds(1));
     }
 
-    int commits() {
-        return connections.stream().mapToInt(MemberConnection::commits).sum();
+    int distinctCommits() {
+        return connections.stream().mapToInt(MemberConnection::distinctCommits).sum();
     }
 
     private void verifyStart(Shard shard) {
