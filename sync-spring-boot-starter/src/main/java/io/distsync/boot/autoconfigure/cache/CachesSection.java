@@ -1,6 +1,5 @@
 package io.distsync.boot.autoconfigure.cache;
 
-import ch.qos.logback.classic.Level;
 import io.distsync.boot.autoconfigure.StatusSection;
 import io.distsync.cache.CacheMode;
 import io.distsync.cache.CacheStatistics;
