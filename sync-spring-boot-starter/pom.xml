@@ -333,6 +333,21 @@
             </path>
           </annotationProcessorPaths>
         </configuration>
+        <!-- Metadata for the properties classes of tests would hide the starter's metadata on the class path. -->
+        <executions>
+          <execution>
+            <id>default-testCompile</id>
+            <configuration>
+              <proc>none</proc>
+            </configuration>
+          </execution>
+          <execution>
+            <id>check-tests</id>
+            <configuration>
+              <proc>none</proc>
+            </configuration>
+          </execution>
+        </executions>
       </plugin>
     </plugins>
   </build>
