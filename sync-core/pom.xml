@@ -170,6 +170,8 @@
               <goal>test-jar</goal>
             </goals>
             <configuration>
+              <!-- sync-raft resolves this jar even with -Dmaven.test.skip. -->
+              <skip>false</skip>
               <excludes>
                 <exclude>releases/**</exclude>
                 <exclude>io/distsync/release/**</exclude>
