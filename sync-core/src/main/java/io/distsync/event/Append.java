@@ -29,14 +29,4 @@ record Append(
         }
         return bytes;
     }
-
-    /** Returns an upper bound for the chunks and the receipt. */
-    int mutations() {
-        long chunks = 1 + events.size() / Chunk.MAX_EVENTS + payloadBytes() / Chunk.FULL_BYTES;
-        return (int) Math.min(chunks, events.size()) + (receiptKey == null ? 0 : 1);
-    }
-
-    int checks() {
-        return receiptKey == null ? 2 : 3;
-    }
 }

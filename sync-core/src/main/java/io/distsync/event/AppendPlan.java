@@ -18,6 +18,9 @@ final class AppendPlan {
     /** The index entry and {@link Keys#APPENDED}. */
     static final int OWN_MUTATIONS = 2;
 
+    /** The version of the last chunk and the absence of the next chunk. */
+    static final int CHECKS_PER_STREAM = 2;
+
     private final Map<String, Tail> assumed = new HashMap<>();
     private final Map<String, Draft> lastDrafts = new HashMap<>();
     private final List<Draft> drafts = new ArrayList<>();
@@ -55,7 +58,7 @@ final class AppendPlan {
             return first + events.size() - 1;
         }
 
-        /** A chunk grows only while it is the newest chunk, so positions follow the order of the appends. */
+        /** A chunk grows only while it is the newest chunk, so the events of an append stay adjacent. */
         boolean canGrow() {
             return index == drafts.size() - 1 && events.size() < Chunk.MAX_EVENTS && bytes < Chunk.FULL_BYTES;
         }

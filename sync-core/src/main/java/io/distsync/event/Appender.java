@@ -13,7 +13,6 @@ import io.distsync.error.RejectedException;
 import io.distsync.error.SyncException;
 import io.distsync.lease.Callbacks;
 import io.distsync.log.Text;
-import io.distsync.version.Limits;
 import io.distsync.version.Version;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -81,7 +80,7 @@ final class Appender {
     private void drain() {
         scheduled.set(false);
         while (!queue.isEmpty()) {
-            List<PendingAppend> batch = takeBatch();
+            List<PendingAppend> batch = AppendBatch.take(queue, topic.limits().maxPayloadBytes());
             try {
                 List<PendingAppend> unfinished = commitWithRetries(batch);
                 for (int i = unfinished.size() - 1; i >= 0; i--) {
@@ -94,28 +93,6 @@ final class Appender {
                 tails.remove(tails.keySet().iterator().next());
             }
         }
-    }
-
-    /** Takes as many appends as fit into one commit. A repetition waits for the receipt of the original append. */
-    private List<PendingAppend> takeBatch() {
-        List<PendingAppend> batch = new ArrayList<>();
-        Set<String> receipts = new HashSet<>();
-        int mutations = AppendPlan.OWN_MUTATIONS;
-        int checks = 0;
-        long bytes = 0;
-        while (!queue.isEmpty()) {
-            Append next = queue.element().append();
-            mutations += next.mutations();
-            checks += next.checks();
-            bytes += next.payloadBytes();
-            if (Math.max(mutations, checks) > Limits.MAX_MUTATIONS
-                    || bytes > topic.limits().maxPayloadBytes()
-                    || (next.receiptKey() != null && !receipts.add(next.receiptKey()))) {
-                break;
-            }
-            batch.add(queue.remove());
-        }
-        return batch;
     }
 
     /** Returns the appends that other nodes have kept from succeeding. */

@@ -80,7 +80,7 @@ public final class EventStore<E> implements AutoCloseable {
         return submit(stream, expected, events).await();
     }
 
-    /** Starts an {@link #append}. Appends to one stream keep the order of their calls. Cancelling succeeds only before the append is sent. */
+    /** Starts an {@link #append}. Only appends to the same stream keep the order of their calls. Cancelling succeeds only before the append is sent. */
     public CompletableFuture<AppendResult> appendAsync(String stream, Expected expected, List<? extends E> events) {
         return submit(stream, expected, events).toFuture(log.topic()::complete);
     }

@@ -125,6 +125,29 @@ abstract class EventAppendConformance extends EventTestBase {
     }
 
     @Test
+    @DisplayName("V1: a backlog fills each commit up to its limits, and the appends to a stream share their entries")
+    void backlog() {
+        Pause firstCommit = new Pause();
+        Node node = new Node(firstCommit);
+        var unused = node.store.appendAsync("first", Expected.any(), booked(0));
+        firstCommit.awaitReached();
+        List<CompletableFuture<AppendResult>> appends = IntStream.range(0, 300)
+                .mapToObj(i -> node.store.appendAsync("s" + (i < 150 ? i % 2 : i), Expected.any(), booked(i)))
+                .toList();
+        firstCommit.release();
+        List<Version> positions =
+                appends.stream().map(append -> append.join().position()).toList();
+
+        assertThat(node.all().subList(1, 301))
+                .allMatch(event ->
+                        event.position().equals(positions.get((int) event.data().amount())));
+        assertThat(amounts(node.store.read("s1", 0, 100))).hasSize(75).isSorted();
+        assertThat(node.topic().map().read(Selection.first(Keys.INDEX, 100)).entries())
+                .extracting(entry -> IndexItem.of(entry).size())
+                .containsExactly(1, 2 * 2 + 126, 24);
+    }
+
+    @Test
     @DisplayName("V1: queued appends keep their order, and cancelled or interrupted appends are not applied")
     void queuedAppends() {
         Pause firstCommit = new Pause();

@@ -1,0 +1,65 @@
+package io.distsync.event;
+
+import io.distsync.version.Limits;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Queue;
+import java.util.Set;
+
+/**
+ * Selects the appends for one commit and groups them by stream. The appends to a stream then share their chunks, so the
+ * cost of an event falls as the backlog grows.
+ */
+final class AppendBatch {
+
+    private final Map<String, Group> groups = new LinkedHashMap<>();
+    private final Set<String> receipts = new HashSet<>();
+    private long chunks;
+    private long bytes;
+
+    private static final class Group {
+        final List<PendingAppend> appends = new ArrayList<>();
+        long events;
+        long bytes;
+
+        /** Returns an upper bound. Each chunk but the last is full, by count or by size. */
+        long chunks() {
+            return Math.min(events, 1 + events / Chunk.MAX_EVENTS + bytes / Chunk.FULL_BYTES);
+        }
+    }
+
+    private AppendBatch() {}
+
+    /** Removes as many appends as fit into one commit. A repetition waits for the receipt of the original append. */
+    static List<PendingAppend> take(Queue<PendingAppend> queue, int maxPayloadBytes) {
+        AppendBatch batch = new AppendBatch();
+        while (!queue.isEmpty() && batch.tryAdd(queue.element(), maxPayloadBytes)) {
+            queue.remove();
+        }
+        List<PendingAppend> taken = new ArrayList<>();
+        batch.groups.values().forEach(group -> taken.addAll(group.appends));
+        return taken;
+    }
+
+    private boolean tryAdd(PendingAppend pending, int maxPayloadBytes) {
+        Append append = pending.append();
+        long size = append.payloadBytes();
+        Group group = groups.computeIfAbsent(append.stream(), stream -> new Group());
+        chunks -= group.chunks();
+        group.events += append.events().size();
+        group.bytes += size;
+        chunks += group.chunks();
+        bytes += size;
+        boolean repeats = append.receiptKey() != null && !receipts.add(append.receiptKey());
+        long mutations = AppendPlan.OWN_MUTATIONS + chunks + receipts.size();
+        int checks = AppendPlan.CHECKS_PER_STREAM * groups.size() + receipts.size();
+        if (repeats || Math.max(mutations, checks) > Limits.MAX_MUTATIONS || bytes > maxPayloadBytes) {
+            return false;
+        }
+        group.appends.add(pending);
+        return true;
+    }
+}
