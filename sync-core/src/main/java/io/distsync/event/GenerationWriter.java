@@ -26,7 +26,7 @@ final class GenerationWriter<E> {
     private final FencingToken token;
     private final List<Version> skips;
     private final Consumer<Progress> store;
-    private final Cursor cursor;
+    private final StoreCursor cursor;
     private Checkpoint checkpoint;
     private Progress progress;
 
@@ -75,7 +75,11 @@ final class GenerationWriter<E> {
             return false;
         }
         try {
-            process(cursor.next(StoreCursor.MAX_PAGE_EVENTS), 1);
+            List<StoredEvent> page = cursor.next(StoreCursor.MAX_PAGE_EVENTS);
+            if (page.isEmpty() && cursor.position().isNewerThan(checkpoint.position())) {
+                apply(List.of(), checkpoint.at(cursor.position())); // All events were trimmed before the start.
+            }
+            process(page, 1);
         } catch (EventsGoneException e) {
             verifyCheckpoint(); // A read model that has lost the same commits needs no rebuild.
             halt(progress.asGone(), e);
@@ -148,7 +152,6 @@ final class GenerationWriter<E> {
     }
 
     private void onFailedEvent(StoredEvent event, Throwable failure) throws SQLException {
-
         FailurePolicy policy = policyFor(event, failure);
         Progress next = progress.afterFailure(
                 new FailedEvent(
@@ -181,7 +184,6 @@ final class GenerationWriter<E> {
     void retryParked() throws SQLException {
         save(progress);
         for (FailedEvent parked : progress.parked()) {
-
             List<StoredEvent> found =
                     new Receipt(parked.number(), 1).read(definition.events().map(), parked.stream());
             if (found.isEmpty() || !found.get(0).position().equals(parked.position())) {

@@ -153,13 +153,20 @@ public final class Projection implements AutoCloseable {
     }
 
     /**
+     * Cancels a running or failed rebuild, so the active generation stays. A rebuild that catches up in the owner's current
+     * batch still completes. The next complete rebuild deletes the contents of the cancelled generation.
+     */
+    public void cancelRebuild() {
+        control.command(ProjectionRecord.Commands::cancelRebuild);
+    }
+
+    /**
      * Skips the event that {@link #status()} shows as failed. Later rebuilds also skip it if it still fails.
      *
      * @throws IllegalStateException if no event has failed
      */
     public void skip() {
         ProjectionStatus.FailedEvent failed = control.current()
-                .report()
                 .generations()
                 .flatMap(progress -> Stream.ofNullable(progress.failed()))
                 .findFirst()

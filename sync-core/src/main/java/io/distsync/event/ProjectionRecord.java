@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 record ProjectionRecord(Commands commands, Report report) {
 
     static final ProjectionRecord INITIAL = new ProjectionRecord(
-            new Commands(false, 1, false, 0, 0, List.of()),
+            new Commands(false, 1, false, false, 0, 0, List.of()),
             new Report(Version.ABSENT, Progress.start(0), null, 0, null));
 
     /**
@@ -17,6 +17,7 @@ record ProjectionRecord(Commands commands, Report report) {
      *
      * @param generation the generation that should be active
      * @param acceptsLoss whether the rebuild of that generation may start after trimmed events
+     * @param cancelled whether that rebuild was cancelled. Its number is not reused, because its rows remain
      * @param resumes the number of requests to resume. Every change of the commands retries a failed event
      * @param parkedRetries the number of requests to retry the parked events
      * @param skips the positions of the events to skip if they fail, also in later generations
@@ -25,25 +26,34 @@ record ProjectionRecord(Commands commands, Report report) {
             boolean stopped,
             long generation,
             boolean acceptsLoss,
+            boolean cancelled,
             long resumes,
             long parkedRetries,
             List<Version> skips) {
 
         Commands stop() {
-            return new Commands(true, generation, acceptsLoss, resumes, parkedRetries, skips);
+            return new Commands(true, generation, acceptsLoss, cancelled, resumes, parkedRetries, skips);
         }
 
         Commands resume() {
-            return new Commands(false, generation, acceptsLoss, resumes + 1, parkedRetries, skips);
+            return new Commands(false, generation, acceptsLoss, cancelled, resumes + 1, parkedRetries, skips);
         }
 
         Commands rebuildAfter(long active, boolean acceptingLoss) {
             return new Commands(
-                    stopped, Math.max(generation, active) + 1, acceptingLoss, resumes, parkedRetries, skips);
+                    stopped, Math.max(generation, active) + 1, acceptingLoss, false, resumes, parkedRetries, skips);
+        }
+
+        Commands cancelRebuild() {
+            return new Commands(stopped, generation, acceptsLoss, true, resumes, parkedRetries, skips);
+        }
+
+        boolean replaces(long active) {
+            return !cancelled && generation > active;
         }
 
         Commands retryParked() {
-            return new Commands(stopped, generation, acceptsLoss, resumes, parkedRetries + 1, skips);
+            return new Commands(stopped, generation, acceptsLoss, cancelled, resumes, parkedRetries + 1, skips);
         }
 
         Commands skip(Version position) {
@@ -51,6 +61,7 @@ record ProjectionRecord(Commands commands, Report report) {
                     stopped,
                     generation,
                     acceptsLoss,
+                    cancelled,
                     resumes,
                     parkedRetries,
                     Stream.concat(skips.stream(), Stream.of(position))
@@ -72,12 +83,8 @@ record ProjectionRecord(Commands commands, Report report) {
             long parkedRetries,
             @Nullable String outage) {
 
-        Stream<Progress> generations() {
-            return Stream.concat(Stream.of(active), Stream.ofNullable(rebuild));
-        }
-
         Progress of(long generation) {
-            return generations()
+            return Stream.concat(Stream.of(active), Stream.ofNullable(rebuild))
                     .filter(each -> each.generation() == generation)
                     .findAny()
                     .orElse(Progress.start(generation));
@@ -109,14 +116,16 @@ record ProjectionRecord(Commands commands, Report report) {
     /** Returns the generation that is being rebuilt or has been requested, if any. */
     @Nullable
     Progress rebuild() {
-        return commands.generation() > Math.max(1, report.active().generation())
-                ? report.of(commands.generation())
-                : null;
+        return commands.replaces(Math.max(1, report.active().generation())) ? report.of(commands.generation()) : null;
+    }
+
+    /** Returns the active generation and the requested rebuild. The report can be older or newer than the commands. */
+    Stream<Progress> generations() {
+        return Stream.concat(Stream.of(report.active()), Stream.ofNullable(rebuild()));
     }
 
     boolean needsEventsThrough(Version through) {
-        Progress rebuild = rebuild();
-        return report.active().needsEventsThrough(through) || (rebuild != null && rebuild.needsEventsThrough(through));
+        return generations().anyMatch(each -> each.needsEventsThrough(through));
     }
 
     /** Returns the state, provided that a node runs the projection. */
@@ -124,7 +133,7 @@ record ProjectionRecord(Commands commands, Report report) {
         if (commands.stopped()) {
             return ProjectionStatus.State.STOPPED;
         }
-        if (report.generations().anyMatch(Progress::halted)) {
+        if (generations().anyMatch(Progress::halted)) {
             return ProjectionStatus.State.FAILED;
         }
         if (report.outage() != null) {
@@ -135,7 +144,7 @@ record ProjectionRecord(Commands commands, Report report) {
 
     @Nullable
     String problem() {
-        return report.generations()
+        return generations()
                 .filter(Progress::halted)
                 .map(Progress::problem)
                 .findFirst()

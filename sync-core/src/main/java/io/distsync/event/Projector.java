@@ -110,7 +110,8 @@ final class Projector<E> implements Runnable {
         if (active > 1) {
             model.deleteBefore(token, active);
         }
-        report = report.withGenerations(report.of(active), requested > active ? report.of(requested) : null);
+        report = report.withGenerations(
+                report.of(active), record.commands().replaces(active) ? report.of(requested) : null);
         storedAtNanos = time.nanos() - REPORT_INTERVAL.toNanos();
         return record.commands();
     }

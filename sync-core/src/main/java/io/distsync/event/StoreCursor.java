@@ -71,6 +71,11 @@ final class StoreCursor implements Cursor {
         return atEnd;
     }
 
+    /** Returns the position after which the next read starts. */
+    Version position() {
+        return position;
+    }
+
     /** Returns the chunks of the last read in their order, including its anchor. */
     Map<IndexItem, Chunk> lastPage() {
         return lastPage;

@@ -78,4 +78,20 @@ class EventRulesTest {
         assertThat(Outages.isOutage(new IllegalStateException(new SQLException("deadlock", "40001"))))
                 .isTrue();
     }
+
+    @Test
+    void failureOfRebuildIsShownOnlyTogetherWithThatRebuild() {
+        ProjectionRecord.Report failed = ProjectionRecord.INITIAL
+                .report()
+                .withGenerations(Progress.start(1), Progress.start(2).asGone());
+        ProjectionRecord.Commands outdated = ProjectionRecord.INITIAL.commands();
+        ProjectionRecord.Commands requested = outdated.rebuildAfter(1, false);
+
+        assertThat(new ProjectionRecord(requested, failed).state()).isEqualTo(ProjectionStatus.State.FAILED);
+        for (var commands : List.of(outdated, requested.cancelRebuild(), requested.rebuildAfter(1, false))) {
+            assertThat(new ProjectionRecord(commands, failed))
+                    .extracting(ProjectionRecord::state, ProjectionRecord::problem)
+                    .containsExactly(ProjectionStatus.State.RUNNING, null);
+        }
+    }
 }

@@ -40,4 +40,12 @@ public abstract class EventStoreConformance {
             return EventStoreConformance.this.createFixture();
         }
     }
+
+    @Nested
+    class Rebuilds extends RebuildConformance {
+        @Override
+        protected ServiceFixture createFixture() throws Exception {
+            return EventStoreConformance.this.createFixture();
+        }
+    }
 }

@@ -161,7 +161,7 @@ abstract class ProjectionConformance extends ProjectionTestBase {
         repaired = false;
         factor.set(2);
         running.projection().rebuild();
-        running.when(status -> status.state() == State.FAILED && status.rebuild() != null);
+        assertThat(running.when(State.FAILED).rebuild()).isNotNull();
         assertThat(running.sumAt(node.book("a", 5))).isEqualTo(1_610);
         repaired = true;
         running.projection().resume();

@@ -32,8 +32,9 @@ public final class SyncProjectionsEndpoint {
     /**
      * Stores a command for the projection's owner, which may be another node.
      *
-     * @param command {@code stop}, {@code resume}, {@code rebuild}, {@code rebuild-accepting-loss}, {@code skip} or
-     *     {@code retry-parked}. After a trim, {@code rebuild} is an invalid request; see {@link Projection#rebuildAcceptingLoss}
+     * @param command {@code stop}, {@code resume}, {@code rebuild}, {@code rebuild-accepting-loss}, {@code cancel-rebuild},
+     *     {@code skip} or {@code retry-parked}. After a trim, {@code rebuild} is an invalid request; see
+     *     {@link Projection#rebuildAcceptingLoss}
      */
     @WriteOperation
     public void command(String store, String projection, String command) {
@@ -49,11 +50,12 @@ public final class SyncProjectionsEndpoint {
             case "resume" -> target.resume();
             case "rebuild" -> rebuild(target);
             case "rebuild-accepting-loss" -> target.rebuildAcceptingLoss();
+            case "cancel-rebuild" -> target.cancelRebuild();
             case "skip" -> skip(target);
             case "retry-parked" -> target.retryParked();
             default ->
                 throw invalid(
-                        "command must be stop, resume, rebuild, rebuild-accepting-loss, skip or retry-parked, but is '"
+                        "command must be stop, resume, rebuild, rebuild-accepting-loss, cancel-rebuild, skip or retry-parked, but is '"
                                 + Text.quote(command) + "'");
         }
     }

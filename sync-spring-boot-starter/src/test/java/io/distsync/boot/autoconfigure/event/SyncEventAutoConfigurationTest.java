@@ -114,12 +114,17 @@ class SyncEventAutoConfigurationTest {
 
             endpoint.command("numbers", "sum", "stop");
             eventually().until(status, now -> now.state() == State.STOPPED);
+            eventually().until(status, now -> now.active().number() == 1);
+            endpoint.command("numbers", "sum", "rebuild");
+            eventually().until(status, now -> now.rebuild() != null);
+            endpoint.command("numbers", "sum", "cancel-rebuild");
+            eventually().until(status, now -> now.rebuild() == null);
             endpoint.command("numbers", "sum", "rebuild");
             endpoint.command("numbers", "sum", "resume");
             eventually()
                     .until(
                             status,
-                            now -> now.state() == State.RUNNING && now.active().number() == 2);
+                            now -> now.state() == State.RUNNING && now.active().number() == 3);
 
             assertThatThrownBy(() -> endpoint.command("other", "sum", "stop"))
                     .hasMessage("event store 'other' has no projection 'sum'");
