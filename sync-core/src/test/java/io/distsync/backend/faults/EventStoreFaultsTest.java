@@ -192,10 +192,11 @@ class EventStoreFaultsTest {
         eventually().until(() -> proxy.faults() >= target);
     }
 
-    @Test
+    @ParameterizedTest
+    @EnumSource
     @DisplayName("V5: a projection counts each event once although its owners are paused and killed")
-    void killedOwners() {
-        Servers servers = closing(Servers.start(Servers.Mode.REDIS, Durability.NONE));
+    void killedOwners(Servers.Mode mode) {
+        Servers servers = closing(Servers.start(mode, Durability.NONE));
         Processes processes = closing(new Processes());
         Client client = new Client(servers.arguments(), BOUND);
         long paused = processes.launch(ProjectionProcess.class, servers.arguments());
