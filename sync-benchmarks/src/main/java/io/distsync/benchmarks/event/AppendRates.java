@@ -34,14 +34,19 @@ final class AppendRates {
                 Deployment local = new Deployment(Deployment.Mode.LOCAL);
                 Workers workers = new Workers(THREADS)) {
             Map<String, Journal> journals = new LinkedHashMap<>();
-            journals.put(ON_REDIS, Journal.of(redis.open("orders")));
+            journals.put(ON_REDIS, Journal.of(List.of(redis.open("orders"))));
             journals.put(
                     "INCR, then XADD", new HandWrittenJournal(redis.redis().uri(), HandWrittenJournal.Style.COMMANDS));
             journals.put(
                     "INCR and XADD in a script",
                     new HandWrittenJournal(redis.redis().uri(), HandWrittenJournal.Style.SCRIPT));
             journals.put(AXON, new AxonJournal(THREADS));
-            journals.put(LOCAL, Journal.of(local.open("orders")));
+            journals.put(
+                    "distsync, Redis, 4 nodes",
+                    Journal.of(IntStream.range(0, 4)
+                            .mapToObj(node -> redis.openOnNewNode("shared"))
+                            .toList()));
+            journals.put(LOCAL, Journal.of(List.of(local.open("orders"))));
             try {
                 out.accept("| streams | contender | appends/s | distsync on Redis / contender |\n|---|---|---|---|");
                 compare(journals, workers, 1, out);

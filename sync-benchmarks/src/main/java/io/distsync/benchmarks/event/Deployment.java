@@ -51,9 +51,15 @@ final class Deployment implements AutoCloseable {
             case KAFKA -> startKafka();
             case RAFT -> startRaft();
         };
+        service = startNode(backend);
+    }
+
+    private SyncService startNode(SyncBackend backend) {
         cleanUps.push(backend::close);
-        service = SyncService.builder(backend).timeout(Duration.ofMinutes(1)).build();
-        cleanUps.push(service::close);
+        SyncService node =
+                SyncService.builder(backend).timeout(Duration.ofMinutes(1)).build();
+        cleanUps.push(node::close);
+        return node;
     }
 
     private RedisSyncBackend.Builder startRedis() {
@@ -96,7 +102,19 @@ final class Deployment implements AutoCloseable {
     }
 
     EventStore<ItemAdded> open(String name) {
-        return EventStore.builder(service, name, ItemAdded.TYPES)
+        return open(service, name);
+    }
+
+    /** Opens the event store on a further node with its own connection to Redis. */
+    EventStore<ItemAdded> openOnNewNode(String name) {
+        return open(
+                startNode(
+                        RedisSyncBackend.builder(RedisURI.create(redis().uri())).build()),
+                name);
+    }
+
+    private static EventStore<ItemAdded> open(SyncService node, String name) {
+        return EventStore.builder(node, name, ItemAdded.TYPES)
                 .maxBytes(Long.MAX_VALUE)
                 .build();
     }

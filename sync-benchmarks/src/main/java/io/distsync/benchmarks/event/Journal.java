@@ -3,6 +3,7 @@ package io.distsync.benchmarks.event;
 import io.distsync.event.EventStore;
 import io.distsync.event.Expected;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
 
 /** One way to append numbered events to streams. Thread-safe. */
 interface Journal extends AutoCloseable {
@@ -16,21 +17,25 @@ interface Journal extends AutoCloseable {
     @Override
     void close();
 
-    static Journal of(EventStore<ItemAdded> store) {
+    /** Assigns each thread to one of the nodes. */
+    static Journal of(List<EventStore<ItemAdded>> nodes) {
+        AtomicInteger threads = new AtomicInteger();
+        ThreadLocal<EventStore<ItemAdded>> store =
+                ThreadLocal.withInitial(() -> nodes.get(threads.getAndIncrement() % nodes.size()));
         return new Journal() {
             @Override
             public void append(String stream, ItemAdded event) {
-                store.append(stream, Expected.any(), List.of(event));
+                store.get().append(stream, Expected.any(), List.of(event));
             }
 
             @Override
             public long length(String stream) {
-                return store.version(stream);
+                return nodes.get(0).version(stream);
             }
 
             @Override
             public void close() {
-                store.close();
+                nodes.forEach(EventStore::close);
             }
         };
     }
