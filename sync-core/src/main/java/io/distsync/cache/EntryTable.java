@@ -48,10 +48,7 @@ final class EntryTable<V> {
     MemoryEntry<V> fresh(Object key) {
         MemoryEntry<V> entry = byKey.get(key);
         long now = context.coarseNanos();
-        if (entry == null
-                || entry.removed
-                || now >= entry.expiresAtNanos
-                || now >= entry.generation.trustedUntilNanos) {
+        if (entry == null || now >= entry.expiresAtNanos || now >= entry.generation.trustedUntilNanos) {
             return null;
         }
         if (recordsReads && entry.sampleRead(now)) {
@@ -104,7 +101,7 @@ final class EntryTable<V> {
 
     private void unindex(@Nullable MemoryEntry<V> entry) {
         if (entry != null) {
-            entry.removed = true;
+            entry.expiresAtNanos = Long.MIN_VALUE;
             byKey.remove(entry.key.given(), entry);
         }
     }

@@ -1,8 +1,8 @@
 package io.distsync.cache;
 
-import java.util.concurrent.atomic.AtomicLongArray;
-import java.util.concurrent.atomic.AtomicReferenceArray;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** An exact counter whose increment usually needs no atomic instruction, which would take as long as a memory hit. */
@@ -15,20 +15,16 @@ final class HitCounter {
 
     private static final int SLOTS = 128;
 
-    /** Gives each count its own cache line. */
-    private static final int STRIDE = 8;
-
-    private final AtomicReferenceArray<@Nullable Thread> owners = new AtomicReferenceArray<>(SLOTS);
-    private final AtomicLongArray counts = new AtomicLongArray(SLOTS * STRIDE);
+    private final Slot[] slots = Stream.generate(Slot::new).limit(SLOTS).toArray(Slot[]::new);
     private final LongAdder others = new LongAdder();
 
     @SuppressWarnings("deprecation") // Thread.threadId needs Java 19.
     void increment() {
         Thread thread = Thread.currentThread();
-        int slot = (int) thread.getId() & (SLOTS - 1);
-        Thread owner = owners.get(slot);
-        if (owner == thread || (owner == null && owners.compareAndSet(slot, null, thread))) {
-            counts.setOpaque(slot * STRIDE, counts.getPlain(slot * STRIDE) + 1);
+        Slot slot = slots[(int) thread.getId() & (slots.length - 1)];
+        Thread owner = slot.owner;
+        if (owner == thread || (owner == null && slot.replaceOwner(null, thread))) {
+            slot.setOpaque(slot.getPlain() + 1);
         } else {
             others.increment();
         }
@@ -36,13 +32,29 @@ final class HitCounter {
 
     long sum() {
         long sum = others.sum();
-        for (int slot = 0; slot < SLOTS; slot++) {
-            Thread owner = owners.get(slot);
+        for (Slot slot : slots) {
+            Thread owner = slot.owner;
             if (owner != null && !owner.isAlive()) {
-                owners.compareAndSet(slot, owner, null);
+                slot.replaceOwner(owner, null);
             }
-            sum += counts.get(slot * STRIDE);
+            sum += slot.get();
         }
         return sum;
+    }
+
+    /** A count with its owner. */
+    @SuppressWarnings({"serial", "unused"}) // Slots are never serialized. The padding separates their cache lines.
+    private static final class Slot extends AtomicLong {
+
+        volatile @Nullable Thread owner;
+        private long pad1, pad2, pad3, pad4, pad5, pad6, pad7;
+
+        synchronized boolean replaceOwner(@Nullable Thread expected, @Nullable Thread next) {
+            boolean matches = owner == expected;
+            if (matches) {
+                owner = next;
+            }
+            return matches;
+        }
     }
 }

@@ -16,13 +16,12 @@ final class MemoryEntry<V> implements CacheLookup.Hit<V> {
     /** The position of the stripe at which the value was current. */
     final long position;
 
-    final long expiresAtNanos;
+    /** A removal expires the entry, because the index still holds it if the application has modified its key. */
+    volatile long expiresAtNanos;
     /** The end of the time in which the value may replace a failed load. */
     final long retainedUntilNanos;
 
     volatile long refreshAtNanos;
-    /** Marks an entry that the index may still hold, because the application has modified its key. */
-    volatile boolean removed;
 
     private final @Nullable V value;
     /** Updated without synchronization, because a lost increment is harmless. */
