@@ -27,13 +27,17 @@ final class OpenCaches implements CacheStore.Listener {
     private static final Logger log = LoggerFactory.getLogger(SyncCaches.class);
     private static final Duration RETRY_INTERVAL = Duration.ofMillis(200);
     private static final Duration SWEEP_INTERVAL = Duration.ofSeconds(1);
+    /** A store may start after the caches, as a Raft cluster does. This is the time in which that is no outage. */
+    private static final Duration STARTUP_TIME = Duration.ofSeconds(30);
 
     private final CacheContext context;
     private final Map<String, DefaultSyncCache<?, ?>> byStoredName = new ConcurrentHashMap<>();
     private final Map<Integer, State> states = new HashMap<>();
     private final CompletableFuture<Void> firstAttempt = new CompletableFuture<>();
-    /** Only the scheduler thread accesses this field. */
+    /** Only the scheduler thread accesses this field and the next. */
     private CacheMode loggedMode = CacheMode.NORMAL;
+
+    private boolean started;
 
     OpenCaches(CacheContext context) {
         this.context = context;
@@ -112,8 +116,12 @@ final class OpenCaches implements CacheStore.Listener {
     }
 
     private void logMode() {
-        CacheMode mode = firstAttempt.isDone() ? mode() : loggedMode;
-        if (mode == loggedMode) {
+        if (byStoredName.isEmpty()) {
+            return;
+        }
+        CacheMode mode = mode();
+        started |= mode == CacheMode.NORMAL || context.nanos() >= STARTUP_TIME.toNanos();
+        if (!started || mode == loggedMode) {
             return;
         }
         loggedMode = mode;
