@@ -32,6 +32,9 @@ import org.springframework.cache.interceptor.KeyGenerator;
 import org.springframework.cache.support.NoOpCacheManager;
 import org.springframework.data.redis.cache.RedisCacheManager;
 import org.springframework.data.redis.connection.lettuce.LettuceConnectionFactory;
+import org.springframework.jdbc.datasource.DataSourceTransactionManager;
+import org.springframework.jdbc.datasource.DriverManagerDataSource;
+import org.springframework.transaction.support.TransactionTemplate;
 import tools.jackson.databind.json.JsonMapper;
 
 class SyncCacheAutoConfigurationTest {
@@ -120,6 +123,23 @@ class SyncCacheAutoConfigurationTest {
                     context.getBean(Prices.class).evict("other");
                     assertThat(cache.get("generated")).isNull();
                 });
+    }
+
+    @ParameterizedTest
+    @CsvSource({"true, old", "false, new"})
+    void rollbackDiscardsAPutOnlyIfTheCacheIsTransactionAware(boolean aware, String expected) {
+        var transactions = new DataSourceTransactionManager(new DriverManagerDataSource("jdbc:h2:mem:"));
+        enabled.withPropertyValues("sync.cache.transaction-aware=" + aware).run(context -> {
+            Cache cache = context.getBean(SyncCacheManager.class).getCache("prices");
+            cache.put("tea", "old");
+
+            new TransactionTemplate(transactions).executeWithoutResult(status -> {
+                cache.put("tea", "new");
+                status.setRollbackOnly();
+            });
+
+            assertThat(cache.get("tea", String.class)).isEqualTo(expected);
+        });
     }
 
     @Test
