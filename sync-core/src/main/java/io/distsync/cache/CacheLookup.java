@@ -21,13 +21,23 @@ public sealed interface CacheLookup<V> {
     non-sealed interface Miss<V> extends CacheLookup<V> {
 
         /**
-         * Stores the loaded value, unless the key was written, evicted or filled since the lookup. A rejected value may be newer than the next hit, until the eviction for its change arrives.
+         * Stores the loaded value, unless the key was written, evicted or filled since the lookup. A rejected value
+         * may be newer than the next hit, until the eviction for its change arrives.
          *
          * @return whether the cache accepted the value
          */
         boolean fill(@Nullable V value);
 
         CompletableFuture<Boolean> fillAsync(@Nullable V value);
+
+        /**
+         * Stores a loaded value that the caller uses even if the cache rejects it. A rejection also removes a different
+         * entry and rejects the load in progress, so later reads on this node return no older value.
+         *
+         * <p>This is a plain {@link #fill} if other callers were not waiting for this load: after {@link #abandon} or
+         * {@link CacheOptions#loadWait()}, beside an earlier load, and during an outage.
+         */
+        CompletableFuture<Void> fillOrEvictAsync(@Nullable V value);
 
         /**
          * Stores a value that may be either the result of a load or a change of the source. Unlike a fill, this always

@@ -5,7 +5,6 @@ import io.distsync.backend.CacheStore.Address;
 import io.distsync.backend.PayloadFormat;
 import io.distsync.cache.CacheLookup.Hit;
 import io.distsync.cache.Levels.Answer;
-import io.distsync.cache.Levels.Filled;
 import io.distsync.cache.Levels.Intent;
 import io.distsync.cache.Levels.Ticket;
 import io.distsync.error.BackendUnavailableException;
@@ -327,6 +326,7 @@ final class DefaultSyncCache<K, V> implements SyncCache<K, V> {
     private final class TicketMiss implements CacheLookup.Miss<V> {
 
         private final Ticket ticket;
+        private volatile boolean abandoned;
 
         TicketMiss(Ticket ticket) {
             this.ticket = ticket;
@@ -339,7 +339,12 @@ final class DefaultSyncCache<K, V> implements SyncCache<K, V> {
 
         @Override
         public CompletableFuture<Boolean> fillAsync(@Nullable V value) {
-            return levels.fill(ticket, value, context::execute).thenApply(Filled::accepted);
+            return levels.fill(ticket, value, false, context::execute).thenApply(Filled::accepted);
+        }
+
+        @Override
+        public CompletableFuture<Void> fillOrEvictAsync(@Nullable V value) {
+            return abandoned ? fillAsync(value).thenRun(() -> {}) : levels.fillOrEvict(ticket, value);
         }
 
         @Override
@@ -349,6 +354,7 @@ final class DefaultSyncCache<K, V> implements SyncCache<K, V> {
 
         @Override
         public void abandon() {
+            abandoned = true;
             levels.hold(ticket, Duration.ZERO);
         }
     }

@@ -13,8 +13,8 @@ import io.distsync.cache.MemoryStripe.Watch;
 import io.distsync.version.Limits;
 import io.distsync.version.TopicName;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.List;
-import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
@@ -70,6 +70,7 @@ final class Levels<V> {
      * The right to fill a key.
      *
      * @param granted whether the caller should load now, instead of waiting for another load
+     * @param first whether the token was created for this caller
      * @param failure the reason why the store did not answer
      */
     record Ticket(
@@ -77,6 +78,7 @@ final class Levels<V> {
             Intent intent,
             long token,
             boolean granted,
+            boolean first,
             boolean settling,
             Stamp stamp,
             long issuedAtNanos,
@@ -85,21 +87,11 @@ final class Levels<V> {
     /** The result of a read. The ticket is for a caller that received no value. */
     record Answer<V>(@Nullable Hit<V> hit, Ticket ticket) {}
 
-    /**
-     * The result of a fill.
-     *
-     * @param current the value that the cache now has, or {@code null} if it has none or the store did not confirm it
-     */
-    record Filled<V>(
-            boolean accepted,
-            @Nullable Hit<V> current,
-            @Nullable Throwable failure) {}
-
     CompletableFuture<Answer<V>> read(CacheKey key, Intent intent, Executor executor) {
         Hit<V> unindexed = KeyIds.hasIdentityEquals(key.id()) ? memory.table.freshById(key.id()) : null;
         if (unindexed != null) {
             return CompletableFuture.completedFuture(
-                    new Answer<>(unindexed, ticket(key, intent, new Reply(0, false), null)));
+                    new Answer<>(unindexed, ticket(key, intent, null, new Reply(0, false), null)));
         }
         Duration window = intent == Intent.REFRESH ? Duration.ofNanos(refreshWindowNanos) : Duration.ZERO;
         return read(key, intent, window, executor);
@@ -108,12 +100,13 @@ final class Levels<V> {
     @SuppressWarnings("FutureReturnValueIgnored") // thenCompose flattens the nested future
     private CompletableFuture<Answer<V>> read(CacheKey key, Intent intent, Duration window, Executor executor) {
         Exchange exchange = new Exchange(key);
-        return exchange.query(() -> store.read(key.address(), claim(intent, window)), executor, (reply, failure) -> {
+        Claim claim = claim(intent, window);
+        return exchange.query(() -> store.read(key.address(), claim), executor, (reply, failure) -> {
                     if (reply == null) {
                         return CompletableFuture.completedFuture(
-                                new Answer<V>(null, ticket(key, intent, new Reply(0, true), failure)));
+                                new Answer<V>(null, ticket(key, intent, claim, new Reply(0, true), failure)));
                     }
-                    Ticket ticket = ticket(key, intent, reply, null);
+                    Ticket ticket = ticket(key, intent, claim, reply, null);
                     boolean replaces = reply.granted() && !window.isZero();
                     Hit<V> hit = replaces ? null : exchange.current(reply);
                     boolean undecodable = hit == null && reply.value() != null;
@@ -128,7 +121,8 @@ final class Levels<V> {
                 .thenCompose(Function.identity());
     }
 
-    private Ticket ticket(CacheKey key, Intent intent, Reply reply, @Nullable Throwable failure) {
+    private Ticket ticket(
+            CacheKey key, Intent intent, @Nullable Claim claim, Reply reply, @Nullable Throwable failure) {
         if (failure == null && reply.granted() && reply.token() == CacheStore.NO_TOKEN) {
             counters.storeFailures.increment();
         }
@@ -137,6 +131,7 @@ final class Levels<V> {
                 intent,
                 reply.token(),
                 reply.granted(),
+                claim != null && claim.token() == reply.token(),
                 reply.settling(),
                 memory.stripe(key.address()).stamp(key.id()),
                 context.nanos(),
@@ -162,12 +157,40 @@ final class Levels<V> {
         }
     }
 
-    /** Stores a loaded value if the ticket is still valid. */
+    /** Stores a loaded value if the ticket is still valid. The caller uses the current value, or else its own. */
     CompletableFuture<Filled<V>> fill(Ticket ticket, @Nullable V value, Executor executor) {
-        Duration timeToLive = ticket.settling() ? shortTimeToLive(value) : timeToLive(value);
+        return fill(ticket, value, isExclusive(ticket), executor);
+    }
+
+    /** Implements {@link CacheLookup.Miss#fillOrEvictAsync}. */
+    CompletableFuture<Void> fillOrEvict(Ticket ticket, @Nullable V value) {
+        Address address = ticket.key().address();
+        boolean exclusive = isExclusive(ticket);
+        return fill(ticket, value, exclusive, context::execute).thenCompose(filled -> {
+            if (exclusive && filled.current() != null && !filled.has(value)) {
+                if (store.holdsValues()) {
+                    return CacheContext.resumeOn(context::execute, invalidations.evict(List.of(address)));
+                }
+                memory.discard(address);
+            }
+            return CompletableFuture.completedFuture(null);
+        });
+    }
+
+    /** Loads that no longer exclude each other must not reject each other, or none of them would ever be stored. */
+    private boolean isExclusive(Ticket ticket) {
+        return switch (ticket.intent()) {
+            case LOAD -> mayHold(ticket);
+            case LOOKUP -> ticket.first() && isYoungerThan(ticket, options.loadWait());
+            case READ, MAY_FILL, REFRESH -> false;
+        };
+    }
+
+    CompletableFuture<Filled<V>> fill(Ticket ticket, @Nullable V value, boolean exclusive, Executor executor) {
+        Duration timeToLive = timeToLive(ticket, value);
         CompletableFuture<Filled<V>> confirmed = ticket.token() == CacheStore.NO_TOKEN
                 ? CompletableFuture.completedFuture(new Filled<>(false, null, ticket.failure()))
-                : sendFill(ticket, value, timeToLive, executor);
+                : sendFill(ticket, value, timeToLive, exclusive, executor);
         return confirmed.thenApply(filled -> {
             Address address = ticket.key().address();
             if (filled.failure() != null && store.holdsValues()) {
@@ -177,7 +200,7 @@ final class Levels<V> {
             if (undecided && keepUnconfirmed(ticket, value, timeToLive)) {
                 return new Filled<>(true, null, filled.failure());
             }
-            if (filled.current() == null && ticket.intent() == Intent.LOAD) {
+            if (filled.current() == null && (exclusive || ticket.intent() == Intent.LOAD)) {
                 memory.stripe(address).discard(address.id()); // so may memory
             }
             return filled;
@@ -186,18 +209,13 @@ final class Levels<V> {
 
     /** Stores a value that no loader has read, so the settling time does not apply. */
     CompletableFuture<Filled<V>> insert(Ticket ticket, @Nullable V value, Executor executor) {
-        return sendFill(ticket, value, timeToLive(value), executor);
+        return sendFill(ticket, value, timeToLive(value), false, executor);
     }
 
     private CompletableFuture<Filled<V>> sendFill(
-            Ticket ticket, @Nullable V value, Duration timeToLive, Executor executor) {
-        // Loads that no longer exclude each other must not reject each other, or none of them would ever be stored.
-        boolean exclusive = ticket.intent() == Intent.LOAD && mayHold(ticket);
-        return sendFill(
-                ticket,
-                value,
-                new Fill(ticket.token(), encode(value, timeToLive), timeToLive, exclusive, false),
-                executor);
+            Ticket ticket, @Nullable V value, Duration timeToLive, boolean exclusive, Executor executor) {
+        Fill fill = new Fill(ticket.token(), encode(value, timeToLive), timeToLive, exclusive, false);
+        return sendFill(ticket, value, fill, executor);
     }
 
     private CompletableFuture<Filled<V>> sendFill(Ticket ticket, @Nullable V value, Fill fill, Executor executor) {
@@ -208,7 +226,9 @@ final class Levels<V> {
             }
             if (!reply.granted()) {
                 counters.rejectedFills.increment();
-                return new Filled<>(false, exchange.current(reply), null);
+                Hit<V> current = exchange.current(reply);
+                boolean same = fill.value() != null && Arrays.equals(fill.value(), reply.value());
+                return new Filled<>(false, same ? new Found<>(value) : current, null); // V may lack equals
             }
             counters.puts.increment();
             exchange.keep(reply, value, fill.timeToLive(), ticket.settling());
@@ -218,8 +238,11 @@ final class Levels<V> {
 
     /** Returns whether a load may still keep other readers waiting. */
     boolean mayHold(Ticket ticket) {
-        return context.nanos() - ticket.issuedAtNanos()
-                < CacheRules.maxHold(options).toNanos();
+        return isYoungerThan(ticket, CacheRules.maxHold(options));
+    }
+
+    private boolean isYoungerThan(Ticket ticket, Duration age) {
+        return context.nanos() - ticket.issuedAtNanos() < age.toNanos();
     }
 
     private boolean keepUnconfirmed(Ticket ticket, @Nullable V value, Duration timeToLive) {
@@ -235,11 +258,10 @@ final class Levels<V> {
         if (ticket.token() == CacheStore.NO_TOKEN) {
             return put(ticket.key(), value, shortTimeToLive(value));
         }
-        Duration timeToLive = ticket.settling() ? shortTimeToLive(value) : timeToLive(value);
+        Duration timeToLive = timeToLive(ticket, value);
         Fill fill = new Fill(ticket.token(), encode(value, timeToLive), timeToLive, false, true);
         return sendFill(ticket, value, fill, context::execute).thenCompose(filled -> {
-            Hit<V> current = filled.current();
-            if (current == null || !Objects.deepEquals(current.value(), value)) {
+            if (!filled.has(value)) {
                 return put(ticket.key(), value, shortTimeToLive(value));
             }
             return store.holdsValues()
@@ -280,6 +302,10 @@ final class Levels<V> {
 
     private Duration timeToLive(@Nullable V value) {
         return CacheRules.timeToLive(options, value, ThreadLocalRandom.current().nextDouble());
+    }
+
+    private Duration timeToLive(Ticket ticket, @Nullable V value) {
+        return ticket.settling() ? shortTimeToLive(value) : timeToLive(value);
     }
 
     private Duration shortTimeToLive(@Nullable V value) {

@@ -7,6 +7,7 @@ import io.distsync.cache.CacheLookup.Miss;
 import io.distsync.cache.CacheNodes.Node;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
@@ -72,6 +73,25 @@ abstract class InvalidationCases extends CacheTestCase {
         current.finish("new");
 
         assertThat(read(node)).isEqualTo("newer");
+    }
+
+    @Test
+    @DisplayName("N1: a concurrent load cannot store an older value than an overtaken lookup or bulk read has used")
+    void lookupsAndBulkReadsDoNotGoBackwards() {
+        Node node = node();
+        List<Miss<String>> concurrent = new ArrayList<>();
+        node.cache.getAll(List.of(KEY), missing -> {
+            update(node);
+            concurrent.add(miss(node));
+            return Map.of(KEY, "newer");
+        });
+        assertThat(concurrent.get(0).fill("new")).isFalse();
+
+        Miss<String> overtaken = miss(node);
+        update(node);
+        Miss<String> current = miss(node);
+        overtaken.fillOrEvictAsync("newer").join();
+        assertThat(current.fill("new")).isFalse();
     }
 
     @Test

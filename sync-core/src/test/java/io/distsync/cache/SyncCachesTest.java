@@ -124,6 +124,21 @@ class SyncCachesTest {
     }
 
     @Test
+    void loadsThatNoLongerWaitForEachOtherDoNotEvictEachOther() {
+        SyncCache<String, String> cache = caches.cache("a", String.class);
+        Miss<String> slow = (Miss<String>) cache.lookup("key");
+        time.advance(DEFAULTS.loadWait());
+        Miss<String> second = (Miss<String>) cache.lookup("key");
+        Miss<String> third = (Miss<String>) cache.lookup("key");
+
+        second.fillOrEvictAsync("second").join();
+        slow.fillOrEvictAsync("slow").join();
+        third.fillOrEvictAsync("third").join();
+
+        assertThat(cache.getIfPresent("key")).isEqualTo("second");
+    }
+
+    @Test
     void aRunningLoaderRenewsItsHold() {
         SyncCache<String, String> cache = caches.cache("a", String.class);
         var unused = cache.getAsync("key", key -> new CompletableFuture<>());

@@ -24,12 +24,12 @@ sealed interface CacheWrite {
     record Fill(Object key, @Nullable Object value, CacheLookup.Miss<Object> miss) implements Keyed {
         @Override
         public void apply(SyncCache<Object, Object> cache) {
-            miss.fill(value);
+            miss.fillOrEvictAsync(value).join();
         }
 
         @Override
         public CompletableFuture<?> applyAsync(SyncCache<Object, Object> cache) {
-            return miss.fillAsync(value);
+            return miss.fillOrEvictAsync(value);
         }
 
         @Override

@@ -59,6 +59,11 @@ class Prices {
         return Mono.fromFuture(() -> start(body)).flux();
     }
 
+    @Cacheable(cacheNames = STRICT, key = "#key")
+    public Object any(Object key, Supplier<?> body) {
+        return body.get();
+    }
+
     @CachePut(cacheNames = STRICT, key = "#key")
     public Price put(Object key, Price price) {
         return price;

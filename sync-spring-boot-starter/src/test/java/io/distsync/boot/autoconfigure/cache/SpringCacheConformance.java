@@ -49,6 +49,33 @@ abstract class SpringCacheConformance extends CacheTransactionConformance {
 
     @ParameterizedTest
     @EnumSource
+    @DisplayName("N12: the call after an overtaken method returns no older value")
+    void resultsDoNotGoBackwards(Form form) {
+        Price overtaken = Objects.requireNonNull(form.read(prices(0), key, () -> {
+            prices(0).evict(key);
+            Prices.start(() -> form.read(prices(0), key, this::select)).join();
+            return update(NEW); // The eviction for this change is still to come.
+        }));
+
+        assertThat(form.read(prices(0), key, this::select)).isIn(overtaken, NEW);
+    }
+
+    @Test
+    @DisplayName("N12: a method that puts its own result leaves it cached, even if it lacks equals")
+    void resultThatTheMethodHasPutStaysCached() {
+        prices(0).any(key, () -> {
+            Offer offer = new Offer();
+            cache(0).put(key, offer);
+            return offer;
+        });
+
+        assertThat(cache(0).get(key)).isNotNull();
+    }
+
+    private static final class Offer {}
+
+    @ParameterizedTest
+    @EnumSource
     @DisplayName("N12: one hundred concurrent callers share one call of the method")
     void concurrentCallersShareOneCall(Form form) {
         int nodeCount = sharesValues() ? nodes.size() : 1;
