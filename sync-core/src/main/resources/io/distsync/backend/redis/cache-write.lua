@@ -1,6 +1,7 @@
 -- Overwrites or evicts cache entries, counts the write and publishes it. cache.lua describes the layout.
 -- KEYS: the stripe, then the entries. ARGV: the time to live; for a put also the value and the highest valid position.
 -- Returns the position. It is negative if the entries were only deleted, because Redis is full or the put is too late.
+local KEYS, ARGV, redis = KEYS, ARGV, redis
 local stripe, value = KEYS[1], ARGV[2]
 if not stripe then return 0 end
 
@@ -19,7 +20,7 @@ if position == 1 then
 end
 
 local header = struct.pack('>c1I4d', value and 'V' or 'M', @incarnation@, position)
-if full or ARGV[1] == '0' or (value and position > tonumber(ARGV[3])) then
+if full or ARGV[1] == '0' or (value and position > ARGV[3] + 0) then -- tonumber would parse it twice
   redis.call('DEL', unpack(KEYS, 2))
   position = -position
 elseif value then
