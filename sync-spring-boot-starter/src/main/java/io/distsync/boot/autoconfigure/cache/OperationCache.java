@@ -3,6 +3,7 @@ package io.distsync.boot.autoconfigure.cache;
 import io.distsync.cache.CacheLookup;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -40,6 +41,12 @@ final class OperationCache extends SpringCache {
         hasRead = true;
         // Spring calls the method on the thread that completes this future, and a transaction is bound to its thread.
         return transactions.seesUncommittedData() ? CompletableFuture.completedFuture(get(key)) : super.retrieve(key);
+    }
+
+    @Override
+    public <T> CompletableFuture<T> retrieve(Object key, Supplier<CompletableFuture<T>> loader) {
+        call.releaseEnclosing(getName(), key);
+        return super.retrieve(key, loader);
     }
 
     @Override

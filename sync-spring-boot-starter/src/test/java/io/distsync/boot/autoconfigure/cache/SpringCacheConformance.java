@@ -178,10 +178,12 @@ abstract class SpringCacheConformance extends CacheTransactionConformance {
         assertAllNodesRead(NEW, this::read);
     }
 
-    @Test
+    @ParameterizedTest
+    @EnumSource
     @DisplayName("N12: nested methods with the same key do not wait for each other")
-    void nestedCallDoesNotWaitForItself() {
-        assertThat(prices(0).plain(key, () -> read(prices(0)))).isEqualTo(OLD);
+    void nestedCallDoesNotWaitForItself(Form inner) {
+        assertThat(prices(0).plain(key, () -> inner.read(prices(0), key, this::select)))
+                .isEqualTo(OLD);
     }
 
     @Test
