@@ -33,6 +33,7 @@ import org.redisson.api.options.LocalCachedMapOptions;
 import org.redisson.config.Config;
 import org.springframework.cache.Cache;
 import org.springframework.cache.CacheManager;
+import org.springframework.cache.caffeine.CaffeineCache;
 
 /**
  * Measures a memory hit. One thread reads 1,024 keys in turn, and each contender has its own JVM. Caffeine and the near
@@ -51,6 +52,7 @@ public class CacheHits {
         CAFFEINE,
         CAFFEINE_EXPIRING,
         SYNC_CACHE,
+        CAFFEINE_SPRING,
         SYNC_CACHE_SPRING,
         CAFFEINE_FULL,
         SYNC_CACHE_FULL,
@@ -71,7 +73,7 @@ public class CacheHits {
             Stream.of(Reader.values()).forEach(CacheHits::readOnce);
             return;
         }
-        TimeValue time = TimeValue.milliseconds(400);
+        TimeValue time = TimeValue.milliseconds(250);
         Options options = new OptionsBuilder()
                 .include(CacheHits.class.getName())
                 .forks(1)
@@ -115,12 +117,13 @@ public class CacheHits {
             case CAFFEINE_FULL -> useCaffeine(Caffeine.newBuilder().maximumSize(KEYS));
             case SYNC_CACHE -> useNearCache(DEFAULT_SIZE);
             case SYNC_CACHE_FULL -> useNearCache(KEYS);
-            case SYNC_CACHE_SPRING -> {
-                Cache cache = Objects.requireNonNull(fixture.nearCacheApplication()
+            case CAFFEINE_SPRING ->
+                useSpring(new CaffeineCache(
+                        "items", Caffeine.newBuilder().maximumSize(DEFAULT_SIZE).build()));
+            case SYNC_CACHE_SPRING ->
+                useSpring(Objects.requireNonNull(fixture.nearCacheApplication()
                         .getBean(CacheManager.class)
-                        .getCache("items"));
-                use(cache::put, key -> Objects.requireNonNull(cache.get(key)).get());
-            }
+                        .getCache("items")));
             case REDISSON -> useRedisson();
         }
     }
@@ -143,6 +146,10 @@ public class CacheHits {
     private void useNearCache(long size) {
         SyncCache<String, String> cache = fixture.node(CacheFixture.OPTIONS.withMaximumSize(size));
         use(cache::put, cache::getIfPresent);
+    }
+
+    private void useSpring(Cache cache) {
+        use(cache::put, key -> Objects.requireNonNull(cache.get(key)).get());
     }
 
     private void useRedisson() {
