@@ -63,6 +63,10 @@ final class Group {
         return machine.topics();
     }
 
+    ReadBarrier.Local local() {
+        return new ReadBarrier.Local(self.id(), term(), topics());
+    }
+
     long term() {
         return info.getCurrentTerm();
     }
@@ -92,6 +96,11 @@ final class Group {
 
     long snapshotIndex() {
         return machine.getStateMachineStorage().latestIndex();
+    }
+
+    /** Deletes the files that remain of a snapshot transfer that has ended. */
+    void discardTransfer(String requestId) {
+        machine.getStateMachineStorage().discardTransfer(requestId);
     }
 
     Membership membership() {

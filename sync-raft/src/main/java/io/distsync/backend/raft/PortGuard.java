@@ -23,6 +23,7 @@ import org.apache.ratis.thirdparty.io.grpc.ServerCall;
 import org.apache.ratis.thirdparty.io.grpc.ServerCallHandler;
 import org.apache.ratis.thirdparty.io.grpc.ServerInterceptor;
 import org.apache.ratis.thirdparty.io.grpc.Status;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -34,6 +35,7 @@ import org.slf4j.LoggerFactory;
  *   <li>With TLS, it requires a certificate for a member's host. One authority may sign for many applications.
  *   <li>It rejects messages for another Raft id. Ratis ignores the addressee, so the successor at an address would
  *       otherwise vote and acknowledge entries for its predecessor.
+ *   <li>It discards the files of a snapshot transfer whose call ends early.
  * </ul>
  */
 final class PortGuard implements ServerInterceptor {
@@ -80,7 +82,8 @@ final class PortGuard implements ServerInterceptor {
             call.close(Status.UNAVAILABLE.withDescription("this member has not opened its log"), new Metadata());
             return new ServerCall.Listener<>() {};
         }
-        return checkingAddressee(call, next.startCall(correctingReplies(call, group), headers));
+        return checkingAddressee(
+                call, discardingTransfer(next.startCall(correctingReplies(call, group), headers), group));
     }
 
     /** Drops further Raft messages and waits for the current ones. A closing server would log each as an error. */
@@ -145,6 +148,39 @@ final class PortGuard implements ServerInterceptor {
             public void onHalfClose() {
                 if (!rejected) {
                     super.onHalfClose();
+                }
+            }
+        };
+    }
+
+    /** Ratis stores each chunk within {@code onMessage}, so it no longer uses the files when the call ends. */
+    private static <Q> ServerCall.Listener<Q> discardingTransfer(ServerCall.Listener<Q> ratis, Group group) {
+        return new SimpleForwardingServerCallListener<>(ratis) {
+            private @Nullable String transfer;
+
+            @Override
+            public void onMessage(Q message) {
+                if (message instanceof InstallSnapshotRequestProto install) {
+                    transfer = install.getSnapshotChunk().getRequestId();
+                }
+                super.onMessage(message);
+            }
+
+            @Override
+            public void onCancel() {
+                discard();
+                super.onCancel();
+            }
+
+            @Override
+            public void onComplete() {
+                discard();
+                super.onComplete();
+            }
+
+            private void discard() {
+                if (transfer != null) {
+                    group.discardTransfer(transfer);
                 }
             }
         };

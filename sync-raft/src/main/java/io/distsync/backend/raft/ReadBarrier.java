@@ -4,9 +4,11 @@ import io.distsync.error.BackendUnavailableException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -19,6 +21,9 @@ final class ReadBarrier {
 
     /** A state that is up to date, with the leader's log time. */
     record Current(Topics topics, long logMillis) {}
+
+    /** The Raft id, the term and the state of this member's running server. */
+    record Local(String id, long term, Topics topics) {}
 
     private record Read(long deadlineNanos, CompletableFuture<Current> result) {}
 
@@ -33,7 +38,8 @@ final class ReadBarrier {
         }
     }
 
-    private final Router router;
+    private final LeaderLink leader;
+    private final Supplier<Optional<Local>> local;
     private final Executor loop;
     private List<Read> waiting = new ArrayList<>();
     private @Nullable Round round;
@@ -41,8 +47,9 @@ final class ReadBarrier {
     /** The reason why the latest round failed. The next round starts with the next tick. */
     private @Nullable String failure;
 
-    ReadBarrier(Router router, Executor loop) {
-        this.router = router;
+    ReadBarrier(LeaderLink leader, Supplier<Optional<Local>> local, Executor loop) {
+        this.leader = leader;
+        this.local = local;
         this.loop = loop;
     }
 
@@ -55,7 +62,7 @@ final class ReadBarrier {
     void onApplied() {
         Round current = round;
         Reply.ReadPoint point = current == null ? null : current.point;
-        Topics topics = router.group().map(Group::topics).orElse(null);
+        Topics topics = point == null ? null : local.get().map(Local::topics).orElse(null);
         if (current != null && point != null && topics != null && topics.index() >= point.index()) {
             round = null;
             startRound();
@@ -66,36 +73,41 @@ final class ReadBarrier {
     /** Fails the reads whose deadline has passed, and repeats a round that has failed or waits for a deposed leader. */
     void tick(long nowNanos) {
         onApplied();
-        Predicate<Read> overdue = read -> nowNanos - read.deadlineNanos() >= 0;
         Round current = round;
-        if (current != null
-                && (current.term != router.term() || current.reads.stream().anyMatch(overdue))) {
-            abort(
-                    current,
-                    current.point == null ? "no majority replied in time" : "this member lags behind the leader");
+        String reason = current != null && current.point != null
+                ? "this member lags behind the leader"
+                : Objects.requireNonNullElse(failure, "no majority replied in time");
+        if (current != null) {
+            failOverdue(current.reads, nowNanos, reason);
+            if (current.reads.isEmpty() || current.term != leader.term()) {
+                abort(current, reason);
+            }
         }
-        waiting.stream()
-                .filter(overdue)
-                .forEach(read -> read.result()
-                        .completeExceptionally(new BackendUnavailableException(
-                                Objects.requireNonNullElse(failure, "no majority replied in time"))));
-        waiting.removeIf(overdue);
+        failOverdue(waiting, nowNanos, reason);
         failure = null;
         startRound();
+    }
+
+    private static void failOverdue(List<Read> reads, long nowNanos, String reason) {
+        Predicate<Read> overdue = read -> nowNanos - read.deadlineNanos() >= 0;
+        reads.stream()
+                .filter(overdue)
+                .forEach(read -> read.result().completeExceptionally(new BackendUnavailableException(reason)));
+        reads.removeIf(overdue);
     }
 
     private void startRound() {
         if (round == null && failure == null && !waiting.isEmpty()) {
 
-            Group group = router.group().orElse(null);
-            if (group == null) {
+            Local member = local.get().orElse(null);
+            if (member == null) {
                 failure = "this member has no running Raft server";
                 return;
             }
-            Round started = new Round(group.term(), waiting);
+            Round started = new Round(member.term(), waiting);
             round = started;
             waiting = new ArrayList<>();
-            router.send(new Request.ReadIndex(group.self().id(), started.term))
+            leader.send(new Request.ReadIndex(member.id(), started.term))
                     .thenAcceptAsync(reply -> onReply(started, reply), loop);
         }
     }

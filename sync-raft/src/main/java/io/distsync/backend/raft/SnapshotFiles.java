@@ -15,6 +15,8 @@ import org.apache.ratis.statemachine.impl.SingleFileSnapshotInfo;
 import org.apache.ratis.util.FileUtils;
 import org.apache.ratis.util.MD5FileUtil;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** The snapshot files of a member, in the layout that Ratis sends to other members. */
 final class SnapshotFiles extends SimpleStateMachineStorage {
@@ -24,6 +26,7 @@ final class SnapshotFiles extends SimpleStateMachineStorage {
      * writer uses a file outside of it, and the monitor separates publication from installation.
      */
 
+    private static final Logger log = LoggerFactory.getLogger(SnapshotFiles.class);
     private static final SnapshotRetentionPolicy KEEP_TWO = new SnapshotRetentionPolicy() {
         @Override
         public int getNumSnapshotsRetained() {
@@ -55,6 +58,19 @@ final class SnapshotFiles extends SimpleStateMachineStorage {
     void deleteIncomplete() throws IOException {
         FileUtils.deleteFully(getTmpDir());
         Files.deleteIfExists(root.resolve(TEMPORARY));
+    }
+
+    /** Deletes the remains of one transfer. Ratis uses a new directory for each attempt and keeps those that fail. */
+    synchronized void discardTransfer(String requestId) {
+        try {
+            for (Path transfer : DurableFiles.list(getTmpDir().toPath())) {
+                if (transfer.toFile().getName().equals("snapshot-" + requestId)) {
+                    FileUtils.deleteFully(transfer);
+                }
+            }
+        } catch (IOException e) {
+            log.debug("The files of a snapshot transfer remain until the next start", e);
+        }
     }
 
     @Override

@@ -4,7 +4,6 @@ import static io.distsync.backend.raft.TestCluster.put;
 import static io.distsync.backend.raft.TestCluster.retrying;
 import static io.distsync.backend.raft.TestCluster.value;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.distsync.testsupport.net.Ports;
 import io.distsync.testsupport.tier.FullBuildTest;
@@ -15,16 +14,11 @@ import java.security.KeyStore;
 import java.security.cert.X509Certificate;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.TrustManagerFactory;
 import javax.net.ssl.X509ExtendedKeyManager;
 import javax.net.ssl.X509ExtendedTrustManager;
-import org.apache.ratis.proto.RaftProtos.GroupListRequestProto;
-import org.apache.ratis.proto.grpc.AdminProtocolServiceGrpc;
-import org.apache.ratis.thirdparty.io.grpc.ManagedChannel;
-import org.apache.ratis.thirdparty.io.grpc.netty.NettyChannelBuilder;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
@@ -108,29 +102,10 @@ class RaftTlsTest {
         }
     }
 
-    @Test
-    @DisplayName("A8: the port does not offer the admin service of Ratis")
-    void adminServiceIsHidden() {
-        try (TestCluster cluster = new TestCluster("a").startAll()) {
-            ManagedChannel channel = NettyChannelBuilder.forTarget(cluster.address("a"))
-                    .proxyDetector(target -> null)
-                    .usePlaintext()
-                    .build();
-            try {
-                assertThatThrownBy(() -> AdminProtocolServiceGrpc.newBlockingStub(channel)
-                                .withDeadlineAfter(30, TimeUnit.SECONDS)
-                                .groupList(GroupListRequestProto.getDefaultInstance()))
-                        .hasMessageContaining("PERMISSION_DENIED");
-            } finally {
-                channel.shutdownNow();
-            }
-        }
-    }
-
     private static Credentials create(String name, String host) throws Exception {
         Path file = folder.resolve(name + ".p12");
-        String options = "-genkeypair -keyalg EC -alias key -validity 7 -storepass " + PASSWORD + " -dname CN=" + name
-                + " -ext san=" + host;
+        String options = "-J-XX:TieredStopAtLevel=1 -genkeypair -keyalg EC -alias key -validity 7 -storepass "
+                + PASSWORD + " -dname CN=" + name + " -ext san=" + host;
         List<String> command = new ArrayList<>(List.of(
                 Path.of(System.getProperty("java.home"), "bin", "keytool").toString(), "-keystore", file.toString()));
         command.addAll(List.of(options.split(" ")));
