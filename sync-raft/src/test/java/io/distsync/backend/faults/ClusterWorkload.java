@@ -42,10 +42,11 @@ final class ClusterWorkload implements AutoCloseable {
     /*
      * Threads. Each member has two writers, a reader and a sampler of its state. The reader has its own thread, so it
      * still reads while the writers wait for a majority. The delay between calls keeps the history small.
+     * Two more threads make the calls of assertCallsFail(), which thus need not wait for earlier calls to time out.
      */
 
     private static final Logger log = LoggerFactory.getLogger(ClusterWorkload.class);
-    private static final int TASKS_PER_MEMBER = 4;
+    private static final int TASKS_PER_MEMBER = 6;
     private static final int CALL_DELAY_MILLIS = 200;
     private static final int SAMPLE_DELAY_MILLIS = 500;
 
@@ -57,16 +58,17 @@ final class ClusterWorkload implements AutoCloseable {
     private final Set<StateRecorder> recorders = ConcurrentHashMap.newKeySet();
     private final Map<Long, String> hashesByIndex = new ConcurrentHashMap<>();
     private final ScheduledExecutorService threads;
+    private int clients;
 
     ClusterWorkload(ProcessCluster cluster) {
         this.cluster = cluster;
         threads = Executors.newScheduledThreadPool(
                 TASKS_PER_MEMBER * cluster.names().size());
-        int number = 0;
+
         for (String member : cluster.names()) {
-            repeat(member, new Client(member, number++)::write, CALL_DELAY_MILLIS);
-            repeat(member, new Client(member, number++)::write, CALL_DELAY_MILLIS);
-            repeat(member, new Client(member, number++)::read, CALL_DELAY_MILLIS);
+            repeat(member, new Client(member, clients++)::write, CALL_DELAY_MILLIS);
+            repeat(member, new Client(member, clients++)::write, CALL_DELAY_MILLIS);
+            repeat(member, new Client(member, clients++)::read, CALL_DELAY_MILLIS);
             repeat(member, () -> sample(member), SAMPLE_DELAY_MILLIS);
         }
     }
@@ -86,6 +88,12 @@ final class ClusterWorkload implements AutoCloseable {
     /** Waits for a read and a write on each member that began after this call, and asserts that all such calls fail. */
     void assertCallsFail(List<String> members) {
         long start = clock.get();
+        for (String member : members) {
+            for (Runnable call :
+                    List.<Runnable>of(new Client(member, clients++)::write, new Client(member, clients++)::read)) {
+                threads.execute(() -> runIfAlive(cluster.member(member), call));
+            }
+        }
         for (String member : members) {
             eventually(member + " answers a read and a write")
                     .until(() -> callsSince(start, member)

@@ -13,8 +13,6 @@ import static java.util.Objects.requireNonNull;
 import io.distsync.ServiceFixture;
 import io.distsync.backend.BackendFixture;
 import io.distsync.backend.SyncBackend;
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -122,13 +120,7 @@ final class RaftFixture implements BackendFixture, ServiceFixture {
 
     @Override
     public void restart() {
-        try {
-            for (RaftSyncBackend member : cluster.get().members()) {
-                member.node().supervisor().restart();
-            }
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+        cluster.get().restartServers();
         cluster.get().awaitConvergence();
     }
 

@@ -101,8 +101,7 @@ class RaftMembershipTest {
         try (TestCluster cluster = new TestCluster("a", "b", "c").startAll()) {
             cluster.stop("c");
             put(cluster.member("a"), "key", "on a and b");
-            cluster.stop("b");
-            cluster.stop("a");
+            cluster.stopAll();
             cluster.erase("b");
 
             RaftSyncBackend b = cluster.start("b");
@@ -122,7 +121,7 @@ class RaftMembershipTest {
     @DisplayName("A5: two empty members do not form a cluster while the third is unreachable")
     void emptyMajorityDoesNotStartOver() {
         try (TestCluster cluster = new TestCluster("a", "b", "c").startAll()) {
-            Stream.of("a", "b", "c").forEach(cluster::stop);
+            cluster.stopAll();
             Stream.of("a", "b").forEach(cluster::erase);
             Stream.of("a", "b").forEach(cluster::start);
             cluster.awaitProblem("a", "[c] did not reply");

@@ -27,12 +27,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Collections;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
@@ -159,6 +159,34 @@ final class TestCluster implements AutoCloseable {
         running.remove(name);
     }
 
+    /** Stops all members at once, without a transfer of the leadership. */
+    void stopAll() {
+        onAllAtOnce(member -> {
+            member.node().supervisor().close();
+            member.close();
+        });
+        running.clear();
+    }
+
+    /** Restarts the servers of all members at once. The members keep their clients. */
+    void restartServers() {
+        onAllAtOnce(member -> {
+            try {
+                member.node().supervisor().restart();
+            } catch (IOException e) {
+                throw new UncheckedIOException(e);
+            }
+        });
+    }
+
+    /** Ratis waits for up to a second when it closes its log. */
+    private void onAllAtOnce(Consumer<RaftSyncBackend> action) {
+        answer(CompletableFuture.allOf(members().stream()
+                .map(member ->
+                        CompletableFuture.runAsync(() -> action.accept(member), task -> new Thread(task).start()))
+                .toArray(CompletableFuture<?>[]::new)));
+    }
+
     List<File> files(String name, String pattern) {
         try (Stream<Path> paths = Files.walk(directory(name))) {
             return paths.map(Path::toFile)
@@ -218,25 +246,27 @@ final class TestCluster implements AutoCloseable {
         for (long target = now + step.toMillis(); now < target; now = logMillis()) {
             clock.advance(Duration.ofMillis(target - now));
         }
-        answer(member(leader()).node().store().sweep());
-        for (RaftSyncBackend member : members()) {
-            ReplicatedStore store = member.node().store();
-            answer(store.current().thenComposeAsync(current -> store.retainFollowedTopics(), store.loop()));
-        }
+        answer(leaderStore().sweep());
+        members().stream()
+                .map(member -> member.node().store())
+                .map(store -> store.current().thenComposeAsync(current -> store.retainFollowedTopics(), store.loop()))
+                .toList()
+                .forEach(TestCluster::answer);
+    }
+
+    private ReplicatedStore leaderStore() {
+        return member(leader()).node().store();
     }
 
     private long logMillis() {
-        ReplicatedStore store = members().get(0).node().store();
+        ReplicatedStore store = leaderStore();
         answer(store.write(new Command.Sweep(List.of())));
         return answer(store.current()).topics().logMillis();
     }
 
     @Override
     public void close() {
-        members().stream()
-                .sorted(Comparator.comparing(member -> member.status().role() == RaftStatus.Role.LEADER))
-                .toList()
-                .forEach(RaftSyncBackend::close);
+        stopAll();
         proxies.values().forEach(FaultProxy::close);
         delete(root);
     }
