@@ -35,7 +35,7 @@ panel.poll('api/raft', ({ status }) => {
   $('raft-members').replaceChildren(...status.members.map((member) => row(
     member.name === status.name ? `${member.name} (this node)` : member.name,
     role(member, status.leader),
-    integers.format(member.lag))));
+    status.hasMajority ? integers.format(member.lag) : '–')));
   if (status.problem) {
     panel.say(status.problem, 'warn');
   } else if (status.hasMajority) {
