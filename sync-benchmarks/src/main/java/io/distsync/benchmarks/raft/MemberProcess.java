@@ -5,6 +5,7 @@ import io.distsync.benchmarks.Peer;
 import io.distsync.benchmarks.Spread;
 import java.io.BufferedReader;
 import java.io.InputStreamReader;
+import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.function.BiFunction;
@@ -22,8 +23,11 @@ final class MemberProcess implements AutoCloseable {
 
     /** Runs in the child: answers each command until the parent closes the input, then ends the JVM. */
     static void serve(BiFunction<String, int[], Object> commands) {
+        // The parent reads the output only during a command. Log lines would fill the pipe and block the member.
+        PrintStream replies = System.out;
+        System.setOut(System.err);
         try {
-            System.out.println(Peer.DONE);
+            replies.println(Peer.DONE);
             new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8))
                     .lines()
                     .forEach(line -> {
@@ -32,7 +36,7 @@ final class MemberProcess implements AutoCloseable {
                                 .skip(1)
                                 .mapToInt(Integer::parseInt)
                                 .toArray();
-                        System.out.println(Peer.DONE + commands.apply(words[0], arguments));
+                        replies.println(Peer.DONE + commands.apply(words[0], arguments));
                     });
         } catch (RuntimeException e) {
             LoggerFactory.getLogger(MemberProcess.class).error("The command failed", e);

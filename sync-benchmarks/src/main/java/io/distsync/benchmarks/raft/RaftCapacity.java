@@ -48,6 +48,7 @@ public final class RaftCapacity {
             capacity.addEntries(unit, 100);
             capacity.step(unit + " topics", "topics " + unit);
             capacity.addEntries(9 * unit, 100);
+            capacity.addEntries(unit / 100, 250_000);
         }
     }
 

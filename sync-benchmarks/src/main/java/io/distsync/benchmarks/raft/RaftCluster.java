@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import tools.jackson.databind.json.JsonMapper;
@@ -25,7 +26,10 @@ final class RaftCluster implements AutoCloseable {
         this.directory = directory;
         this.options = options;
         IntStream.range(0, 3).forEach(i -> addresses.put(name(i), "127.0.0.1:" + Ports.free()));
-        IntStream.range(0, 3).forEach(i -> members.add(start(i, options)));
+        IntStream.range(0, 3)
+                .mapToObj(i -> CompletableFuture.supplyAsync(() -> start(i, options)))
+                .toList()
+                .forEach(starting -> members.add(starting.join()));
         members.forEach(member -> member.call("ready"));
     }
 

@@ -34,6 +34,6 @@ class RaftSmokeTest {
 
         RaftCapacity.run(directory, RaftComparison.Plan.QUICK.options(), 200, table::add);
 
-        assertThat(table).hasSize(5).last().asString().startsWith("| 1800 entries of 100 B |");
+        assertThat(table).hasSize(6).last().asString().startsWith("| 2 entries of 250000 B |");
     }
 }
