@@ -12,6 +12,7 @@ import io.distsync.backend.local.LocalSyncBackend;
 import io.distsync.boot.autoconfigure.declared.Declared;
 import io.distsync.boot.autoconfigure.misnamed.Misnamed;
 import io.distsync.testsupport.net.Certificate;
+import io.distsync.testsupport.net.Ports;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -42,6 +43,11 @@ import org.springframework.kafka.core.ProducerFactory;
 /** Tests how Kafka mode derives its settings from the application. Needs no server. */
 class KafkaModeTest {
 
+    // Nothing listens at these addresses.
+    private static final String BROKER = "127.0.0.1:" + Ports.free();
+    private static final String OTHER_BROKER = "127.0.0.1:" + Ports.free();
+    private static final String THIRD_BROKER = "127.0.0.1:" + Ports.free();
+
     private final ApplicationContextRunner runner = new ApplicationContextRunner()
             .withConfiguration(AutoConfigurations.of(
                     SslAutoConfiguration.class,
@@ -53,8 +59,8 @@ class KafkaModeTest {
                     "sync.mode=kafka",
                     "sync.kafka.start-timeout=0s",
                     "spring.data.redis.host=127.0.0.1",
-                    "spring.data.redis.port=1",
-                    "spring.kafka.bootstrap-servers=127.0.0.1:1");
+                    "spring.data.redis.port=" + Ports.free(),
+                    "spring.kafka.bootstrap-servers=" + BROKER);
 
     @AfterEach
     void awaitLibraryShutdown() {
@@ -136,9 +142,9 @@ class KafkaModeTest {
                         "spring.kafka.security.protocol=SASL_SSL",
                         "spring.kafka.properties.sasl.mechanism=PLAIN",
                         "spring.kafka.properties.sasl.jaas.config=secret for all",
-                        "spring.kafka.producer.bootstrap-servers=producer.example:9092",
+                        "spring.kafka.producer.bootstrap-servers=" + OTHER_BROKER,
                         "spring.kafka.producer.properties.linger.ms=7",
-                        "spring.kafka.consumer.bootstrap-servers=consumer.example:9092",
+                        "spring.kafka.consumer.bootstrap-servers=" + THIRD_BROKER,
                         "spring.kafka.consumer.properties.client.rack=a",
                         "spring.kafka.admin.properties.request.timeout.ms=700",
                         // A backend would try to resolve these hosts and parse the login.
@@ -155,13 +161,13 @@ class KafkaModeTest {
                     }
                     assertThat(settings.admin())
                             .containsEntry("client.id", "shop")
-                            .containsEntry("bootstrap.servers", List.of("127.0.0.1:1"))
+                            .containsEntry("bootstrap.servers", List.of(BROKER))
                             .containsEntry("request.timeout.ms", "700");
                     assertThat(settings.producer())
-                            .containsEntry("bootstrap.servers", List.of("producer.example:9092"))
+                            .containsEntry("bootstrap.servers", List.of(OTHER_BROKER))
                             .containsEntry("linger.ms", "7");
                     assertThat(settings.consumer())
-                            .containsEntry("bootstrap.servers", List.of("consumer.example:9092"))
+                            .containsEntry("bootstrap.servers", List.of(THIRD_BROKER))
                             .containsEntry("client.rack", "a");
                 });
     }
@@ -211,12 +217,12 @@ class KafkaModeTest {
 
     @Test
     void connectionDetailsOverrideProperties() {
-        runner.withBean(KafkaConnectionDetails.class, () -> () -> List.of("127.0.0.1:2"))
+        runner.withBean(KafkaConnectionDetails.class, () -> () -> List.of(OTHER_BROKER))
                 .run(context -> {
                     DerivedKafkaSettings settings = context.getBean(DerivedKafkaSettings.class);
                     for (Map<String, Object> each :
                             List.of(settings.admin(), settings.producer(), settings.consumer())) {
-                        assertThat(each).containsEntry("bootstrap.servers", List.of("127.0.0.1:2"));
+                        assertThat(each).containsEntry("bootstrap.servers", List.of(OTHER_BROKER));
                     }
                 });
     }
@@ -225,12 +231,12 @@ class KafkaModeTest {
     void suppliersAndCustomizersOfFactoriesApply() {
         runner.withBean(
                         DefaultKafkaProducerFactoryCustomizer.class,
-                        () -> factory -> factory.setBootstrapServersSupplier(() -> "127.0.0.1:3"))
+                        () -> factory -> factory.setBootstrapServersSupplier(() -> OTHER_BROKER))
                 .run(context -> assertThat(
                                 context.getBean(DerivedKafkaSettings.class).producer())
                         .extractingByKey("bootstrap.servers")
                         .asString()
-                        .contains("127.0.0.1:3"));
+                        .contains(OTHER_BROKER));
     }
 
     @Test
@@ -238,13 +244,13 @@ class KafkaModeTest {
         runner.withUserConfiguration(TwoFactories.class)
                 .run(context -> assertThat(
                                 context.getBean(DerivedKafkaSettings.class).producer())
-                        .containsEntry("bootstrap.servers", "127.0.0.1:5"));
+                        .containsEntry("bootstrap.servers", OTHER_BROKER));
     }
 
     @Test
     void settingsWithoutValueAreOmitted() {
         Map<String, Object> settings = new HashMap<>();
-        settings.put("bootstrap.servers", "127.0.0.1:6");
+        settings.put("bootstrap.servers", OTHER_BROKER);
         settings.put("client.rack", null);
         runner.withBean(KafkaAdmin.class, () -> new KafkaAdmin(settings))
                 .run(context -> assertThat(
@@ -304,13 +310,13 @@ class KafkaModeTest {
 
         @Bean
         ProducerFactory<?, ?> events() {
-            return new DefaultKafkaProducerFactory<>(Map.of("bootstrap.servers", "127.0.0.1:4"));
+            return new DefaultKafkaProducerFactory<>(Map.of("bootstrap.servers", THIRD_BROKER));
         }
 
         @Bean
         @Primary
         ProducerFactory<?, ?> state() {
-            return new DefaultKafkaProducerFactory<>(Map.of("bootstrap.servers", "127.0.0.1:5"));
+            return new DefaultKafkaProducerFactory<>(Map.of("bootstrap.servers", OTHER_BROKER));
         }
     }
 

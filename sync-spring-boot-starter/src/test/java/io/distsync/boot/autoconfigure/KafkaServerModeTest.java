@@ -15,6 +15,7 @@ import io.distsync.boot.autoconfigure.metrics.SyncMetricsAutoConfiguration;
 import io.distsync.error.NotAppliedException;
 import io.distsync.testsupport.kafka.EmbeddedKafka;
 import io.distsync.testsupport.kafka.KafkaBroker;
+import io.distsync.testsupport.net.Ports;
 import io.distsync.testsupport.redis.RedisServer;
 import io.distsync.testsupport.redis.RedisServer.Durability;
 import io.distsync.testsupport.tier.ServerTest;
@@ -224,8 +225,8 @@ class KafkaServerModeTest {
     void applicationStartsWithNeitherRedisNorKafka() {
         on(kafka)
                 .withPropertyValues(
-                        "spring.data.redis.port=1",
-                        "spring.kafka.bootstrap-servers=127.0.0.1:1",
+                        "spring.data.redis.port=" + Ports.free(),
+                        "spring.kafka.bootstrap-servers=127.0.0.1:" + Ports.free(),
                         "sync.kafka.start-timeout=300ms",
                         "sync.timeout=300ms",
                         "sync.health.down-after=0s")

@@ -7,6 +7,7 @@ import io.distsync.backend.SyncBackend;
 import io.distsync.backend.local.LocalSyncBackend;
 import io.distsync.backend.redis.RedisSyncBackend;
 import io.distsync.testsupport.net.Certificate;
+import io.distsync.testsupport.net.Ports;
 import io.lettuce.core.ClientOptions;
 import io.lettuce.core.RedisClient;
 import io.lettuce.core.RedisCredentials;
@@ -47,11 +48,15 @@ import org.springframework.data.redis.connection.lettuce.RedisCredentialsProvide
  */
 class RedisModeTest {
 
+    private static final int CLOSED_PORT = Ports.free();
+    private static final int OTHER_CLOSED_PORT = Ports.free();
+
     private final ApplicationContextRunner runner = new ApplicationContextRunner()
             .withConfiguration(AutoConfigurations.of(
                     SslAutoConfiguration.class, DataRedisAutoConfiguration.class, SyncAutoConfiguration.class))
             // No server listens on this port, and no test waits for a connection.
-            .withPropertyValues("sync.mode=redis", "spring.data.redis.host=127.0.0.1", "spring.data.redis.port=1");
+            .withPropertyValues(
+                    "sync.mode=redis", "spring.data.redis.host=127.0.0.1", "spring.data.redis.port=" + CLOSED_PORT);
 
     /** Creates the client without a Redis backend, which would connect to the example hosts. */
     private final ApplicationContextRunner clientOnly =
@@ -316,7 +321,7 @@ class RedisModeTest {
         runner.withUserConfiguration(TwoFactories.class)
                 .run(context -> assertThat(
                                 context.getBean(DerivedRedisClient.class).uri().getPort())
-                        .isEqualTo(2));
+                        .isEqualTo(OTHER_CLOSED_PORT));
     }
 
     @Test
@@ -371,7 +376,8 @@ class RedisModeTest {
             assertThat(client.options().getTimeoutOptions().isTimeoutCommands()).isFalse();
             assertThat(client.uri().getTimeout()).isGreaterThan(Duration.ofMillis(700));
         });
-        runner.withPropertyValues("spring.data.redis.timeout=700ms", "spring.data.redis.cluster.nodes=127.0.0.1:1")
+        runner.withPropertyValues(
+                        "spring.data.redis.timeout=700ms", "spring.data.redis.cluster.nodes=127.0.0.1:" + CLOSED_PORT)
                 .run(context -> assertThat(
                                 context.getBean(DerivedRedisClient.class).uri().getTimeout())
                         .isGreaterThan(Duration.ofMillis(700)));
@@ -395,13 +401,13 @@ class RedisModeTest {
 
         @Bean
         LettuceConnectionFactory sessions() {
-            return new LettuceConnectionFactory("127.0.0.1", 1);
+            return new LettuceConnectionFactory("127.0.0.1", CLOSED_PORT);
         }
 
         @Bean
         @Primary
         LettuceConnectionFactory state() {
-            return new LettuceConnectionFactory("127.0.0.1", 2);
+            return new LettuceConnectionFactory("127.0.0.1", OTHER_CLOSED_PORT);
         }
     }
 }

@@ -1,5 +1,6 @@
 package io.distsync.boot.autoconfigure.declared;
 
+import io.distsync.testsupport.net.Ports;
 import org.springframework.boot.Banner;
 import org.springframework.boot.WebApplicationType;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
@@ -24,8 +25,8 @@ public class DeclaringApplication {
                 .run(
                         "--sync.mode=kafka",
                         "--sync.kafka.start-timeout=0s",
-                        "--spring.data.redis.port=6",
-                        "--spring.kafka.bootstrap-servers=127.0.0.1:6");
+                        "--spring.data.redis.port=" + Ports.free(),
+                        "--spring.kafka.bootstrap-servers=127.0.0.1:" + Ports.free());
     }
 
     /** Starts the application and returns its declared topics. */
