@@ -37,6 +37,6 @@ class RedisClusterShardConformanceTest extends ShardConformance {
 
     @Override
     protected ServiceFixture createStore() {
-        return new RedisServiceFixture(new RedisClusterFixture(cluster, driver));
+        return new ClusterClockFixture(cluster, driver);
     }
 }
