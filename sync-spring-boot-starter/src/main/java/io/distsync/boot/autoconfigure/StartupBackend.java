@@ -49,6 +49,11 @@ public final class StartupBackend {
         };
     }
 
+    /** Returns whether {@link #read} sees only the directory of this Raft member. */
+    public static boolean readsOffline(ConfigurableEnvironment environment) {
+        return SyncMode.configured(environment) == SyncMode.RAFT;
+    }
+
     private static <R> R readAndClose(SyncBackend backend, Function<SyncBackend, R> reader) {
         try (backend) {
             return reader.apply(backend);

@@ -1,6 +1,7 @@
 package io.distsync.boot.autoconfigure.config;
 
 import io.distsync.SyncService;
+import io.distsync.backend.SyncBackend;
 import io.distsync.boot.autoconfigure.StartupBackend;
 import io.distsync.boot.autoconfigure.raft.SyncRaftProperties;
 import io.distsync.codec.Codec;
@@ -21,12 +22,13 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.beans.BeansException;
+import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.context.config.ConfigDataNotFoundAction;
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.core.env.ConfigurableEnvironment;
 import org.springframework.util.StringUtils;
 
-/** Chooses the snapshot with which the application starts. Only the starting thread calls {@code load} and {@code validate}. */
+/** Chooses the snapshot with which the application starts. Only the starting thread changes it. */
 final class ConfigImport {
 
     private static final Logger log = LoggerFactory.getLogger(ConfigImport.class);
@@ -43,6 +45,7 @@ final class ConfigImport {
     private final @Nullable Codec codec;
     private final DocumentSources sources;
     private @Nullable String skipReason;
+    private boolean caughtUp;
 
     /** @param codec the application's own codec, if the bootstrap registry has one */
     ConfigImport(ConfigurableEnvironment environment, ImportLoader.Marker marker, @Nullable Codec codec) {
@@ -81,9 +84,31 @@ final class ConfigImport {
 
     /** Adds the newest documents to the environment. The types that could validate them are not known yet. */
     void load() {
-        Duration timeout = optional ? OPTIONAL_TIMEOUT : MANDATORY_TIMEOUT;
-        read(timeout, config -> Optional.of(config.snapshot(sources.profiles())))
+        read(defaultTimeout(), config -> Optional.of(config.snapshot(sources.profiles())))
                 .ifPresent(sources::install);
+    }
+
+    /**
+     * Starts a Raft member whose directory has no documents, and reads them from the cluster. A missing majority does not
+     * fail even a mandatory import, because the members of a new cluster may start one after another.
+     */
+    void catchUp(ObjectProvider<SyncBackend> backends, PropertiesBinder binder) {
+        if (isStored(sources.installed()) || !StartupBackend.readsOffline(environment)) {
+            return;
+        }
+        backends.ifUnique(member -> {
+            try {
+                sources.install(read(
+                        member,
+                        timeoutOr(defaultTimeout()),
+                        config -> config.newest(sources.profiles(), binder::accepts)
+                                .filter(ConfigImport::isStored)
+                                .orElseGet(() -> config.snapshot(sources.profiles()))));
+                caughtUp = true;
+            } catch (SyncException e) {
+                skipReason = String.valueOf(e.getMessage());
+            }
+        });
     }
 
     /** Replaces invalid documents with the newest ones that bind. */
@@ -91,15 +116,13 @@ final class ConfigImport {
         try {
             binder.bind(sources.installed());
         } catch (InvalidConfigException e) {
-            Optional<ConfigSnapshot> valid = skipReason == null
-                    ? read(MANDATORY_TIMEOUT, config -> config.newest(sources.profiles(), binder::accepts))
-                    : Optional.empty();
-            sources.install(valid.filter(binder::accepts)
+            sources.install(findEarlier(binder)
+                    .filter(binder::accepts)
                     .filter(snapshot -> optional || isStored(snapshot))
                     .orElseThrow(() -> new ImportException(
                             "The configuration of '" + application + "' is invalid with " + sources.installed()
                                     + ", and no earlier valid version is available",
-                            "Correct the properties in the store, or override them on the command line. A new Raft member needs local values for all required properties.",
+                            "Correct the properties in the store, or override them on the command line. The members of a new Raft cluster need local values for all required properties.",
                             e)));
         } finally {
             // Logging is not initialized while load() runs.
@@ -120,28 +143,52 @@ final class ConfigImport {
         return snapshot.documents().stream().anyMatch(document -> document.version() > 0);
     }
 
+    private Optional<ConfigSnapshot> findEarlier(PropertiesBinder binder) {
+        if (caughtUp) {
+            // catchUp has searched the history, and the running member now uses the directory.
+            return Optional.of(ConfigSnapshot.empty(sources.profiles()));
+        }
+        return skipReason == null
+                ? read(MANDATORY_TIMEOUT, config -> config.newest(sources.profiles(), binder::accepts))
+                : Optional.empty();
+    }
+
+    private Duration defaultTimeout() {
+        return optional ? OPTIONAL_TIMEOUT : MANDATORY_TIMEOUT;
+    }
+
+    private Duration timeoutOr(Duration defaultTimeout) {
+        return Objects.requireNonNullElse(properties.importTimeout(), defaultTimeout);
+    }
+
     private Path raftDirectory() {
         return Binder.get(environment)
                 .bindOrCreate("sync.raft", SyncRaftProperties.class)
                 .determineDirectory();
     }
 
+    private <R> R read(SyncBackend backend, Duration timeout, Function<SyncConfig, R> reader) {
+        try (SyncService service = SyncService.builder(backend)
+                        .name("import")
+                        .codec(Objects.requireNonNullElseGet(codec, Codec::json))
+                        .timeout(timeout)
+                        .shutdownGrace(Duration.ZERO)
+                        .build();
+                SyncConfig config = SyncConfig.builder(service, application).build()) {
+            return reader.apply(config);
+        }
+    }
+
     private Optional<ConfigSnapshot> read(
             Duration defaultTimeout, Function<SyncConfig, Optional<ConfigSnapshot>> reader) {
+        // The import timeout limits the wait for other processes, not the reading of a copy in memory.
+        Duration timeout = StartupBackend.readsOffline(environment) ? MANDATORY_TIMEOUT : timeoutOr(defaultTimeout);
         try {
             return StartupBackend.read(
-                    environment, TopicName.of(TOPIC_PREFIX, application), this::raftDirectory, backend -> {
-                        try (SyncService service = SyncService.builder(backend)
-                                        .name("import")
-                                        .codec(Objects.requireNonNullElseGet(codec, Codec::json))
-                                        .timeout(Objects.requireNonNullElse(properties.importTimeout(), defaultTimeout))
-                                        .shutdownGrace(Duration.ZERO)
-                                        .build();
-                                SyncConfig config =
-                                        SyncConfig.builder(service, application).build()) {
-                            return reader.apply(config);
-                        }
-                    });
+                    environment,
+                    TopicName.of(TOPIC_PREFIX, application),
+                    this::raftDirectory,
+                    backend -> read(backend, timeout, reader));
         } catch (SyncException | BeansException | UncheckedIOException e) {
             if (!optional) {
                 throw new ImportException(

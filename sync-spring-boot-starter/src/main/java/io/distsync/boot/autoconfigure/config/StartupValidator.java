@@ -1,9 +1,11 @@
 package io.distsync.boot.autoconfigure.config;
 
+import io.distsync.backend.SyncBackend;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.BeanFactoryInitializer;
 import org.springframework.beans.factory.ListableBeanFactory;
+import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.config.InstantiationAwareBeanPostProcessor;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.util.function.SingletonSupplier;
@@ -17,10 +19,12 @@ final class StartupValidator
 
     private final AtomicBoolean started = new AtomicBoolean();
     private final ConfigImport imported;
+    private final ObjectProvider<SyncBackend> backends;
     private final SingletonSupplier<PropertiesBinder> binder;
 
     StartupValidator(ConfigurableApplicationContext context, ConfigImport imported) {
         this.imported = imported;
+        this.backends = context.getBeanProvider(SyncBackend.class);
         this.binder = SingletonSupplier.of(() -> new PropertiesBinder(context, imported.sources()));
     }
 
@@ -44,6 +48,7 @@ final class StartupValidator
 
     private void validateOnce() {
         if (!started.get() && started.compareAndSet(false, true)) {
+            imported.catchUp(backends, binder.obtain());
             imported.validate(binder.obtain());
         }
     }

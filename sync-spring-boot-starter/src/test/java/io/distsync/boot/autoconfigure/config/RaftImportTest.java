@@ -27,7 +27,7 @@ class RaftImportTest extends ConfigApplications {
     @Test
     @DisplayName("G10: all Raft members restart with a mandatory import, each with the newest valid version")
     void allMembersRestart() {
-        List<App> before = NAMES.stream().map(this::startMember).toList();
+        List<App> before = startNewCluster();
         App writer = before.get(0);
         writer.set("pool.max-connections=20");
         writer.write(writer.change("default", "pool.max-connections=many").force());
@@ -46,9 +46,27 @@ class RaftImportTest extends ConfigApplications {
         eventually().until(() -> after.stream().allMatch(app -> app.pool().maxConnections() == 30));
     }
 
-    private App startMember(String name) {
+    @Test
+    void newMemberStartsWithTheNewestValidVersion() {
+        App writer = startNewCluster().get(0);
+        writer.set("pool.max-connections=20");
+        writer.write(writer.change("default", "pool.max-connections=many").force());
+
+        App added = startMember("d", "sync.raft.listener-address=127.0.0.1:" + Ports.free());
+
+        assertThat(added.bean(Pool.class).maxConnections()).isEqualTo(20);
+    }
+
+    /** The first member waits for a majority in vain. */
+    private List<App> startNewCluster() {
+        return NAMES.stream()
+                .map(name -> startMember(name, "sync.config.import-timeout=100ms"))
+                .toList();
+    }
+
+    private App startMember(String name, String... properties) {
         return start(
-                application(WithRaft.class),
+                application(WithRaft.class).properties(properties),
                 "--spring.config.import=sync:",
                 "--sync.mode=raft",
                 "--sync.raft.members=" + members,
