@@ -3,6 +3,7 @@ package io.distsync.boot;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.distsync.boot.autoconfigure.ConditionalOnMode;
+import io.distsync.boot.autoconfigure.CurrentInjection;
 import io.distsync.boot.autoconfigure.ProcessName;
 import io.distsync.boot.autoconfigure.SeparateCacheStore;
 import io.distsync.boot.autoconfigure.StartupBackend;
@@ -47,6 +48,7 @@ class PublicApiTest {
             MeterTag.class,
             ConditionalOnMode.class,
             SeparateCacheStore.class,
+            CurrentInjection.class,
             StartupBackend.class,
             ProcessName.class,
             StoreResetListener.class);

@@ -11,6 +11,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.InjectionPoint;
+import org.springframework.beans.factory.config.AutowireCapableBeanFactory;
 import org.springframework.beans.factory.config.DependencyDescriptor;
 import org.springframework.core.MethodParameter;
 import org.springframework.core.ResolvableType;
@@ -28,34 +29,39 @@ final class InjectedHandles implements AutoCloseable {
 
     private final SyncService service;
     private final TopicCatalog topics;
+    private final AutowireCapableBeanFactory beans;
     private final Map<HandleKey, DistributedSync<?>> handles = new ConcurrentHashMap<>();
     private final Map<HandleKey, SyncMap<?>> maps = new ConcurrentHashMap<>();
 
-    InjectedHandles(SyncService service, TopicCatalog topics) {
+    InjectedHandles(SyncService service, TopicCatalog topics, AutowireCapableBeanFactory beans) {
         this.service = service;
         this.topics = topics;
+        this.beans = beans;
     }
 
     /** @param topicBean the name of the {@link Topic} bean, or {@code null} to resolve the topic by state type */
-    DistributedSync<?> handle(@Nullable String topicBean, InjectionPoint point) {
-        return open(handles, DistributedSync.class, topicBean, point, service::sync);
+    @Nullable
+    DistributedSync<?> handle(@Nullable String topicBean) {
+        return open(handles, DistributedSync.class, topicBean, service::sync);
     }
 
     /** @param topicBean the name of the {@link Topic} bean, or {@code null} to resolve the topic by entry type */
-    SyncMap<?> map(@Nullable String topicBean, InjectionPoint point) {
-        return open(maps, SyncMap.class, topicBean, point, service::map);
+    @Nullable
+    SyncMap<?> map(@Nullable String topicBean) {
+        return open(maps, SyncMap.class, topicBean, service::map);
     }
 
-    private <H> H open(
-            Map<HandleKey, H> opened,
-            Class<?> type,
-            @Nullable String topicBean,
-            InjectionPoint point,
-            Function<Topic<?>, H> opener) {
+    /** Returns {@code null} if no injection point asks for the type. */
+    private <H> @Nullable H open(
+            Map<HandleKey, H> opened, Class<?> type, @Nullable String topicBean, Function<Topic<?>, H> opener) {
+        DependencyDescriptor point = CurrentInjection.of(type, beans).orElse(null);
+        if (point == null) {
+            return null;
+        }
         String location = describe(point);
-        ResolvableType stateType = dependencyType(point).as(type).getGeneric(0);
+        ResolvableType stateType = point.getResolvableType().as(type).getGeneric(0);
         Topic<?> topic = topicBean == null
-                ? topics.ofType(stateType, dependencyName(point), location, REMEDY)
+                ? topics.ofType(stateType, point.getDependencyName(), location, REMEDY)
                 : topics.ofBean(topicBean, stateType, location);
         try {
             return opened.computeIfAbsent(HandleKey.of(point, topic), it -> opener.apply(topic));
@@ -68,15 +74,6 @@ final class InjectedHandles implements AutoCloseable {
     public void close() {
         handles.values().forEach(DistributedSync::close);
         maps.values().forEach(SyncMap::close);
-    }
-
-    /** Uses the dependency descriptor, because it unwraps {@code Optional} and {@code ObjectProvider}. */
-    private static ResolvableType dependencyType(InjectionPoint point) {
-        return point instanceof DependencyDescriptor descriptor ? descriptor.getResolvableType() : ResolvableType.NONE;
-    }
-
-    private static @Nullable String dependencyName(InjectionPoint point) {
-        return point instanceof DependencyDescriptor descriptor ? descriptor.getDependencyName() : null;
     }
 
     private static String describe(InjectionPoint point) {

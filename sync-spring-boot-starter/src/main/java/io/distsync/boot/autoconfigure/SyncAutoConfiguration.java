@@ -10,10 +10,13 @@ import io.distsync.backend.SyncBackend;
 import io.distsync.backend.TopicOptions;
 import io.distsync.codec.Codec;
 import io.distsync.time.TimeSource;
+import org.jspecify.annotations.Nullable;
+import org.springframework.aot.hint.MemberCategory;
+import org.springframework.aot.hint.annotation.RegisterReflection;
 import org.springframework.beans.factory.HierarchicalBeanFactory;
-import org.springframework.beans.factory.InjectionPoint;
 import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.beans.factory.config.AutowireCapableBeanFactory;
 import org.springframework.beans.factory.config.ConfigurableBeanFactory;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
@@ -45,6 +48,7 @@ import org.springframework.context.annotation.Scope;
     RecipeConfiguration.class,
     CircuitBreakerConfiguration.class
 })
+@RegisterReflection(classes = CurrentInjection.class, memberCategories = MemberCategory.INVOKE_DECLARED_CONSTRUCTORS)
 public final class SyncAutoConfiguration {
 
     @Bean
@@ -108,8 +112,8 @@ public final class SyncAutoConfiguration {
     }
 
     @Bean(name = QualifiedHandles.FACTORY)
-    InjectedHandles syncInjectedHandles(ActiveService active, TopicCatalog topics) {
-        return new InjectedHandles(active.service(), topics);
+    InjectedHandles syncInjectedHandles(ActiveService active, TopicCatalog topics, AutowireCapableBeanFactory beans) {
+        return new InjectedHandles(active.service(), topics, beans);
     }
 
     @Bean
@@ -125,15 +129,17 @@ public final class SyncAutoConfiguration {
     @Bean
     @Scope(ConfigurableBeanFactory.SCOPE_PROTOTYPE)
     @Fallback
-    DistributedSync<?> syncInjectedHandle(InjectionPoint point, InjectedHandles handles) {
-        return handles.handle(null, point);
+    @Nullable
+    DistributedSync<?> syncInjectedHandle(InjectedHandles handles) {
+        return handles.handle(null);
     }
 
     /** Creates the map for an unqualified injection point, by the same rules as {@link #syncInjectedHandle}. */
     @Bean
     @Scope(ConfigurableBeanFactory.SCOPE_PROTOTYPE)
     @Fallback
-    SyncMap<?> syncInjectedMap(InjectionPoint point, InjectedHandles handles) {
-        return handles.map(null, point);
+    @Nullable
+    SyncMap<?> syncInjectedMap(InjectedHandles handles) {
+        return handles.map(null);
     }
 }

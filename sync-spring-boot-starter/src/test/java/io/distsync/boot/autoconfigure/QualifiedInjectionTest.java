@@ -8,6 +8,7 @@ import io.distsync.SyncService;
 import io.distsync.Topic;
 import java.lang.annotation.Retention;
 import java.lang.annotation.RetentionPolicy;
+import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.springframework.beans.factory.ObjectProvider;
@@ -35,6 +36,18 @@ class QualifiedInjectionTest {
             assertThat(bean.map().topic().name()).isEqualTo("room:attic");
         });
     }
+
+    @Test
+    void listingAllBeansOpensNoHandle() {
+        rooms.withBean(AllBeans.class).run(context -> {
+            assertThat(context.getBeansOfType(Object.class).values())
+                    .doesNotHaveAnyElementsOfTypes(DistributedSync.class, SyncMap.class);
+            assertThat(context.getBean(AllBeans.class).beans())
+                    .doesNotHaveAnyElementsOfTypes(DistributedSync.class, SyncMap.class);
+        });
+    }
+
+    record AllBeans(List<Object> beans) {}
 
     @Test
     void aliasesAndQualifiersOfTheTopicBeanSelectItToo() {
