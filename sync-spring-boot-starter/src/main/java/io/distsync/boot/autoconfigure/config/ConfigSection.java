@@ -5,10 +5,13 @@ import io.distsync.boot.autoconfigure.StatusSection;
 import io.distsync.config.ConfigSnapshot;
 import io.distsync.config.ConfigStatus;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 
 /** Reports the configuration to the health indicator and the endpoints. Rejected or stale values mean {@code DEGRADED}. */
 record ConfigSection(String application, LiveEnvironment live) implements StatusSection {
+
+    private static final int MAX_IGNORED_KEYS = 20;
 
     @Override
     public String name() {
@@ -35,6 +38,13 @@ record ConfigSection(String application, LiveEnvironment live) implements Status
         if (!status.problems().isEmpty()) {
             details.put("rejectedVersions", versions(status.latest()));
             details.put("problems", status.problems().stream().limit(limit).toList());
+        }
+        List<String> ignored = live.ignoredKeys();
+        if (!ignored.isEmpty()) {
+            details.put("ignoredKeyCount", ignored.size());
+            details.put(
+                    "ignoredKeys",
+                    ignored.stream().limit(Math.min(limit, MAX_IGNORED_KEYS)).toList());
         }
         return details;
     }

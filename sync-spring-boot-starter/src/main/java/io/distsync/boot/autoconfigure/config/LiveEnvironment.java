@@ -31,7 +31,7 @@ final class LiveEnvironment implements StoreResetListener, AutoCloseable {
     private final LiveConfig<Bindings> live;
 
     /** @param objects one object for each type of the binder */
-    private record Bindings(ConfigSnapshot snapshot, List<Object> objects) {}
+    private record Bindings(ConfigSnapshot snapshot, List<Object> objects, List<String> ignoredKeys) {}
 
     LiveEnvironment(SyncService service, ConfigImport imported, PropertiesBinder binder) {
         // The SyncConfig bean is not used, because a test may replace it with a mock.
@@ -56,7 +56,7 @@ final class LiveEnvironment implements StoreResetListener, AutoCloseable {
                             snapshot,
                             ignored.get(0));
         }
-        return new Bindings(snapshot, objects);
+        return new Bindings(snapshot, objects, ignored);
     }
 
     /** Returns the snapshot that the first beans have seen. */
@@ -66,6 +66,10 @@ final class LiveEnvironment implements StoreResetListener, AutoCloseable {
 
     ConfigStatus status() {
         return live.status();
+    }
+
+    List<String> ignoredKeys() {
+        return live.get().ignoredKeys();
     }
 
     Subscription onChange(Consumer<ConfigSnapshot> listener) {

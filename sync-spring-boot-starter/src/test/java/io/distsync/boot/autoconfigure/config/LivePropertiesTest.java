@@ -26,6 +26,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import org.assertj.core.api.InstanceOfAssertFactories;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -173,6 +174,10 @@ class LivePropertiesTest extends ConfigApplications {
 
         eventually().until(() -> app.pool().name().equals("new"));
         assertThat(List.of("server.port", "other")).noneMatch(app.context().getEnvironment()::containsProperty);
+        assertThat(app.bean(ConfigSection.class).describe(10))
+                .containsEntry("ignoredKeyCount", 2)
+                .extractingByKey("ignoredKeys", InstanceOfAssertFactories.LIST)
+                .containsOnly("server.port", "other");
     }
 
     @ImportAutoConfiguration(SyncTestAutoConfiguration.class)
@@ -195,6 +200,14 @@ class LivePropertiesTest extends ConfigApplications {
         assertThat(app.pool()).isSameAs(app.bean(Pool.class));
         assertThat(app.context().getBeanNamesForType(SyncConfig.class)).isEmpty();
         assertThat(app.bean(SyncService.class).status().topics()).isEmpty();
+    }
+
+    @Test
+    void allBeansCanBeListedWhileSyncIsDisabled() {
+        App app = start(application(), IMPORT, "--sync.enabled=false");
+
+        assertThat(app.context().getBeansOfType(Object.class)).doesNotContainKey("syncLiveProperties");
+        assertThat(app.pool()).isSameAs(app.bean(Pool.class));
     }
 
     @Test
