@@ -1,9 +1,7 @@
 package io.distsync.benchmarks.config;
 
 import io.distsync.boot.LiveProperties;
-import java.util.Objects;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicReference;
 import org.openjdk.jmh.annotations.Benchmark;
 import org.openjdk.jmh.annotations.BenchmarkMode;
 import org.openjdk.jmh.annotations.Fork;
@@ -29,7 +27,7 @@ public class ConfigRead {
             ConfigNode.start(ConfigNode.IMPORT, "--pool.max-connections=1");
     private final LiveProperties<ConfigNode.Pool> live =
             context.getBean(ConfigNode.class).pool();
-    private final AtomicReference<ConfigNode.Pool> field = new AtomicReference<>(live.get());
+    private volatile ConfigNode.Pool field = live.get();
 
     @Benchmark
     public int liveProperties() {
@@ -37,8 +35,8 @@ public class ConfigRead {
     }
 
     @Benchmark
-    public int atomicReference() {
-        return Objects.requireNonNull(field.get()).maxConnections();
+    public int volatileField() {
+        return field.maxConnections();
     }
 
     @Benchmark
