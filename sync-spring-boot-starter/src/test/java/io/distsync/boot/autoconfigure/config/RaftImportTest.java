@@ -10,7 +10,9 @@ import java.util.List;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
+import org.springframework.boot.WebApplicationType;
 import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
+import org.springframework.boot.tomcat.autoconfigure.servlet.TomcatServletWebServerAutoConfiguration;
 
 @ServerTest
 @FullBuildTest
@@ -23,6 +25,9 @@ class RaftImportTest extends ConfigApplications {
 
     @ImportAutoConfiguration(SyncRaftAutoConfiguration.class)
     static class WithRaft {}
+
+    @ImportAutoConfiguration(TomcatServletWebServerAutoConfiguration.class)
+    static class WithServer {}
 
     @Test
     @DisplayName("G10: all Raft members restart with a mandatory import, each with the newest valid version")
@@ -55,6 +60,23 @@ class RaftImportTest extends ConfigApplications {
         App added = startMember("d", "sync.raft.listener-address=127.0.0.1:" + Ports.free());
 
         assertThat(added.bean(Pool.class).maxConnections()).isEqualTo(20);
+    }
+
+    @Test
+    void webApplicationStartsWithAnEmptyDirectory() {
+        App app = start(
+                application(WithRaft.class, WithServer.class).web(WebApplicationType.SERVLET),
+                "--spring.config.import=sync:",
+                "--server.address=127.0.0.1",
+                "--server.port=0",
+                "--sync.mode=raft",
+                "--sync.raft.name=a",
+                "--sync.raft.members=a=127.0.0.1:" + Ports.free(),
+                "--sync.raft.directory=" + directory.resolve("a"));
+
+        app.set("pool.max-connections=20");
+
+        assertThat(app.pool().maxConnections()).isEqualTo(20);
     }
 
     /** The first member waits for a majority in vain. */
