@@ -12,11 +12,9 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
+import java.util.StringJoiner;
 import java.util.function.UnaryOperator;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 
 /**
  * The Lua scripts of one backend. Each script text contains the {@linkplain ServerInfo#incarnation() incarnation} of
@@ -59,10 +57,9 @@ final class Scripts {
             EnumSet.of(Kind.PUT, Kind.QUEUE, Kind.PAGE, Kind.RENEW, Kind.DUE, Kind.OUTBOX);
 
     /** The numbers from 0 to 255 in hexadecimal. In Lua, a lookup is cheaper than formatting. */
-    private static final String HEX =
-            IntStream.range(0, 256).mapToObj("%02x"::formatted).collect(Collectors.joining());
+    private static final String HEX = hexTable();
 
-    private static final Pattern INCLUDE = Pattern.compile("(?m)^ *-- @include (\\S+)$");
+    private static final String INCLUDE = "-- @include ";
 
     private final Map<Kind, String> texts = new EnumMap<>(Kind.class);
 
@@ -76,13 +73,12 @@ final class Scripts {
      * @param rewriteScripts rewrites each script; tests use it to control the clock of the server
      */
     Scripts(String prefix, String channel, boolean sharded, boolean broadcast, UnaryOperator<String> rewriteScripts) {
-        Pattern otherModeLines = Pattern.compile("(?m)^.* -- @" + (broadcast ? "channel" : "broadcast") + "\n");
-        String prelude = load("topic.lua");
+        String otherMode = broadcast ? " -- @channel" : " -- @broadcast";
         String sections = load("common.lua");
+        String prelude = withoutLines(expandIncludes(load("topic.lua"), sections), otherMode);
         for (Kind kind : Kind.values()) {
-            String source = (STAND_ALONE.contains(kind) ? "" : prelude) + load(kind.resource());
-            String text =
-                    otherModeLines.matcher(expandIncludes(source, sections)).replaceAll("");
+            String body = withoutLines(expandIncludes(load(kind.resource()), sections), otherMode);
+            String text = STAND_ALONE.contains(kind) ? body : prelude + body;
             texts.put(
                     kind,
                     rewriteScripts.apply(text.replace("@prefix@", prefix)
@@ -116,18 +112,43 @@ final class Scripts {
 
     /** Replaces each include line with the named section, which may include other sections. */
     static String expandIncludes(String source, String sections) {
-        return INCLUDE.matcher(source)
-                .replaceAll(include ->
-                        Matcher.quoteReplacement(expandIncludes(section(include.group(1), sections), sections)));
+        // This code runs at startup, before the JVM has compiled the regular expression engine.
+        StringJoiner expanded = new StringJoiner("\n");
+        for (String line : source.split("\n", -1)) {
+            String code = line.trim();
+            expanded.add(
+                    code.startsWith(INCLUDE)
+                            ? expandIncludes(section(code.substring(INCLUDE.length()), sections), sections)
+                            : line);
+        }
+        return expanded.toString();
     }
 
     private static String section(String name, String sections) {
-        Matcher section = Pattern.compile("(?s)-- @section " + name + "\\R(.*?)\\R-- @end")
-                .matcher(sections);
-        if (!section.find()) {
+        String heading = "-- @section " + name + "\n";
+        int start = sections.indexOf(heading);
+        if (start < 0) {
             throw new IllegalStateException("common.lua has no section '" + name + "'");
         }
-        return section.group(1);
+        return sections.substring(start + heading.length(), sections.indexOf("\n-- @end", start));
+    }
+
+    private static String withoutLines(String source, String suffix) {
+        StringJoiner kept = new StringJoiner("\n");
+        for (String line : source.split("\n", -1)) {
+            if (!line.endsWith(suffix)) {
+                kept.add(line);
+            }
+        }
+        return kept.toString();
+    }
+
+    private static String hexTable() {
+        byte[] numbers = new byte[256];
+        for (int i = 0; i < numbers.length; i++) {
+            numbers[i] = (byte) i;
+        }
+        return HexFormat.of().formatHex(numbers);
     }
 
     static String load(String name) {
@@ -135,7 +156,7 @@ final class Scripts {
             if (resource == null) {
                 throw new IllegalStateException("script " + name + " is missing");
             }
-            return new String(resource.readAllBytes(), StandardCharsets.UTF_8);
+            return new String(resource.readAllBytes(), StandardCharsets.UTF_8).replace("\r\n", "\n");
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
