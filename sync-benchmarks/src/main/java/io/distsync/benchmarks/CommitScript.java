@@ -1,25 +1,17 @@
 package io.distsync.benchmarks;
 
-import io.distsync.backend.redis.RedisSyncBackend;
+import io.distsync.backend.redis.ScriptTexts;
 import io.lettuce.core.RedisClient;
 import io.lettuce.core.ScriptOutputType;
 import io.lettuce.core.api.sync.RedisCommands;
 import io.lettuce.core.codec.StringCodec;
 import io.lettuce.core.pubsub.RedisPubSubAdapter;
 import io.lettuce.core.pubsub.StatefulRedisPubSubConnection;
-import java.io.IOException;
-import java.io.InputStream;
-import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Objects;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
-import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 
 /**
  * The lower bound for an update in Redis mode: calls the backend's scripts directly, with the arguments that the
@@ -58,44 +50,12 @@ final class CommitScript implements SharedState {
 
     /** Returns the fast-path script. */
     static String put() {
-        return text(resource("put.lua"));
+        return ScriptTexts.put(CHANNEL);
     }
 
     /** Returns the general script, which handles the commits that the fast path declines. */
     static String commit() {
-        return text(resource("topic.lua") + resource("commit.lua"));
-    }
-
-    private static String text(String script) {
-        String hex = IntStream.range(0, 256).mapToObj("%02x"::formatted).collect(Collectors.joining());
-        return expandIncludes(script)
-                .replaceAll("(?m)^.* -- @broadcast\n", "") // only Kafka mode needs these lines
-                .replace("@incarnation@", "benchmark")
-                .replace("@former@", "")
-                .replace("@pattern@", "benchmark")
-                .replace("@prefix@", "")
-                .replace("@channel@", CHANNEL)
-                .replace("@hex@", hex)
-                .replace("@publish@", "PUBLISH")
-                .replace("@followed@", "NUMSUB");
-    }
-
-    /** Replaces each include line with its section of {@code common.lua}, as the backend does. */
-    private static String expandIncludes(String script) {
-        String sections = resource("common.lua");
-        return Pattern.compile("-- @include (\\S+)").matcher(script).replaceAll(include -> {
-            int start = sections.indexOf("-- @section " + include.group(1) + "\n");
-            String section = sections.substring(start, sections.indexOf("-- @end", start));
-            return Matcher.quoteReplacement(expandIncludes(section));
-        });
-    }
-
-    private static String resource(String name) {
-        try (InputStream resource = RedisSyncBackend.class.getResourceAsStream(name)) {
-            return new String(Objects.requireNonNull(resource, name).readAllBytes(), StandardCharsets.UTF_8);
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+        return ScriptTexts.commit(CHANNEL);
     }
 
     @Override
