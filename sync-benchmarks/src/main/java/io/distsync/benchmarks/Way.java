@@ -16,6 +16,8 @@ public enum Way {
     ONE_TRIP_PUBLISHED("one script that publishes"),
     COMMIT_SCRIPT("commit script alone"),
     COMMIT_SCRIPT_FOLLOWED("commit script alone, one subscription"),
+    PARK_AND_WAKE("threads that only park and wake"),
+    BATCHED_INCREMENT("one INCRBY for all waiting threads"),
     REDISSON_LOCK("Redisson RLock"),
     REDISSON_COMPUTE("Redisson RMap.compute"),
     REDISSON_ATOMIC_LONG("Redisson RAtomicLong"),
@@ -33,7 +35,7 @@ public enum Way {
 
     private static final Set<Way> BY_KAFKA = EnumSet.range(KAFKA_UPDATE, KAFKA_SEND);
     private static final Set<Way> SELF_CONTAINED =
-            EnumSet.of(LOCAL, ATOMIC_REFERENCE, HAZELCAST, HAZELCAST_TOLD_ELSEWHERE);
+            EnumSet.of(LOCAL, ATOMIC_REFERENCE, PARK_AND_WAKE, HAZELCAST, HAZELCAST_TOLD_ELSEWHERE);
 
     private final String label;
 
@@ -70,6 +72,8 @@ public enum Way {
             case ONE_TRIP_PUBLISHED -> HandWritten.publishing(uri);
             case COMMIT_SCRIPT -> new CommitScript(uri);
             case COMMIT_SCRIPT_FOLLOWED -> CommitScript.following(uri);
+            case PARK_AND_WAKE -> BatchedCounter.inMemory();
+            case BATCHED_INCREMENT -> BatchedCounter.on(uri);
             case REDISSON_LOCK -> new Redisson.Locked(uri);
             case REDISSON_COMPUTE -> new Redisson.Computed(uri);
             case REDISSON_ATOMIC_LONG -> new Redisson.Counted(uri);
