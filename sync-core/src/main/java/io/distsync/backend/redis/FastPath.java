@@ -21,6 +21,9 @@ enum FastPath {
     /** The commit removes and appends queue entries, and may select the last entries. */
     QUEUE,
 
+    /** The commit creates entries and adds to a sum, as an event store does. */
+    APPEND,
+
     NONE;
 
     /** Larger reads use the general script. */
@@ -32,6 +35,9 @@ enum FastPath {
         }
         if (isQueueCommit(commit)) {
             return QUEUE;
+        }
+        if (AppendScript.supports(commit)) {
+            return APPEND;
         }
         return onlyPuts(commit) ? PUTS : NONE;
     }

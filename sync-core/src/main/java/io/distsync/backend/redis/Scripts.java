@@ -27,6 +27,7 @@ final class Scripts {
         COMMIT,
         PUT,
         QUEUE,
+        APPEND,
         READ,
         PAGE,
         HISTORY,
@@ -37,7 +38,7 @@ final class Scripts {
         OUTBOX;
 
         boolean commits() {
-            return this == COMMIT || this == PUT || this == QUEUE;
+            return this == COMMIT || this == PUT || this == QUEUE || this == APPEND;
         }
 
         private String resource() {
@@ -54,7 +55,7 @@ final class Scripts {
 
     /** The scripts that do not start with {@code topic.lua}. */
     private static final Set<Kind> STAND_ALONE =
-            EnumSet.of(Kind.PUT, Kind.QUEUE, Kind.PAGE, Kind.RENEW, Kind.DUE, Kind.OUTBOX);
+            EnumSet.of(Kind.PUT, Kind.QUEUE, Kind.APPEND, Kind.PAGE, Kind.RENEW, Kind.DUE, Kind.OUTBOX);
 
     /** The numbers from 0 to 255 in hexadecimal. In Lua, a lookup is cheaper than formatting. */
     private static final String HEX = hexTable();

@@ -28,6 +28,7 @@ final class TopicScripts {
         return router.sendCommit(commit.topic(), server -> switch (FastPath.of(commit)) {
             case PUTS -> commitPuts(server, commit);
             case QUEUE -> commitToQueue(server, commit);
+            case APPEND -> commitAppend(server, commit);
             case NONE -> commitGeneral(server, commit);
         });
     }
@@ -44,6 +45,13 @@ final class TopicScripts {
                 .thenCompose(reply -> Replies.isFallback(reply)
                         ? commitGeneral(server, commit)
                         : CompletableFuture.completedFuture(Replies.queue(commit, reply)));
+    }
+
+    private CompletionStage<CommitResult> commitAppend(Server server, Commit commit) {
+        return server.run(Kind.APPEND, names.queueKeys(commit.topic()), AppendScript.arguments(commit))
+                .thenCompose(reply -> Replies.isFallback(reply)
+                        ? commitGeneral(server, commit)
+                        : CompletableFuture.completedFuture(AppendScript.result(commit, reply)));
     }
 
     private CompletionStage<CommitResult> commitGeneral(Server server, Commit commit) {

@@ -33,10 +33,10 @@ record = operations .. ' ' .. hash .. ' ' .. request .. ' ' .. time .. ' ' .. he
 local receipt = epoch .. ' ' .. first .. ' ' .. effects .. ' ' .. sumList .. ' ' .. ARGV[3]
 -- @end
 
--- fast scripts: put.lua and queue.lua ----------------------------------------------------------------------------------
+-- fast scripts: put.lua, queue.lua and append.lua ----------------------------------------------------------------------
 
 -- Falls back to commit.lua unless the request is certainly new and the request memory has room for it.
--- Reads head, horizon, generation, young, request. Declares epoch, revision, retained.
+-- Reads head, horizon, generation, young, request. Declares epoch, revision, retained, sumList (empty).
 -- @section admit
 local epoch, revision = match(head, '^(%d+)-(%d+)-%x+$')
 if not epoch then
@@ -53,7 +53,7 @@ if generation ~= '0' and (ARGV[5] ~= revision or ARGV[4] ~= epoch) then
     return {'G'}
   end
 end
-local retained = tonumber(ARGV[6])
+local retained, sumList = tonumber(ARGV[6]), ''
 revision = tonumber(revision)
 if ARGV[4] ~= epoch and tonumber(ARGV[4]) > tonumber(epoch) then
   return {'G'} -- the sender knew a newer epoch
@@ -93,7 +93,7 @@ local version = id .. mark .. sub(hex, 2 * count - 1, 2 * count)
 -- Remembers the request, trims the log and publishes the commit.
 -- Reads from (the first revision to keep) and the locals of admit and append.
 -- @section finish
-local effects, sumList = string.rep('1', count), ''
+local effects = string.rep('1', count)
 -- @include receipt
 redis.call('HSET', young, request, receipt)
 if trims then

@@ -115,6 +115,47 @@ class RedisCommonScriptsTest extends RedisTestCase {
                 .isGreaterThan(STEPS / 5);
     }
 
+    @ParameterizedTest
+    @ValueSource(longs = {1, 2})
+    void appendScriptMatchesTheGeneralScript(long seed) {
+        Random random = new Random(seed);
+        TopicOptions options =
+                TopicOptions.defaults().withRetention(Retention.changes(256)).withLogPayloads(false);
+        for (int step = 0; step < 300; step++) {
+            commit(step % 7 == 6 ? sent.get(random.nextInt(step)) : nextAppend(random, options, step));
+            server.call("INCRBY", RedisFixture.NOW, "100");
+        }
+        assertThat(stored(FAST)).isEqualTo(stored(GENERAL));
+        assertThat(Long.parseLong(String.valueOf(server.call("GET", DECIDED)))).isGreaterThan(75);
+    }
+
+    /** Returns a commit of an event store. Some commits have failing checks, existing keys or leases. */
+    private Commit nextAppend(Random random, TopicOptions options, int step) {
+        Version head = heads.get(heads.size() - 1);
+        List<Check> checks =
+                new ArrayList<>(List.of(Check.versionIs(random.nextInt(20) == 0 ? "missing" : "sum", head)));
+        List<Mutation> mutations = new ArrayList<>();
+        if (random.nextBoolean()) {
+            checks.clear();
+        }
+        int puts = step % 100 == 50 ? 254 : 1 + random.nextInt(3);
+        for (int i = 0; i < puts; i++) {
+            boolean unusual = puts < 254 && random.nextInt(6) == 0;
+            String key = unusual ? "e" + random.nextInt(4) : "é" + step + "/" + i;
+            if (random.nextBoolean()) {
+                checks.add(Check.versionIs(key, Version.ABSENT));
+            }
+            LeaseRule lease = unusual && random.nextInt(3) == 0
+                    ? LeaseRule.set("lease", Duration.ofSeconds(2))
+                    : LeaseRule.none();
+            mutations.add(Mutation.put(key, payload(step), lease));
+        }
+        mutations.add(Mutation.putSequential("i", payload(step), LeaseRule.none()));
+        mutations.add(Mutation.add("sum", random.nextLong(1L << 44)));
+        return new Commit(
+                TOPIC, new RequestId(1, step + 1), head, checks, mutations, Selection.none(), options, List.of());
+    }
+
     private String step(Random random, TopicOptions options, int step) {
         switch (random.nextInt(12)) {
             case 0 -> {
