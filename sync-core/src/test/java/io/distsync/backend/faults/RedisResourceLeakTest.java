@@ -12,6 +12,7 @@ import io.distsync.backend.redis.RedisSyncBackend;
 import io.distsync.testsupport.net.FaultProxy;
 import io.distsync.testsupport.redis.RedisServer;
 import io.distsync.testsupport.redis.RedisServer.Durability;
+import io.distsync.testsupport.tier.FullBuildTest;
 import io.distsync.testsupport.tier.ServerTest;
 import io.lettuce.core.ClientOptions;
 import io.lettuce.core.RedisClient;
@@ -73,6 +74,7 @@ class RedisResourceLeakTest {
     @ParameterizedTest
     @ValueSource(ints = {0, 1})
     @DisplayName("backends closed at any moment of connecting leave no connection")
+    @FullBuildTest
     void closedAtAnyMoment(int replicas) {
         Random random = new Random(1);
         try (FaultProxy proxy = FaultProxy.to(server.port())) {

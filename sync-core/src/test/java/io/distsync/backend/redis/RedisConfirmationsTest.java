@@ -15,6 +15,7 @@ import io.distsync.backend.SyncBackend;
 import io.distsync.error.OutcomeUnknownException;
 import io.distsync.testsupport.redis.RedisServer;
 import io.distsync.testsupport.redis.RedisServer.Durability;
+import io.distsync.testsupport.tier.FullBuildTest;
 import io.distsync.testsupport.tier.ServerTest;
 import io.distsync.version.Version;
 import java.time.Duration;
@@ -28,6 +29,7 @@ import org.junit.jupiter.api.Test;
 
 /** Tests commits that wait for Redis replicas. */
 @ServerTest
+@FullBuildTest
 class RedisConfirmationsTest extends DurableRedisTestCase {
 
     @Test

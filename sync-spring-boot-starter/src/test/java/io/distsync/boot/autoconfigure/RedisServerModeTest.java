@@ -24,6 +24,7 @@ import io.distsync.testsupport.redis.RedisCluster;
 import io.distsync.testsupport.redis.RedisSentinels;
 import io.distsync.testsupport.redis.RedisServer;
 import io.distsync.testsupport.redis.RedisServer.Durability;
+import io.distsync.testsupport.tier.FullBuildTest;
 import io.distsync.testsupport.tier.ServerTest;
 import io.lettuce.core.protocol.ProtocolVersion;
 import io.micrometer.core.instrument.MeterRegistry;
@@ -243,6 +244,7 @@ class RedisServerModeTest {
     }
 
     @Test
+    @FullBuildTest
     void connectsToNewMasterAfterSentinelFailover() {
         try (RedisSentinels sentinels = RedisSentinels.start(Durability.NONE)) {
             ApplicationContextRunner runner = baseRunner.withPropertyValues(
@@ -271,6 +273,7 @@ class RedisServerModeTest {
     }
 
     @Test
+    @FullBuildTest
     void clusterKeepsTopicsOnAllItsNodes() {
         try (RedisCluster cluster = RedisCluster.start(3, Durability.NONE)) {
             assumeTrue(cluster.hasShardedChannels(), "the cluster is older than 7.0");
