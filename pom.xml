@@ -86,7 +86,9 @@
     <argLine/>
     <jacoco.skip>true</jacoco.skip>
     <!-- Test JVMs live too short for the optimizing compiler and a concurrent collector to pay off. -->
-    <test.jvm.args>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC</test.jvm.args>
+    <test.jvm.args>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC ${test.memory.args}</test.jvm.args>
+    <!-- Avoids full collections, code cache flushes and page faults while classes load. Only Linux knows the last option. -->
+    <test.memory.args>-XX:MetaspaceSize=256m -XX:ReservedCodeCacheSize=240m -XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages</test.memory.args>
     <!-- Options of the test JVM: by JDK (profiles below) and by module. -->
     <test.jdk.args/>
     <test.module.args/>

@@ -17,7 +17,7 @@
     <lincheck.skip>false</lincheck.skip>
     <lincheck.tests>!full</lincheck.tests>
     <!-- Many tests here wait for timers. -->
-    <test.forks>4</test.forks>
+    <test.forks>5</test.forks>
   </properties>
 
   <dependencies>

@@ -2,6 +2,7 @@ package io.distsync.backend.faults;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.distsync.testsupport.ChildJvm;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -67,11 +68,9 @@ public final class Processes implements AutoCloseable {
 
     /** Starts a process with the given JVM options. Its reports go to the receiver and are not retained. */
     Process launch(Class<?> main, List<String> options, List<String> arguments, Consumer<Report> receiver) {
-        List<String> command = new ArrayList<>(List.of(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-XX:TieredStopAtLevel=1",
-                "-XX:+UseSerialGC",
-                "-Xmx128m"));
+        List<String> command = new ArrayList<>();
+        command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
+        command.addAll(ChildJvm.shortLived(128));
         command.addAll(options);
         command.add(main.getName());
         command.addAll(arguments);

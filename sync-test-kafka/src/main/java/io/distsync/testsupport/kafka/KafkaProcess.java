@@ -1,5 +1,6 @@
 package io.distsync.testsupport.kafka;
 
+import io.distsync.testsupport.ChildJvm;
 import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -37,12 +38,11 @@ public final class KafkaProcess implements KafkaBroker {
     private static final Duration START_WITHIN = Duration.ofSeconds(90);
     private static final Duration STOP_WITHIN = Duration.ofSeconds(30);
     private static final long POLL_NANOS = Duration.ofMillis(20).toNanos();
-    private static final int ASK_MILLIS = 2_000;
-    private static final int LINES_TOLD = 20;
+    private static final int PROBE_TIMEOUT_MILLIS = 2_000;
+    private static final int REPORTED_LOG_LINES = 20;
 
     /** JVM options for short-lived brokers. */
-    private static final List<String> SMALL =
-            List.of("-Xmx256m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-XX:-UsePerfData");
+    private static final List<String> SMALL = ChildJvm.shortLived(256);
 
     /** The JVM options of Kafka's start script. */
     private static final List<String> AS_DISTRIBUTED =
@@ -193,8 +193,8 @@ public final class KafkaProcess implements KafkaBroker {
         }
         Map<String, Object> settings = Map.of(
                 AdminClientConfig.BOOTSTRAP_SERVERS_CONFIG, bootstrapServers(),
-                AdminClientConfig.REQUEST_TIMEOUT_MS_CONFIG, ASK_MILLIS,
-                AdminClientConfig.DEFAULT_API_TIMEOUT_MS_CONFIG, ASK_MILLIS);
+                AdminClientConfig.REQUEST_TIMEOUT_MS_CONFIG, PROBE_TIMEOUT_MILLIS,
+                AdminClientConfig.DEFAULT_API_TIMEOUT_MS_CONFIG, PROBE_TIMEOUT_MILLIS);
         try (Admin admin = Admin.create(settings)) {
             while (!serves(admin)) {
                 pollAgain(started, end);
@@ -316,7 +316,7 @@ public final class KafkaProcess implements KafkaBroker {
     private String lastLines() {
         try (Stream<String> lines = Files.lines(log())) {
             List<String> all = lines.collect(Collectors.toList());
-            return String.join("\n", all.subList(Math.max(0, all.size() - LINES_TOLD), all.size()));
+            return String.join("\n", all.subList(Math.max(0, all.size() - REPORTED_LOG_LINES), all.size()));
         } catch (IOException e) {
             return "its log cannot be read: " + e;
         }
