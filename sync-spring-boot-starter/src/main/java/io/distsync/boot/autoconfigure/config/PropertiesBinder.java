@@ -47,8 +47,10 @@ final class PropertiesBinder {
 
     /* Threads. Writers and the watch take turns under `lock`, because Spring Boot's binder changes the adapters. */
 
+    private final ConfigurableApplicationContext context;
     private final DocumentSources sources;
     private final List<PropertiesType> types;
+    private final List<ConversionService> conversions;
     private final List<ConfigurationPropertiesBindHandlerAdvisor> advisors;
     private final @Nullable Validator customValidator;
     private final @Nullable Validator beanValidator;
@@ -59,21 +61,11 @@ final class PropertiesBinder {
     private final Iterable<ConfigurationPropertySource> adapters =
             ConfigurationPropertySources.from(() -> preview.iterator());
 
-    /** Keeps the converters and constructors that it has found from one binding to the next. */
-    private final Binder binder;
-
-    private BindProblems recorder = newRecorder();
-
     PropertiesBinder(ConfigurableApplicationContext context, DocumentSources sources) {
+        this.context = context;
         this.sources = sources;
         this.types = PropertiesType.findAll(context.getBeanFactory());
-        this.binder = new Binder(
-                adapters,
-                value -> recorder.resolvePlaceholders(value),
-                conversions(context.getBeanFactory()),
-                context.getBeanFactory()::copyRegisteredEditorsTo,
-                null,
-                null);
+        this.conversions = conversions(context.getBeanFactory());
         this.advisors = context.getBeanProvider(ConfigurationPropertiesBindHandlerAdvisor.class)
                 .orderedStream()
                 .toList();
@@ -115,7 +107,7 @@ final class PropertiesBinder {
 
     /** An unknown level would fail the next startup before any fallback. */
     private void checkLogLevels() {
-        recorder = newRecorder();
+        BindProblems recorder = new BindProblems(new PropertySourcesPlaceholdersResolver(preview));
         try {
             new Binder(adapters, recorder).bind(KeyRule.LOG_LEVELS, Bindable.mapOf(String.class, LogLevel.class));
         } catch (BindException e) {
@@ -123,15 +115,14 @@ final class PropertiesBinder {
         }
     }
 
-    private BindProblems newRecorder() {
-        return new BindProblems(new PropertySourcesPlaceholdersResolver(preview));
-    }
-
     private List<Object> bindPreview() {
         List<Object> objects = new ArrayList<>();
         List<String> problems = new ArrayList<>();
         for (PropertiesType type : types) {
-            recorder = newRecorder();
+            BindProblems recorder = new BindProblems(new PropertySourcesPlaceholdersResolver(preview));
+            // A binder remembers which nested beans had no keys, so it cannot be reused for another snapshot.
+            Binder binder = new Binder(
+                    adapters, recorder, conversions, context.getBeanFactory()::copyRegisteredEditorsTo, null, null);
             try {
                 objects.add(binder.bindOrCreate(type.prefix(), type.bindable(), handler(type)));
             } catch (BindException e) {

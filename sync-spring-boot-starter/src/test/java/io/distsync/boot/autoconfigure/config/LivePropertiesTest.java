@@ -27,6 +27,7 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.assertj.core.api.InstanceOfAssertFactories;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -41,6 +42,7 @@ import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.core.convert.converter.Converter;
 import org.springframework.core.env.Environment;
 import org.springframework.core.env.MapPropertySource;
+import org.springframework.core.env.PropertySource;
 import org.springframework.validation.annotation.Validated;
 
 @ExtendWith(OutputCaptureExtension.class)
@@ -282,6 +284,56 @@ class LivePropertiesTest extends ConfigApplications {
 
     @EnableConfigurationProperties(Quota.class)
     record QuotaClient(LiveProperties<Quota> quota) {}
+
+    @ConfigurationProperties("app")
+    static class Settings {
+
+        private final Workers workers = new Workers(8);
+
+        public Workers getWorkers() {
+            return workers;
+        }
+    }
+
+    static class Workers {
+
+        private int size;
+
+        Workers(int initialSize) {
+            this.size = initialSize;
+        }
+
+        public int getSize() {
+            return size;
+        }
+
+        public void setSize(int size) {
+            this.size = size;
+        }
+    }
+
+    @EnableConfigurationProperties(Settings.class)
+    record SettingsClient(LiveProperties<Settings> settings) {}
+
+    @Test
+    void firstKeyOfNestedBeanWithoutDefaultConstructorIsBound() {
+        PropertySource<?> notEnumerable = new PropertySource<>("lookup") {
+            @Override
+            public @Nullable Object getProperty(String key) {
+                return null;
+            }
+        };
+        App app = start(
+                application(SettingsClient.class)
+                        .initializers(context ->
+                                context.getEnvironment().getPropertySources().addLast(notEnumerable)),
+                IMPORT);
+
+        app.set("app.workers.size=16");
+
+        assertThat(app.bean(SettingsClient.class).settings().get().getWorkers().getSize())
+                .isEqualTo(16);
+    }
 
     @ConfigurationPropertiesBinding
     record CentsConverter(Environment injected) implements Converter<String, Cents> {
