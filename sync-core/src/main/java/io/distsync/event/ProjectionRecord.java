@@ -124,8 +124,10 @@ record ProjectionRecord(Commands commands, Report report) {
         return Stream.concat(Stream.of(report.active()), Stream.ofNullable(rebuild()));
     }
 
+    /** The owner can still activate a cancelled rebuild until it removes that rebuild from its report. */
     boolean needsEventsThrough(Version through) {
-        return generations().anyMatch(each -> each.needsEventsThrough(through));
+        return Stream.concat(generations(), Stream.ofNullable(report.rebuild()))
+                .anyMatch(each -> each.needsEventsThrough(through));
     }
 
     /** Returns the state, provided that a node runs the projection. */

@@ -9,6 +9,7 @@ import io.distsync.log.LogEvent;
 import io.distsync.time.TimeSource;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.util.Objects;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -112,6 +113,9 @@ final class Projector<E> implements Runnable {
         }
         report = report.withGenerations(
                 report.of(active), record.commands().replaces(active) ? report.of(requested) : null);
+        if (!Objects.equals(report.rebuild(), record.report().rebuild())) {
+            store(report); // Only a reported rebuild prevents trimming after its cancellation.
+        }
         storedAtNanos = time.nanos() - REPORT_INTERVAL.toNanos();
         return record.commands();
     }

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.distsync.error.RejectedException;
 import io.distsync.event.ProjectionStatus.State;
 import io.distsync.version.Version;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -59,6 +60,42 @@ abstract class RebuildConformance extends ProjectionTestBase {
         running.projection().cancelRebuild();
 
         eventually().ignoreException(RejectedException.class).until(() -> node.store.trim(end) == 1);
+    }
+
+    @Test
+    void cancelledRebuildPreventsTrimmingWhileItCanStillComplete() {
+        Node node = new Node();
+        Version first = node.book("a", 1);
+        Version end = node.book("a", POISON);
+        CompletableFuture<Void> entered = new CompletableFuture<>();
+        CompletableFuture<Void> released = new CompletableFuture<>();
+        repaired = true;
+        Running running = start(node, Kind.MAP, FailurePolicy.PARK, event -> {
+            if (repaired) {
+                return event.amount();
+            }
+            entered.complete(null);
+            released.join();
+            throw new ArithmeticException("poison");
+        });
+        assertThat(running.sumAt(end)).isEqualTo(POISON + 1);
+        // This trim succeeds once the progress of the active generation is stored.
+        eventually().ignoreException(RejectedException.class).until(() -> node.store.trim(first) == 1);
+        repaired = false;
+        try {
+            running.projection().rebuildAcceptingLoss();
+            assertThat(entered).succeedsWithin(BOUND);
+
+            running.projection().cancelRebuild();
+
+            assertThatThrownBy(() -> node.store.trim(end)).isInstanceOf(RejectedException.class);
+        } finally {
+            released.complete(null);
+        }
+        assertThat(running.when(status -> status.active().number() == 2)
+                        .active()
+                        .parked())
+                .hasSize(1);
     }
 
     @Test
