@@ -149,7 +149,9 @@ public enum LogEvent {
     CONFIG_REWOUND("sync.config.rewound", Level.WARN, "the store has lost versions of a configuration document"),
     CONFIG_LISTENER_FAILED("sync.config.listener_failed", Level.ERROR, "a configuration listener threw"),
     CONFIG_IMPORT_SKIPPED(
-            "sync.config.import_skipped", Level.WARN, "an optional import could not read the store at startup"),
+            "sync.config.import_skipped",
+            Level.WARN,
+            "the application started although the import could not read the store"),
     CONFIG_KEYS_IGNORED(
             "sync.config.keys_ignored", Level.WARN, "stored keys are reserved or outside `sync.config.prefixes`"),
     CONFIG_CACHE_FAILED("sync.config.cache_failed", Level.WARN, "the node could not write `sync.config.cache-file`"),

@@ -8,6 +8,8 @@ import io.distsync.codec.Codec;
 import io.distsync.config.ConfigSnapshot;
 import io.distsync.config.InvalidConfigException;
 import io.distsync.config.SyncConfig;
+import io.distsync.error.BackendUnavailableException;
+import io.distsync.error.DeadlineExceededException;
 import io.distsync.error.SyncException;
 import io.distsync.log.LogEvent;
 import io.distsync.version.TopicName;
@@ -105,8 +107,10 @@ final class ConfigImport {
                                 .filter(ConfigImport::isStored)
                                 .orElseGet(() -> config.snapshot(sources.profiles()))));
                 caughtUp = true;
-            } catch (SyncException e) {
+            } catch (BackendUnavailableException | DeadlineExceededException e) {
                 skipReason = String.valueOf(e.getMessage());
+            } catch (SyncException e) {
+                skipIfOptional(e);
             }
         });
     }
@@ -190,16 +194,20 @@ final class ConfigImport {
                     this::raftDirectory,
                     backend -> read(backend, timeout, reader));
         } catch (SyncException | BeansException | UncheckedIOException e) {
-            if (!optional) {
-                throw new ImportException(
-                        "Could not import the configuration of '" + application + "'",
-                        "Check the store and its connection properties, raise sync.config.import-timeout, or import 'optional:sync:' to start without the store.",
-                        e);
-            }
-            skipReason = String.valueOf(e.getMessage());
+            skipIfOptional(e);
             return Optional.of(cacheFile()
                     .flatMap(file -> file.read(sources.profiles()))
                     .orElseGet(() -> ConfigSnapshot.empty(sources.profiles())));
         }
+    }
+
+    private void skipIfOptional(RuntimeException failure) {
+        if (!optional) {
+            throw new ImportException(
+                    "Could not import the configuration of '" + application + "'",
+                    "Check the store and its connection properties, raise sync.config.import-timeout, or import 'optional:sync:' to start without the store.",
+                    failure);
+        }
+        skipReason = String.valueOf(failure.getMessage());
     }
 }

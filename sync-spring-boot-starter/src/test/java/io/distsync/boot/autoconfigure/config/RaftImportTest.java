@@ -1,8 +1,14 @@
 package io.distsync.boot.autoconfigure.config;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.distsync.SyncService;
+import io.distsync.Topic;
+import io.distsync.backend.SyncBackend;
+import io.distsync.backend.local.LocalSyncBackend;
 import io.distsync.boot.autoconfigure.raft.SyncRaftAutoConfiguration;
+import io.distsync.error.UndecodableStateException;
 import io.distsync.testsupport.net.Ports;
 import io.distsync.testsupport.tier.FullBuildTest;
 import io.distsync.testsupport.tier.ServerTest;
@@ -77,6 +83,28 @@ class RaftImportTest extends ConfigApplications {
         app.set("pool.max-connections=20");
 
         assertThat(app.pool().maxConnections()).isEqualTo(20);
+    }
+
+    @Test
+    void undecodableDocumentFailsOnlyAMandatoryImport() {
+        try (SyncBackend cluster = LocalSyncBackend.create();
+                SyncService writer = SyncService.builder(cluster).build()) {
+            writer.map(Topic.of("config:orders", String.class)).put("current/default", "no document");
+
+            assertThatThrownBy(() -> startWithBackend(cluster, "sync:"))
+                    .hasStackTraceContaining("Could not import the configuration of 'orders'")
+                    .hasStackTraceContaining(UndecodableStateException.class.getName());
+            assertThat(startWithBackend(cluster, "optional:sync:").pool().maxConnections())
+                    .isEqualTo(10);
+        }
+    }
+
+    private App startWithBackend(SyncBackend backend, String location) {
+        return start(
+                application().initializers(context -> context.getBeanFactory().registerSingleton("member", backend)),
+                "--spring.config.import=" + location,
+                "--sync.mode=raft",
+                "--sync.raft.directory=" + directory.resolve("a"));
     }
 
     /** The first member waits for a majority in vain. */
