@@ -54,6 +54,8 @@ class LockCommitsTest extends InterceptedLocks<LockCommitsTest.PausableStore> {
         }
         eventually().until(() -> interceptor.sent().size() == 1);
         interceptor.resume();
+        // An earlier release would share the second commit.
+        eventually().until(() -> interceptor.sent().size() == 2);
 
         LockGrant before = granted(pending.get(0));
         for (CompletableFuture<Optional<LockGrant>> next : pending.subList(1, 11)) {
@@ -74,6 +76,7 @@ class LockCommitsTest extends InterceptedLocks<LockCommitsTest.PausableStore> {
         LockGrant first = granted(request());
         CompletableFuture<Optional<LockGrant>> second = request();
         CompletableFuture<Optional<LockGrant>> third = request();
+        eventually().until(() -> queue().size() == 3);
         CompletableFuture<Optional<LockGrant>> elsewhere = otherLocks.tryLockAsync("x", LONG, OPTIONS);
         eventually().until(() -> queue().size() == 4);
         interceptor.pause();

@@ -56,8 +56,7 @@ class ClusterApiTest {
 
         assertThat(api.post("/api/nodes/resign").status()).isEqualTo(202);
 
-        await().atMost(TIMEOUT)
-                .until(() -> !leaderSince().isEmpty() && !leaderSince().equals(before));
+        await().atMost(TIMEOUT).until(this::leaderSince, since -> !since.isEmpty() && !since.equals(before));
     }
 
     @Test

@@ -120,7 +120,7 @@ class DashboardTest {
                         .orElseThrow()
                         .close();
                 await().atMost(TIMEOUT)
-                        .until(() -> api.get("/actuator/prometheus").text().contains("\nsync_leader{"));
+                        .until(() -> api.get("/actuator/prometheus").text().contains("\nsync_leader_changes_total{"));
                 String text = api.get("/actuator/prometheus").text() + raftMetrics;
                 families = FAMILY.matcher(text)
                         .results()

@@ -314,7 +314,7 @@ class KafkaServerModeTest {
                                 increment(context);
                                 await().atMost(TIMEOUT)
                                         .until(() -> health(context).getStatus().equals(SyncHealthIndicator.DEGRADED));
-                                assertThat(unreachable(context)).isPositive();
+                                await().atMost(TIMEOUT).until(() -> unreachable(context) > 0);
                             });
         }
     }

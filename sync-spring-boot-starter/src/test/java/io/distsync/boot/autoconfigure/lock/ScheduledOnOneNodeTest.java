@@ -56,7 +56,7 @@ class ScheduledOnOneNodeTest {
     void jobWithAMinimumHoldRunsOnceForBothNodes() {
         contexts.run(one -> contexts.run(two -> {
             // By then, each node has triggered its job many times.
-            await().atMost(TIMEOUT).until(() -> runs.tokens.size() >= 20);
+            await().atMost(TIMEOUT).until(() -> runs.tokens.size() >= 20 && runs.rare.get() > 0);
             assertThat(runs.rare).hasValue(1);
         }));
         // A node that starts after the others have stopped also skips the job.

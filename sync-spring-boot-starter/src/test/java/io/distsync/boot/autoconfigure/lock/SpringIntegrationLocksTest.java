@@ -219,6 +219,12 @@ class SpringIntegrationLocksTest {
         Thread thread = new Thread(interrupted);
         thread.start();
         await().atMost(TIMEOUT).until(() -> locks.status().get(0).waiting() == 1);
+        // A request that is interrupted while it joins the queue can leave the queue after the unlock.
+        SyncMap<Contender> queue =
+                service.map(Topic.of("lock:integration:x", Contender.class).withIdleExpiry(Duration.ofMinutes(1)));
+        await().atMost(TIMEOUT)
+                .until(() -> queue.read(Selection.first("", 10)).entries().size() == 2
+                        && thread.getState() != Thread.State.RUNNABLE);
         thread.interrupt();
         assertThat(interrupted.get()).isEqualTo("interrupted");
         lock.unlock();

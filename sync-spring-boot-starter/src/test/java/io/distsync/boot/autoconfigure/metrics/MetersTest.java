@@ -91,7 +91,7 @@ class MetersTest {
                     context.getBean(SyncService.class).send(AppState.class, new AppState(1, ""));
                     context.getBean(SyncRegistry.class).instances("orders");
                     await().atMost(TIMEOUT)
-                            .until(() -> meters.find("sync.leader").gauge() != null);
+                            .until(() -> meters.find("sync.leader.changes").counter() != null);
 
                     DocumentedMeters.assertRegistered(meters, SyncMeter.values());
                     assertThat(meters.getMeters())

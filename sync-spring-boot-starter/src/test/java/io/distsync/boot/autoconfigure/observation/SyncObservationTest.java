@@ -100,8 +100,8 @@ class SyncObservationTest {
             }
 
             await().atMost(TIMEOUT)
-                    .untilAsserted(
-                            () -> assertThat(spans.named("sync listener")).hasSize(1));
+                    .untilAsserted(() -> assertThat(List.of("sync update", "sync commit", "sync listener"))
+                            .allSatisfy(name -> assertThat(spans.named(name)).hasSize(1)));
             SpanData update = spans.only("sync update");
             SpanData commit = spans.only("sync commit");
             SpanData listener = spans.only("sync listener");
