@@ -49,6 +49,7 @@ public class Contender {
     SharedState open() {
         SharedState opened = way.open(new Servers(uri(), kafka == null ? broker : kafka.bootstrapServers(), null));
         clients.add(opened);
+        opened.awaitConnected();
         return opened;
     }
 

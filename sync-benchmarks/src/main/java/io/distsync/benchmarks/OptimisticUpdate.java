@@ -44,6 +44,11 @@ final class OptimisticUpdate implements SharedState {
     }
 
     @Override
+    public void awaitConnected() {
+        Checks.eventually("the backend is connected", () -> backend.info().unreachableSince() == null);
+    }
+
+    @Override
     public void increment() {
         service.optimisticUpdate(AppState.class, AppState::incremented);
     }

@@ -124,6 +124,7 @@ public final class Peer implements AutoCloseable {
         try (SharedState state = Way.valueOf(arguments[0]).open(servers);
                 Workers workers = new Workers(Integer.parseInt(arguments[4]))) {
             BufferedReader input = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
+            state.awaitConnected();
             System.out.println(DONE);
             while (input.readLine() != null) {
                 workers.runOnEach(updates, state::increment);

@@ -10,6 +10,9 @@ interface SharedState extends AutoCloseable {
 
     JsonMapper JSON = JsonMapper.builder().build();
 
+    /** Waits for a client that connects in the background. On a busy machine, that can outlast an update's timeout. */
+    default void awaitConnected() {}
+
     /** Increments the counter. Every other client can read the new state when this method returns. */
     void increment();
 
