@@ -2,6 +2,7 @@ package io.distsync.benchmarks;
 
 import io.distsync.testsupport.redis.RedisServer;
 import io.distsync.testsupport.redis.RedisServer.Durability;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -23,12 +24,20 @@ final class Fixture implements AutoCloseable {
     SharedState open(Way way) {
         SharedState opened = way.open(servers);
         cleanups.add(opened::close);
+        opened.awaitConnected();
         return opened;
     }
 
     /** Opens a client of many topics. */
     SharedTopics open(TopicsWay way, int topics) {
         SharedTopics opened = way.open(servers, topics);
+        cleanups.add(opened::close);
+        return opened;
+    }
+
+    /** Opens a client for locks. */
+    NamedLocks open(LocksWay way, Duration lease) {
+        NamedLocks opened = way.open(servers.redis(), lease);
         cleanups.add(opened::close);
         return opened;
     }

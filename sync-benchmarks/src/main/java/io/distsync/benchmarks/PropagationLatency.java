@@ -47,7 +47,8 @@ final class PropagationLatency {
             receiver.listen(Stream.generate(latency::listener).limit(listeners).toList());
         }
         int all = receivers.size() * listeners;
-        latency.timeUpdate(() -> writer.incrementWithNote("x".repeat(noteLength)), all);
+        latency.timeUpdate(
+                noteLength == 0 ? writer::increment : () -> writer.incrementWithNote("x".repeat(noteLength)), all);
         long[] updates = {1};
         double nanos = latency.medianNanos(
                 () -> {

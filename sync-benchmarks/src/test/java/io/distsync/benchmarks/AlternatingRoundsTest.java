@@ -30,8 +30,8 @@ class AlternatingRoundsTest {
         }
 
         @Test
-        void hotKeyFloorYieldsAllFigures() {
-            assertThat(HotKeyFloor.run(1, 1, 2)).hasSize(3);
+        void hotKeyYieldsAllFigures() {
+            assertThat(new SideBySide(0, 1, 1).run("hot-key")).hasSize(4);
         }
     }
 }
