@@ -19,7 +19,7 @@ final class KafkaSuites {
                 "kafka-hot-key",
                 "One state in Redis, broadcast by Kafka, 50 threads × 500 updates, total time",
                 null,
-                List.of(new Figure("untilToldMillis", null)),
+                List.of(new Figure("untilPublishedMillis", null)),
                 Case.allOf(
                         RedisHotKey.class,
                         Way.KAFKA_UPDATE,

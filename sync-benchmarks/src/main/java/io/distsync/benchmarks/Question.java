@@ -143,7 +143,7 @@ record Question(
         List<Integer> once = List.of(1);
         IntFunction<FanOut> fanOutAt = point -> new FanOut(1, 1, 0);
         return new Question(
-                "told",
+                "propagation",
                 "Propagation latency to another node",
                 Unit.NANOS,
                 null,
@@ -164,7 +164,7 @@ record Question(
                         propagating(
                                 "Hazelcast: entry listener",
                                 Family.HAZELCAST,
-                                Way.HAZELCAST_TOLD_ELSEWHERE,
+                                Way.HAZELCAST_REMOTE_LISTENER,
                                 once,
                                 fanOutAt),
                         propagating("Curator: CuratorCache", Family.CURATOR, Way.CURATOR, once, fanOutAt),
@@ -183,7 +183,7 @@ record Question(
         List<Integer> all = List.of(1, 2, 4, 8);
         IntFunction<FanOut> fanOutAt = nodes -> new FanOut(nodes, 1, 0);
         return new Question(
-                "told-nodes",
+                "propagation-nodes",
                 "Propagation latency to the last of several nodes",
                 Unit.NANOS,
                 "nodes, all in one process",
@@ -328,7 +328,7 @@ record Question(
                                 fetchCounter),
                         reading("hand-written: GET", Family.BY_HAND, Way.TWO_TRIPS, fetchCounter),
                         reading("Redisson: RBucket.get", Family.REDISSON, Way.REDISSON_LOCK, fetchCounter),
-                        reading("Hazelcast: IMap.get", Family.HAZELCAST, Way.HAZELCAST_TOLD_ELSEWHERE, fetchCounter),
+                        reading("Hazelcast: IMap.get", Family.HAZELCAST, Way.HAZELCAST_REMOTE_LISTENER, fetchCounter),
                         reading("Curator: CuratorCache.get", Family.CURATOR, Way.CURATOR_CACHE, localCounter),
                         reading("Curator: getData", Family.CURATOR, Way.CURATOR, fetchCounter),
                         reading(

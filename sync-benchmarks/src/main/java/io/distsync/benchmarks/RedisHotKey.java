@@ -73,7 +73,7 @@ public class RedisHotKey {
     @AuxCounters(AuxCounters.Type.EVENTS)
     public static class PublishTime {
 
-        public double untilToldMillis;
+        public double untilPublishedMillis;
 
         private long begun;
 
@@ -86,7 +86,7 @@ public class RedisHotKey {
         public void end(Contender contender, BenchmarkParams params) {
             contender.awaitPublished();
             double millis = (System.nanoTime() - begun) / 1e6;
-            untilToldMillis = millis / params.getMeasurement().getCount(); // JMH sums counters across iterations
+            untilPublishedMillis = millis / params.getMeasurement().getCount(); // JMH sums counters across iterations
         }
     }
 }

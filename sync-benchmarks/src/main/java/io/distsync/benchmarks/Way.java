@@ -23,7 +23,7 @@ public enum Way {
     REDISSON_ATOMIC_LONG("Redisson RAtomicLong"),
     REDISSON_COMPARE_AND_SET("Redisson compareAndSet, RTopic"),
     HAZELCAST("Hazelcast executeOnKey"),
-    HAZELCAST_TOLD_ELSEWHERE("Hazelcast executeOnKey at one member, an entry listener at the other"),
+    HAZELCAST_REMOTE_LISTENER("Hazelcast executeOnKey at one member, an entry listener at the other"),
     CURATOR("Curator, getData, then versioned setData"),
     CURATOR_CACHE("Curator, a CuratorCache"),
     KAFKA_UPDATE("optimisticUpdate in Kafka mode"),
@@ -35,7 +35,7 @@ public enum Way {
 
     private static final Set<Way> BY_KAFKA = EnumSet.range(KAFKA_UPDATE, KAFKA_SEND);
     private static final Set<Way> SELF_CONTAINED =
-            EnumSet.of(LOCAL, ATOMIC_REFERENCE, PARK_AND_WAKE, HAZELCAST, HAZELCAST_TOLD_ELSEWHERE);
+            EnumSet.of(LOCAL, ATOMIC_REFERENCE, PARK_AND_WAKE, HAZELCAST, HAZELCAST_REMOTE_LISTENER);
 
     private final String label;
 
@@ -79,7 +79,7 @@ public enum Way {
             case REDISSON_ATOMIC_LONG -> new Redisson.Counted(uri);
             case REDISSON_COMPARE_AND_SET -> new Redisson.Compared(uri);
             case HAZELCAST -> Hazelcast.writingThroughAnyMember();
-            case HAZELCAST_TOLD_ELSEWHERE -> Hazelcast.writingThroughOneMember();
+            case HAZELCAST_REMOTE_LISTENER -> Hazelcast.writingThroughOneMember();
             case CURATOR -> new CuratorState(servers.ensemble());
             case CURATOR_CACHE -> new CuratorState(servers.ensemble()).caching();
             case KAFKA_UPDATE -> KafkaUpdate.on(servers);

@@ -23,7 +23,7 @@ class OverviewSmokeTest {
     private static final Timing BRIEF = new Timing(0, 20);
 
     /** Skipped because it repeats another question with more clients. */
-    private static final String SKIPPED = "told-nodes";
+    private static final String SKIPPED = "propagation-nodes";
 
     private static KafkaBroker kafka;
     private static ZooKeeperProcess zooKeeper;

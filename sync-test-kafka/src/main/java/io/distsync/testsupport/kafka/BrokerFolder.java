@@ -109,14 +109,14 @@ record BrokerFolder(Path root, int port, String clusterId) {
     }
 
     private void format() {
-        ByteArrayOutputStream said = new ByteArrayOutputStream();
+        ByteArrayOutputStream output = new ByteArrayOutputStream();
         String[] arguments = {
             "format", "--cluster-id", clusterId, "--config", configuration().toString()
         };
-        int status = StorageTool.execute(arguments, new PrintStream(said, true, StandardCharsets.UTF_8));
+        int status = StorageTool.execute(arguments, new PrintStream(output, true, StandardCharsets.UTF_8));
         if (status != 0) {
             throw new IllegalStateException(
-                    "format ended with " + status + ": " + said.toString(StandardCharsets.UTF_8));
+                    "format ended with " + status + ": " + output.toString(StandardCharsets.UTF_8));
         }
     }
 

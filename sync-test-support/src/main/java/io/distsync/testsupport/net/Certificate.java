@@ -87,11 +87,11 @@ public final class Certificate implements AutoCloseable {
     private static void run(String... command) throws IOException {
         Process process =
                 new ProcessBuilder(List.of(command)).redirectErrorStream(true).start();
-        String said = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
         try {
             int status = process.waitFor();
             if (status != 0) {
-                throw new IOException(command[0] + " ended with " + status + ": " + said);
+                throw new IOException(command[0] + " ended with " + status + ": " + output);
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();

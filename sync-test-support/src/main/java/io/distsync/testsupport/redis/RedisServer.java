@@ -227,19 +227,19 @@ public final class RedisServer implements AutoCloseable {
     /** Repeats the command for up to a minute until the reply contains the text. */
     void await(String wanted, String... command) {
         long end = System.nanoTime() + Duration.ofMinutes(1).toNanos();
-        String said = "";
+        String reply = "";
         while (System.nanoTime() - end < 0) {
             try {
-                said = String.valueOf(call(command));
+                reply = String.valueOf(call(command));
             } catch (UncheckedIOException e) { // a server that changes its role closes its connections
-                said = String.valueOf(e.getMessage());
+                reply = String.valueOf(e.getMessage());
             }
-            if (said.contains(wanted)) {
+            if (reply.contains(wanted)) {
                 return;
             }
             LockSupport.parkNanos(POLL_NANOS);
         }
-        throw new IllegalStateException(this + " did not say '" + wanted + "' but: " + said);
+        throw new IllegalStateException(this + " did not reply with '" + wanted + "'; the last reply was: " + reply);
     }
 
     private File log() {
