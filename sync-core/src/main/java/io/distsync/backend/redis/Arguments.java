@@ -132,7 +132,7 @@ final class Arguments {
         return arguments.toArray();
     }
 
-    private static byte[] headers(Commit commit) {
+    static byte[] headers(Commit commit) {
         return commit.headers().isEmpty() ? EMPTY : HeaderEncoding.bytes(commit.headers());
     }
 
@@ -150,7 +150,7 @@ final class Arguments {
     private void addRequest(Commit commit, Arguments content) {
         add(commit.topic());
         add(commit.request().toString());
-        list.add(content.digest());
+        add(content.digest());
         add(commit.known().epoch());
         add(commit.known().revision());
     }
@@ -225,7 +225,7 @@ final class Arguments {
         return options.idleMillis() == Long.MAX_VALUE ? 0 : options.idleMillis();
     }
 
-    private static long retained(TopicOptions options) {
+    static long retained(TopicOptions options) {
         long changes = options.retention().changes();
         return changes == Long.MAX_VALUE ? 0 : changes;
     }
@@ -340,7 +340,11 @@ final class Arguments {
     }
 
     /** Returns a checksum that detects the reuse of a request id for a different commit. */
-    private byte[] digest() {
+    static String digest(Commit commit) {
+        return content(commit).digest();
+    }
+
+    private String digest() {
         CRC32C crc = new CRC32C();
         long bytes = 0;
         for (byte[] argument : list) {
@@ -348,7 +352,7 @@ final class Arguments {
             crc.update(argument.length);
             bytes += argument.length;
         }
-        return ascii(Long.toHexString(crc.getValue()) + "." + bytes);
+        return Long.toHexString(crc.getValue()) + "." + bytes;
     }
 
     private void add(String text) {
@@ -363,7 +367,7 @@ final class Arguments {
         return ascii(Long.toString(number));
     }
 
-    private static byte[] ascii(String text) {
+    static byte[] ascii(String text) {
         return text.getBytes(StandardCharsets.US_ASCII);
     }
 

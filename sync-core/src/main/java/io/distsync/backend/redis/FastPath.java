@@ -5,7 +5,6 @@ import io.distsync.backend.Commit;
 import io.distsync.backend.LeaseRule;
 import io.distsync.backend.Mutation;
 import io.distsync.backend.Selection;
-import io.distsync.backend.TopicOptions;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -15,6 +14,8 @@ import java.util.Set;
  * too.
  */
 enum FastPath {
+    /** The commit replaces the single state, which is the latest change that the sender knows. */
+    UPDATE,
     /** The commit puts entries without setting leases, checks only versions and selects nothing. */
     PUTS,
 
@@ -39,17 +40,24 @@ enum FastPath {
         if (AppendScript.supports(commit)) {
             return APPEND;
         }
-        return onlyPuts(commit) ? PUTS : NONE;
+        if (!onlyPuts(commit)) {
+            return NONE;
+        }
+        return UpdateScript.supports(commit) ? UPDATE : PUTS;
     }
 
     private static boolean onlyPuts(Commit commit) {
-        TopicOptions options = commit.options();
-        return commit.selection() == Selection.none()
-                && !options.isTimed()
-                && commit.checks().stream().allMatch(check -> check instanceof Check.VersionIs)
-                && commit.mutations().stream()
-                        .allMatch(mutation ->
-                                mutation instanceof Mutation.Put && !(mutation.lease() instanceof LeaseRule.Set));
+        for (Check check : commit.checks()) {
+            if (!(check instanceof Check.VersionIs)) {
+                return false;
+            }
+        }
+        for (Mutation mutation : commit.mutations()) {
+            if (!(mutation instanceof Mutation.Put) || mutation.lease() instanceof LeaseRule.Set) {
+                return false;
+            }
+        }
+        return commit.selection() == Selection.none() && !commit.options().isTimed();
     }
 
     /**

@@ -19,6 +19,12 @@ final class MessagePack {
 
         /** @param texts the length of the array */
         Pieces(int texts) {
+            this(new byte[0], texts);
+        }
+
+        /** @param prefix the bytes that precede the array in the first piece */
+        Pieces(byte[] prefix, int texts) {
+            current.writeBytes(prefix);
             if (texts < 16) {
                 current.write(0x90 | texts);
             } else {

@@ -25,6 +25,7 @@ final class Scripts {
     /** The scripts, named after their resources. */
     enum Kind {
         COMMIT,
+        UPDATE,
         PUT,
         QUEUE,
         APPEND,
@@ -38,7 +39,7 @@ final class Scripts {
         OUTBOX;
 
         boolean commits() {
-            return this == COMMIT || this == PUT || this == QUEUE || this == APPEND;
+            return this == COMMIT || this == UPDATE || this == PUT || this == QUEUE || this == APPEND;
         }
 
         private String resource() {
@@ -55,7 +56,7 @@ final class Scripts {
 
     /** The scripts that do not start with {@code topic.lua}. */
     private static final Set<Kind> STAND_ALONE =
-            EnumSet.of(Kind.PUT, Kind.QUEUE, Kind.APPEND, Kind.PAGE, Kind.RENEW, Kind.DUE, Kind.OUTBOX);
+            EnumSet.of(Kind.UPDATE, Kind.PUT, Kind.QUEUE, Kind.APPEND, Kind.PAGE, Kind.RENEW, Kind.DUE, Kind.OUTBOX);
 
     /** The numbers from 0 to 255 in hexadecimal. In Lua, a lookup is cheaper than formatting. */
     private static final String HEX = hexTable();

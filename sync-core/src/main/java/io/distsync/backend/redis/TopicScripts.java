@@ -26,11 +26,20 @@ final class TopicScripts {
 
     CompletionStage<CommitResult> commit(Commit commit) {
         return router.sendCommit(commit.topic(), server -> switch (FastPath.of(commit)) {
+            case UPDATE -> commitUpdate(server, commit);
             case PUTS -> commitPuts(server, commit);
             case QUEUE -> commitToQueue(server, commit);
             case APPEND -> commitAppend(server, commit);
             case NONE -> commitGeneral(server, commit);
         });
+    }
+
+    private CompletionStage<CommitResult> commitUpdate(Server server, Commit commit) {
+        UpdateScript script = new UpdateScript(commit);
+        return server.run(Kind.UPDATE, names.putKeys(commit.topic()), script.arguments())
+                .thenCompose(reply -> Replies.isFallback(reply)
+                        ? commitGeneral(server, commit)
+                        : CompletableFuture.completedFuture(script.result(reply)));
     }
 
     private CompletionStage<CommitResult> commitPuts(Server server, Commit commit) {

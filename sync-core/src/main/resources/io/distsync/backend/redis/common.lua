@@ -71,21 +71,13 @@ end
 -- Reads stream, revision, count, trims and the inputs of log-record. Declares first, record, version, hex, mark.
 -- @section append
 if trims then
-  local oldest = redis.pcall('XRANGE', stream, '-', '+', 'COUNT', '1')[1]
-  if not oldest or match(oldest[1], '^%d+') ~= epoch then
-    return {'G'} -- the log is missing or starts in an earlier epoch
-  end
+  -- @include trimmable
 end
 local first = format('%d', revision + 1)
 local id = epoch .. '-' .. (count == 1 and first or format('%d', revision + count))
 local hash, record
 -- @include log-record
-if type(redis.pcall('ZADD', KEYS[#KEYS], time, id .. ' ' .. ARGV[1])) ~= 'number' then -- @broadcast
-  return {'G'} -- @broadcast
-end -- @broadcast
-if type(redis.pcall('XADD', stream, 'NOMKSTREAM', id, 'c', record)) ~= 'string' then
-  return {'G'} -- the log is missing or ahead of the state
-end
+-- @include log
 local hex, mark = '@hex@', '-' .. hash
 local version = id .. mark .. sub(hex, 2 * count - 1, 2 * count)
 -- @end
@@ -99,6 +91,32 @@ redis.call('HSET', young, request, receipt)
 if trims then
   redis.call('XTRIM', stream, 'MINID', '~', epoch .. '-' .. format('%d', from))
 end
+-- @include publish
+-- @end
+
+-- Falls back unless one command can trim the log.
+-- Reads stream, epoch.
+-- @section trimmable
+local oldest = redis.pcall('XRANGE', stream, '-', '+', 'COUNT', '1')[1]
+if not oldest or match(oldest[1], '^%d+') ~= epoch then
+  return {'G'} -- the log is missing or starts in an earlier epoch
+end
+-- @end
+
+-- Writes a record to the log. A script must not fall back after this section.
+-- Reads stream, id, time, record.
+-- @section log
+if type(redis.pcall('ZADD', KEYS[#KEYS], time, id .. ' ' .. ARGV[1])) ~= 'number' then -- @broadcast
+  return {'G'} -- @broadcast
+end -- @broadcast
+if type(redis.pcall('XADD', stream, 'NOMKSTREAM', id, 'c', record)) ~= 'string' then
+  return {'G'} -- the log is missing or ahead of the state
+end
+-- @end
+
+-- Publishes a commit.
+-- Reads record, version.
+-- @section publish
 redis.pcall('@publish@', '@channel@{' .. ARGV[1] .. '}', #record > 65536 and version or record) -- @channel
 redis.pcall('@publish@', '@channel@{' .. ARGV[1] .. '}', version) -- @broadcast
 -- @end

@@ -84,7 +84,7 @@ class RedisCommonScriptsTest extends RedisTestCase {
     private static String counting(String script) {
         return script.contains("{'G'}")
                 ? script.replaceAll(
-                        "(?m)^(return \\{'[CP]'|return reply$)", "redis.call('INCR', '" + DECIDED + "')\n$1")
+                        "(?m)^(return \\{'[CP]'|return reply$|return 'C')", "redis.call('INCR', '" + DECIDED + "')\n$1")
                 : script;
     }
 
@@ -127,6 +127,53 @@ class RedisCommonScriptsTest extends RedisTestCase {
         }
         assertThat(stored(FAST)).isEqualTo(stored(GENERAL));
         assertThat(Long.parseLong(String.valueOf(server.call("GET", DECIDED)))).isGreaterThan(75);
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {1, 2, 3})
+    void updateScriptMatchesTheGeneralScript(long seed) {
+        Random random = new Random(seed);
+        TopicOptions options =
+                TopicOptions.defaults().withRetention(seed == 1 ? Retention.everything() : Retention.changes(256));
+        for (int step = 0; step < 600; step++) {
+            String description =
+                    commit(step % 9 == 8 ? sent.get(random.nextInt(step)) : nextUpdate(random, options, step));
+            server.call("INCRBY", RedisFixture.NOW, String.valueOf(random.nextInt(100)));
+            if (step % 100 == 99) {
+                assertThat(stored(FAST)).as(description).isEqualTo(stored(GENERAL));
+                String lost = List.of("req", "stream", "kv").get(step / 100 % 3) + ":{" + TOPIC + "}";
+                server.call("DEL", FAST + lost, GENERAL + lost);
+            }
+        }
+        assertThat(Long.parseLong(String.valueOf(server.call("GET", DECIDED)))).isGreaterThan(200);
+    }
+
+    /** Returns an update of the single state, or sometimes a write that invalidates the assumption of the next one. */
+    private Commit nextUpdate(Random random, TopicOptions options, int step) {
+        Page current = page(fast, Selection.keys(""));
+        assertThat(described(current)).isEqualTo(described(page(general, Selection.keys(""))));
+        Version stored = current.entries().isEmpty()
+                ? Version.ABSENT
+                : current.entries().get(0).version();
+        Version assumed = random.nextInt(10) == 0 ? heads.get(random.nextInt(heads.size())) : stored;
+        List<Mutation> mutations = switch (random.nextInt(40)) {
+            case 0 -> List.of(Mutation.put("other", payload(step)));
+            case 1 -> List.of(Mutation.delete(""));
+            case 2 -> List.of(Mutation.put("", payload(step), LeaseRule.set("lease", Duration.ofMillis(200))));
+            default ->
+                random.ints(step % 70 == 69 ? 256 : 1 + random.nextInt(9))
+                        .<Mutation>mapToObj(value -> Mutation.put("", payload(value)))
+                        .toList();
+        };
+        return new Commit(
+                TOPIC,
+                new RequestId(1, step + 1),
+                random.nextBoolean() ? assumed : current.head(),
+                List.of(Check.versionIs("", assumed)),
+                mutations,
+                Selection.none(),
+                options,
+                random.nextInt(3) == 0 ? headers(random, mutations.size()) : List.of());
     }
 
     /** Returns a commit of an event store. Some commits have failing checks, existing keys or leases. */
