@@ -66,6 +66,10 @@ final class MessagePack {
             } else if (length < 256) {
                 current.write(0xD9);
                 current.write(length);
+            } else if (length < 65_536) {
+                current.write(0xDA);
+                current.write(length >> 8);
+                current.write(length);
             } else {
                 current.write(0xDB);
                 for (int shift = 24; shift >= 0; shift -= 8) {
