@@ -5,6 +5,7 @@ import java.time.Duration;
 import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -13,7 +14,10 @@ final class ThreadedScheduler implements Scheduler {
 
     private static final Logger log = LoggerFactory.getLogger(ThreadedScheduler.class);
 
+    private static final long PLACEHOLDER_DELAY_NANOS = TimeUnit.SECONDS.toNanos(1);
+
     private final ScheduledThreadPoolExecutor executor;
+    private final AtomicBoolean placeholderPending = new AtomicBoolean();
 
     ThreadedScheduler(String threadName) {
         executor = new ScheduledThreadPoolExecutor(1, task -> {
@@ -29,8 +33,22 @@ final class ThreadedScheduler implements Scheduler {
 
     @Override
     public Cancellable schedule(Runnable task, Duration delay) {
+        if (delay.toNanos() > PLACEHOLDER_DELAY_NANOS) {
+            schedulePlaceholder();
+        }
         Future<?> future = executor.schedule(() -> guarded(task), delay.toNanos(), TimeUnit.NANOSECONDS);
         return () -> future.cancel(false);
+    }
+
+    /**
+     * Keeps an empty task ahead of the long delays. The executor wakes its thread whenever a new task is the earliest one.
+     * Without the placeholder, the timeout of each sequential call would cost a thread switch.
+     */
+    private void schedulePlaceholder() {
+        if (!placeholderPending.get() && placeholderPending.compareAndSet(false, true)) {
+            var unused = executor.schedule(
+                    () -> placeholderPending.set(false), PLACEHOLDER_DELAY_NANOS, TimeUnit.NANOSECONDS);
+        }
     }
 
     private static void guarded(Runnable task) {
