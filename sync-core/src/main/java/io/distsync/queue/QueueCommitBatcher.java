@@ -24,7 +24,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -207,11 +206,17 @@ final class QueueCommitBatcher {
 
         @Nullable
         Executor caller() {
-            return Stream.<QueueWrite>concat(joins.stream(), deletes.stream())
-                    .map(QueueWrite::caller)
-                    .filter(Objects::nonNull)
-                    .findFirst()
-                    .orElse(null);
+            Executor joining = firstCaller(joins);
+            return joining != null ? joining : firstCaller(deletes);
+        }
+
+        private static @Nullable Executor firstCaller(List<? extends QueueWrite> writes) {
+            for (QueueWrite write : writes) {
+                if (write.caller() != null) {
+                    return write.caller();
+                }
+            }
+            return null;
         }
 
         void addTo(CommitBuilder<Contender> commit) {
@@ -230,10 +235,10 @@ final class QueueCommitBatcher {
             if (joins.isEmpty()) {
                 return Selection.none();
             }
-            int largestLimit = joins.stream()
-                    .mapToInt(join -> join.selection().limit())
-                    .max()
-                    .orElseThrow();
+            int largestLimit = 0;
+            for (Join join : joins) {
+                largestLimit = Math.max(largestLimit, join.selection().limit());
+            }
             return Selection.last(
                     joins.get(0).selection().prefix(), Math.min(largestLimit + joins.size() - 1, Limits.MAX_PAGE));
         }

@@ -98,40 +98,6 @@ final class Arguments {
         return arguments.toArray();
     }
 
-    /** Returns the arguments of {@code queue.lua}. */
-    static byte[][] queue(Commit commit) {
-        List<Mutation> mutations = commit.mutations();
-        int deletions = commit.checks().size();
-        Arguments arguments = new Arguments(13 + 3 * mutations.size());
-        arguments.addRequest(commit, content(commit));
-        arguments.add(retained(commit.options()));
-        arguments.add(idle(commit.options()));
-        arguments.add(commit.options().logPayloads() ? "W" : "K");
-        if (commit.selection() instanceof Selection.Range range) {
-            arguments.addBounds(range);
-        } else {
-            arguments.list.addAll(List.of(EMPTY, EMPTY, ZERO));
-        }
-        arguments.add(deletions < mutations.size() ? ((Mutation.PutSequential) mutations.get(deletions)).prefix() : "");
-        arguments.add(deletions);
-        for (Check check : commit.checks()) {
-            arguments.add(((Check.VersionIs) check).key());
-            arguments.list.add(VersionEncoding.bytes(((Check.VersionIs) check).version()));
-        }
-        for (Mutation mutation : mutations.subList(deletions, mutations.size())) {
-            Mutation.PutSequential put = (Mutation.PutSequential) mutation;
-            LeaseRule.Set lease = (LeaseRule.Set) put.lease();
-            arguments.list.add(put.payload().bytes());
-            arguments.add(lease.ttlMillis());
-            arguments.add(lease.id());
-        }
-        byte[] headers = headers(commit);
-        if (headers.length > 0) {
-            arguments.list.add(headers);
-        }
-        return arguments.toArray();
-    }
-
     static byte[] headers(Commit commit) {
         return commit.headers().isEmpty() ? EMPTY : HeaderEncoding.bytes(commit.headers());
     }
@@ -221,7 +187,7 @@ final class Arguments {
         add(idle(options));
     }
 
-    private static long idle(TopicOptions options) {
+    static long idle(TopicOptions options) {
         return options.idleMillis() == Long.MAX_VALUE ? 0 : options.idleMillis();
     }
 

@@ -95,17 +95,20 @@ enum FastPath {
         if (!(puts.get(0) instanceof Mutation.PutSequential first)) {
             return false;
         }
-        boolean uniform = puts.stream()
-                .allMatch(mutation -> mutation instanceof Mutation.PutSequential put
-                        && put.lease() instanceof LeaseRule.Set
-                        && put.prefix().equals(first.prefix()));
-        return uniform
-                && (selection == Selection.none()
-                        || (supportsRead(selection)
-                                && selection instanceof Selection.Range range
-                                && range.after() == null
-                                && range.order() == Selection.Order.DESCENDING
-                                && first.prefix().startsWith(range.prefix())));
+        for (Mutation mutation : puts) {
+            if (!(mutation instanceof Mutation.PutSequential put
+                    && put.lease() instanceof LeaseRule.Set
+                    && put.prefix().equals(first.prefix()))) {
+                return false;
+            }
+        }
+        return selection == Selection.none()
+                || (supportsRead(selection)
+                        && selection instanceof Selection.Range range
+                        && range.limit() >= puts.size()
+                        && range.after() == null
+                        && range.order() == Selection.Order.DESCENDING
+                        && first.prefix().startsWith(range.prefix()));
     }
 
     /** Returns whether {@code page.lua} supports the selection. */

@@ -52,26 +52,6 @@ final class Replies {
                 Page.NOTHING);
     }
 
-    /** Parses a reply of {@code queue.lua} that is not a fallback. */
-    static CommitResult queue(Commit commit, List<?> reply) {
-        if (!isCommitted(reply)) {
-            return commit(commit, reply);
-        }
-        List<byte[]> replaced = new ArrayList<>(commit.mutations().size());
-        commit.checks().forEach(check -> replaced.add(VersionEncoding.bytes(((Check.VersionIs) check).version())));
-        while (replaced.size() < commit.mutations().size()) {
-            replaced.add(VersionEncoding.bytes(Version.ABSENT));
-        }
-        return committed(
-                commit,
-                version(reply, 1),
-                version(reply, 2),
-                "1".repeat(replaced.size()),
-                replaced,
-                List.of(),
-                selected(commit, list(reply, 3)));
-    }
-
     static CommitResult commit(Commit commit, List<?> reply) {
         String kind = kind(commit.topic(), reply);
         return switch (kind) {
@@ -86,7 +66,7 @@ final class Replies {
 
     /** Returns whether this attempt or an earlier one applied the commit. */
     static boolean isCommitted(List<?> reply) {
-        return !reply.isEmpty() && text(reply, 0).equals("C");
+        return !reply.isEmpty() && text(reply, 0).startsWith("C");
     }
 
     /** Returns whether a fast script leaves the request to the general script. */
@@ -274,7 +254,7 @@ final class Replies {
 
     // --- entries ----------------------------------------------------------------------------------------------------
 
-    private static Page page(List<?> page) {
+    static Page page(List<?> page) {
         List<Entry> entries = new ArrayList<>(page.size() / 4);
         for (int i = 2; i < page.size(); i += 4) {
             entries.add(entry(KeyEncoding.decode(bytes(page, i)), page, i + 1));

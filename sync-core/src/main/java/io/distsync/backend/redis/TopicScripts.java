@@ -50,10 +50,10 @@ final class TopicScripts {
     }
 
     private CompletionStage<CommitResult> commitToQueue(Server server, Commit commit) {
-        return server.run(Kind.QUEUE, names.queueKeys(commit.topic()), Arguments.queue(commit))
+        return server.run(Kind.QUEUE, names.queueKeys(commit.topic()), QueueScript.arguments(commit))
                 .thenCompose(reply -> Replies.isFallback(reply)
                         ? commitGeneral(server, commit)
-                        : CompletableFuture.completedFuture(Replies.queue(commit, reply)));
+                        : CompletableFuture.completedFuture(QueueScript.result(commit, reply)));
     }
 
     private CompletionStage<CommitResult> commitAppend(Server server, Commit commit) {

@@ -177,6 +177,7 @@ class MalformedRepliesTest {
 
             assertParsedOrMalformed(() -> Replies.commit(COMMIT, reply));
             assertParsedOrMalformed(() -> Replies.put(COMMIT, reply));
+            assertParsedOrMalformed(() -> QueueScript.result(COMMIT, reply));
             assertParsedOrMalformed(() -> Replies.read("t", reply));
             assertParsedOrMalformed(() -> Replies.history("t", BEFORE, reply));
             assertParsedOrMalformed(() -> Replies.notRenewed("t", LEASES, reply));

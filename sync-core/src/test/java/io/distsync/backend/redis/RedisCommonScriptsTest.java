@@ -84,7 +84,8 @@ class RedisCommonScriptsTest extends RedisTestCase {
     private static String counting(String script) {
         return script.contains("{'G'}")
                 ? script.replaceAll(
-                        "(?m)^(return \\{'[CP]'|return reply$|return 'C')", "redis.call('INCR', '" + DECIDED + "')\n$1")
+                        "(?m)^(return \\{'[CP]'| +return 'C '|return reply$|return 'C')",
+                        "redis.call('INCR', '" + DECIDED + "')\n$1")
                 : script;
     }
 
@@ -174,6 +175,40 @@ class RedisCommonScriptsTest extends RedisTestCase {
                 Selection.none(),
                 options,
                 random.nextInt(3) == 0 ? headers(random, mutations.size()) : List.of());
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {1, 2})
+    void uncontendedLockMatchesTheGeneralScript(long seed) {
+        Random random = new Random(seed);
+        TopicOptions options =
+                TopicOptions.defaults().withRetention(Retention.changes(256)).withIdleMillis(60_000);
+        for (int step = 0; step < 700; step++) {
+            commit(step % 23 == 22 ? sent.get(random.nextInt(step)) : nextOfLock(random, options, step));
+            if (step < 40 || step % 25 == 24) {
+                assertThat(stored(FAST)).as("step %d", step).isEqualTo(stored(GENERAL));
+            }
+            server.call("INCRBY", RedisFixture.NOW, random.nextInt(30) == 0 ? "2000" : "7");
+        }
+        assertThat(Long.parseLong(String.valueOf(server.call("GET", DECIDED)))).isGreaterThan(400);
+    }
+
+    /** Returns a commit that mostly enters an empty queue or deletes its only entry. */
+    private Commit nextOfLock(Random random, TopicOptions options, int step) {
+        List<Check> checks = new ArrayList<>();
+        List<Mutation> mutations = new ArrayList<>();
+        if (seen.isEmpty() || random.nextInt(20) == 0) {
+            Duration ttl = Duration.ofSeconds(random.nextInt(10) == 0 ? 1 : 2);
+            mutations.add(Mutation.putSequential("q/", payload(step), LeaseRule.set("lease" + step, ttl)));
+        } else if (random.nextInt(20) == 0) {
+            checks.add(Check.versionIs(seen.get(0).key(), heads.get(1)));
+            mutations.add(Mutation.delete(seen.get(0).key()));
+        } else {
+            leave(random, 1, checks, mutations);
+        }
+        Version known = heads.get(random.nextInt(10) == 0 ? random.nextInt(heads.size()) : heads.size() - 1);
+        Selection selection = checks.isEmpty() ? Selection.last("q/", 2) : Selection.none();
+        return new Commit(TOPIC, new RequestId(1, step + 1), known, checks, mutations, selection, options, List.of());
     }
 
     /** Returns a commit of an event store. Some commits have failing checks, existing keys or leases. */
