@@ -13,8 +13,7 @@
 local tooOld = false
 if horizon ~= '0-0' then
   local e, r = match(horizon, '^(%d+)-(%d+)')
-  local senderEpoch, oldestEpoch = tonumber(ARGV[4]), tonumber(e)
-  tooOld = senderEpoch < oldestEpoch or (senderEpoch == oldestEpoch and tonumber(ARGV[5]) < tonumber(r))
+  tooOld = (ARGV[4] == e and ARGV[5] - r or ARGV[4] - e) < 0
 end
 -- @end
 
@@ -46,24 +45,23 @@ local remembered = redis.pcall('HMGET', young, '', request)
 if not remembered[1] or remembered[2] then
   return {'G'} -- the request memory is lost, or this is a retry
 end
--- If the sender knew the current head before its first attempt, the older generation cannot contain the request.
-if generation ~= '0' and (ARGV[5] ~= revision or ARGV[4] ~= epoch) then
-  remembered = redis.pcall('HMGET', KEYS[4], '', request)
-  if not remembered[1] or remembered[2] then
-    return {'G'}
+-- If the sender knew the current head before its first attempt, neither the horizon nor the older generation matters.
+if ARGV[5] ~= revision or ARGV[4] ~= epoch then
+  if generation ~= '0' then
+    remembered = redis.pcall('HMGET', KEYS[4], '', request)
+    if not remembered[1] or remembered[2] then
+      return {'G'}
+    end
+  end
+  -- @include horizon
+  if tooOld or ARGV[4] ~= epoch and ARGV[4] - epoch > 0 then
+    return {'G'} -- the request is too old, or the sender knew a newer epoch
   end
 end
-local retained, sumList = tonumber(ARGV[6]), ''
-revision = tonumber(revision)
-if ARGV[4] ~= epoch and tonumber(ARGV[4]) > tonumber(epoch) then
-  return {'G'} -- the sender knew a newer epoch
-end
+local retained, sumList = ARGV[6] + 0, '' -- tonumber would parse its argument twice
+revision = revision + 0
 if retained > 0 and revision + 1 - generation > retained then
   return {'G'} -- the request memory needs a new generation
-end
--- @include horizon
-if tooOld then
-  return {'G'}
 end
 -- @end
 
@@ -79,13 +77,13 @@ local hash, record
 -- @include log-record
 -- @include log
 local hex, mark = '@hex@', '-' .. hash
-local version = id .. mark .. sub(hex, 2 * count - 1, 2 * count)
+local version = id .. mark .. (count == 1 and '00' or sub(hex, 2 * count - 1, 2 * count))
 -- @end
 
 -- Remembers the request, trims the log and publishes the commit.
 -- Reads from (the first revision to keep) and the locals of admit and append.
 -- @section finish
-local effects = string.rep('1', count)
+local effects = count == 1 and '1' or string.rep('1', count)
 -- @include receipt
 redis.call('HSET', young, request, receipt)
 if trims then
