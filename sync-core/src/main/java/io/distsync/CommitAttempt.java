@@ -32,8 +32,8 @@ final class CommitAttempt<T> {
 
     private static final Backoff OUTAGE_BACKOFF = new Backoff(Duration.ofMillis(1), Duration.ofMillis(250));
 
-    /** The limit is low, because the delay only has to give a few competing nodes time for one commit each. */
-    private static final Backoff CONFLICT_BACKOFF = new Backoff(Duration.ofMillis(1), Duration.ofMillis(16));
+    /** The delays are short, because a delay only has to give a few competing nodes time for one commit each. */
+    private static final Backoff CONFLICT_BACKOFF = new Backoff(Duration.ofNanos(125_000), Duration.ofMillis(16));
 
     private static final int IMMEDIATE_CONFLICT_RETRIES = 3;
 
