@@ -148,11 +148,11 @@ abstract class Operation<T, R> implements CombiningLock.Request {
         return result();
     }
 
-    /** Spins for about as long as parking and waking would take, unless the pipeline waits for the store. */
+    /** Spins for about as long as parking and waking would take, if the outcome is imminent. */
     @SuppressWarnings("ThreadPriorityCheck") // without the hint, the caller only parks a little sooner
     private void spin() {
         int rounds = SPINS_BEFORE_PARKING + YIELDS_BEFORE_PARKING;
-        for (int i = 0; i < rounds && !isDone() && !pipeline.lock().isSuspended(); i++) {
+        for (int i = 0; i < rounds && !isDone() && pipeline.isWorthSpinning(); i++) {
             if (i < SPINS_BEFORE_PARKING) {
                 Thread.onSpinWait();
             } else {

@@ -55,6 +55,9 @@ final class UpdatePipeline<T> {
     private final Outage outage = new Outage();
     private final boolean tracingEnabled;
 
+    /** Whether a commit needs I/O. Only the local backend keeps values without serializing them. */
+    private final boolean remote;
+
     /** Keeps the weakly referenced runtime alive while an operation is pending. See {@link TopicRuntimes}. */
     @SuppressWarnings("UnusedVariable")
     private final TopicRuntime<T> runtime;
@@ -69,6 +72,7 @@ final class UpdatePipeline<T> {
         this.context = context;
         this.planner = new CommitPlanner<>(format);
         this.tracingEnabled = context.tracing().isEnabled();
+        this.remote = format.limits().serializes();
         this.runtime = runtime;
     }
 
@@ -80,7 +84,7 @@ final class UpdatePipeline<T> {
         if (tracingEnabled) {
             operation.startSpan(context.tracing());
         }
-        if (operation.isBlocking() ? lock.tryLockSpinning() : lock.tryLock()) {
+        if (operation.isBlocking() ? tryLockForBlockingCall() : lock.tryLock()) {
             runOwn(operation);
         } else {
             enqueue(operation);
@@ -94,9 +98,30 @@ final class UpdatePipeline<T> {
         }
         Objects.requireNonNull(function, "update");
         requireWritable();
-        return lock.tryLockSpinning()
+        return tryLockForBlockingCall()
                 ? UncontendedUpdate.run(this, key, function, lease)
                 : enqueueAndAwait(new Operations.Update<>(this, key, function, lease));
+    }
+
+    private boolean tryLockForBlockingCall() {
+        return remote ? lock.tryLock() : lock.tryLockSpinning();
+    }
+
+    /** Returns whether a queued operation is likely to finish sooner than its caller could park and wake. */
+    boolean isWorthSpinning() {
+        return !remote && !lock.isSuspended();
+    }
+
+    /**
+     * Wakes the caller of a finished operation. With a remote store, a blocked caller wakes before the next batch is
+     * formed, so that its next write can join that batch. A future completes later, because it may run a continuation.
+     */
+    void scheduleWakeUp(WriteOperation<T, ?> operation) {
+        if (remote && operation.isBlocking()) {
+            operation.wakeCaller();
+        } else {
+            lock.wakeLater(operation);
+        }
     }
 
     private <R> R enqueueAndAwait(WriteOperation<T, R> operation) {

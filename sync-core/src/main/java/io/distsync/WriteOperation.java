@@ -41,7 +41,7 @@ abstract sealed class WriteOperation<T, R> extends Operation<T, R> permits Batch
 
     @Override
     final void scheduleWakeUp() {
-        pipeline().lock().wakeLater(this);
+        pipeline().scheduleWakeUp(this);
     }
 
     /** Counts a conflict, and fails the operation if its budget is exhausted. */
