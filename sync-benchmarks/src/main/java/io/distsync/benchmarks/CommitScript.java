@@ -1,9 +1,19 @@
 package io.distsync.benchmarks;
 
+import io.distsync.backend.Check;
+import io.distsync.backend.Commit;
+import io.distsync.backend.Mutation;
+import io.distsync.backend.Payload;
+import io.distsync.backend.RequestId;
+import io.distsync.backend.Selection;
+import io.distsync.backend.TopicOptions;
 import io.distsync.backend.redis.ScriptTexts;
+import io.distsync.version.Version;
 import io.lettuce.core.RedisClient;
 import io.lettuce.core.ScriptOutputType;
 import io.lettuce.core.api.sync.RedisCommands;
+import io.lettuce.core.codec.ByteArrayCodec;
+import io.lettuce.core.codec.RedisCodec;
 import io.lettuce.core.codec.StringCodec;
 import io.lettuce.core.pubsub.RedisPubSubAdapter;
 import io.lettuce.core.pubsub.StatefulRedisPubSubConnection;
@@ -19,25 +29,24 @@ import java.util.function.LongConsumer;
  */
 final class CommitScript implements SharedState {
 
-    /** Maps each character to one byte, so that strings can carry MessagePack. The states are ASCII. */
-    static final StringCodec CODEC = new StringCodec(StandardCharsets.ISO_8859_1);
+    static final RedisCodec<String, byte[]> CODEC = RedisCodec.of(StringCodec.ASCII, ByteArrayCodec.INSTANCE);
 
     /** The prefix of a topic's Pub/Sub channel. The topic name follows in braces. */
     static final String CHANNEL = "watch:";
 
     private static final String TOPIC = "app_state";
-    private static final int KEYS_OF_A_PUT = 4;
+    private static final int KEYS_OF_AN_UPDATE = 4;
 
     private final RedisClient client;
-    private final RedisCommands<String, String> redis;
-    private final String put;
+    private final RedisCommands<String, byte[]> redis;
+    private final String update;
     private final String commit;
     private final Entry entry = new Entry(TOPIC);
 
     CommitScript(String uri) {
         client = RedisClient.create(uri);
         redis = client.connect(CODEC).sync();
-        put = redis.scriptLoad(put());
+        update = redis.scriptLoad(update());
         commit = redis.scriptLoad(commit());
     }
 
@@ -49,8 +58,8 @@ final class CommitScript implements SharedState {
     }
 
     /** Returns the fast-path script. */
-    static String put() {
-        return ScriptTexts.put(CHANNEL);
+    static String update() {
+        return ScriptTexts.update(CHANNEL);
     }
 
     /** Returns the general script, which handles the commits that the fast path declines. */
@@ -60,12 +69,13 @@ final class CommitScript implements SharedState {
 
     @Override
     public void increment() {
-        entry.advance();
-        List<Object> reply = redis.evalsha(put, ScriptOutputType.MULTI, entry.putKeys(), entry.putArguments());
+        Commit next = entry.next();
+        List<Object> reply =
+                redis.evalsha(update, ScriptOutputType.MULTI, entry.updateKeys(), ScriptTexts.updateArguments(next));
         if (Entry.isDeclined(reply)) {
-            reply = redis.evalsha(commit, ScriptOutputType.MULTI, entry.keys(), entry.commitArguments());
+            reply = redis.evalsha(commit, ScriptOutputType.MULTI, entry.keys(), ScriptTexts.commitArguments(next));
         }
-        entry.committed(reply);
+        entry.committed(next, reply);
     }
 
     @Override
@@ -73,11 +83,11 @@ final class CommitScript implements SharedState {
         subscribe(message -> listener.accept(counterIn(message)));
     }
 
-    private void subscribe(Consumer<String> listener) {
-        StatefulRedisPubSubConnection<String, String> subscriber = client.connectPubSub(CODEC);
+    private void subscribe(Consumer<byte[]> listener) {
+        StatefulRedisPubSubConnection<String, byte[]> subscriber = client.connectPubSub(CODEC);
         subscriber.addListener(new RedisPubSubAdapter<>() {
             @Override
-            public void message(String channel, String message) {
+            public void message(String channel, byte[] message) {
                 listener.accept(message);
             }
         });
@@ -85,14 +95,19 @@ final class CommitScript implements SharedState {
     }
 
     /** Extracts the counter from a Pub/Sub message, which ends with the state as JSON. */
-    static long counterIn(String message) {
-        return SharedState.counter(message.substring(message.lastIndexOf("{\"counter")));
+    static long counterIn(byte[] message) {
+        String text = text(message);
+        return SharedState.counter(text.substring(text.lastIndexOf("{\"counter")));
+    }
+
+    private static String text(Object bytes) {
+        return new String((byte[]) bytes, StandardCharsets.ISO_8859_1);
     }
 
     @Override
     public void check(long updates) {
-        Checks.requireEqual("revision", Long.parseLong(entry.version.split("-", 3)[1]), updates);
-        Checks.requireEqual("counter", SharedState.counter(redis.hget(entry.stateKey(), "p")), updates);
+        Checks.requireEqual("revision", entry.version.revision(), updates);
+        Checks.requireEqual("counter", counterIn(redis.hget(entry.stateKey(), "p")), updates);
     }
 
     @Override
@@ -103,13 +118,13 @@ final class CommitScript implements SharedState {
     /** The state of a topic that has a single writer. */
     static final class Entry {
 
-        private static final String NOTHING = "0-0-0000000000000000";
+        private static final long SENDER = 0x531a52b87b1e9735L;
 
         private final String topic;
         private final String[] keys;
-        private final String[] putKeys;
+        private final String[] updateKeys;
         private AppState state = new AppState();
-        private String version = NOTHING;
+        private Version version = Version.ABSENT;
 
         Entry(String topic) {
             String tag = "{" + topic + "}";
@@ -117,7 +132,7 @@ final class CommitScript implements SharedState {
             this.keys = new String[] {
                 "kv:" + tag, "stream:" + tag, "req:" + tag, "old:" + tag, "lease:" + tag, "keys:" + tag, "due", "floor"
             };
-            this.putKeys = Arrays.copyOf(keys, KEYS_OF_A_PUT);
+            this.updateKeys = Arrays.copyOf(keys, KEYS_OF_AN_UPDATE);
         }
 
         String stateKey() {
@@ -128,73 +143,32 @@ final class CommitScript implements SharedState {
             return keys;
         }
 
-        String[] putKeys() {
-            return putKeys;
+        String[] updateKeys() {
+            return updateKeys;
         }
 
-        /**
-         * Computes the next state. The caller writes the state with either script and then calls {@link #committed}.
-         */
-        void advance() {
+        /** Returns the next commit. The caller sends it with either script and then calls {@link #committed}. */
+        Commit next() {
             state = state.incremented();
-        }
-
-        String[] putArguments() {
-            String json = JSON.writeValueAsString(state);
-            return arguments(
-                    "1000", // changes retained
-                    "W", // one put, logged with its payload, in two pieces
-                    "2",
-                    "1", // the entry with the empty key: first change, payload in the last argument
-                    "",
-                    "1",
-                    "17",
-                    "1", // check: the version of that entry
-                    "",
+            return new Commit(
+                    topic,
+                    new RequestId(SENDER, state.counter()),
                     version,
-                    // an array of the key and the payload in MessagePack
-                    "\u0092\u00A0"
-                            + (json.length() < 32
-                                    ? "" + (char) (0xA0 | json.length())
-                                    : "\u00D9" + (char) json.length()),
-                    json);
-        }
-
-        String[] commitArguments() {
-            return arguments(
-                    "1000", // changes retained; no age limit; with payloads; no idle expiry; no headers
-                    "0",
-                    "1",
-                    "0",
-                    "",
-                    "1", // check: the version of the entry with the empty key
-                    "v",
-                    "",
-                    version,
-                    "1", // mutation: a put that leaves the lease unchanged
-                    "pk",
-                    "",
-                    JSON.writeValueAsString(state),
-                    "n"); // nothing selected
-        }
-
-        private String[] arguments(String... own) {
-            String[] known = version.split("-", 3);
-            String request = "531a52b87b1e9735-" + Long.toHexString(state.counter());
-            String[] all =
-                    Arrays.copyOf(new String[] {topic, request, "3ed5ac6.60", known[0], known[1]}, 5 + own.length);
-            System.arraycopy(own, 0, all, 5, own.length);
-            return all;
+                    List.of(Check.versionIs("", version)),
+                    List.of(Mutation.put("", Payload.ofBytes(JSON.writeValueAsBytes(state)))),
+                    Selection.none(),
+                    TopicOptions.defaults(),
+                    List.of());
         }
 
         /** Returns whether the fast-path script declined the commit. */
         static boolean isDeclined(List<Object> reply) {
-            return reply.get(0).equals("G");
+            return text(reply.get(0)).equals("G");
         }
 
-        void committed(List<Object> reply) {
-            Checks.require("committed: " + reply.get(0), reply.get(0).equals("C"));
-            version = (String) reply.get(1);
+        void committed(Commit commit, List<Object> reply) {
+            Checks.require("the commit was applied", text(reply.get(0)).equals("C"));
+            version = ScriptTexts.head(commit, reply);
         }
     }
 }

@@ -5,11 +5,13 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.atomic.LongAccumulator;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.LongConsumer;
+import java.util.function.ToDoubleFunction;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -47,19 +49,32 @@ final class PropagationLatency {
             receiver.listen(Stream.generate(latency::listener).limit(listeners).toList());
         }
         int all = receivers.size() * listeners;
-        latency.timeUpdate(
-                noteLength == 0 ? writer::increment : () -> writer.incrementWithNote("x".repeat(noteLength)), all);
+        return latency.prepare(writer, all, noteLength).applyAsDouble(timing);
+    }
+
+    /** Returns a repeatable measurement with one listener, which the receiver calls through the executor. */
+    static ToDoubleFunction<Timing> repeatable(SharedState writer, SharedState receiver, Executor executor) {
+        PropagationLatency latency = new PropagationLatency();
+        LongConsumer listener = latency.listener();
+        receiver.listen(counter -> executor.execute(() -> listener.accept(counter)));
+        return latency.prepare(writer, 1, 0);
+    }
+
+    private ToDoubleFunction<Timing> prepare(SharedState writer, int listeners, int noteLength) {
+        timeUpdate(
+                noteLength == 0 ? writer::increment : () -> writer.incrementWithNote("x".repeat(noteLength)),
+                listeners);
         long[] updates = {1};
-        double nanos = latency.medianNanos(
-                () -> {
-                    writer.increment();
-                    updates[0]++;
-                },
-                all,
-                timing);
-        writer.check(updates[0]);
-        latency.check();
-        return nanos;
+        Runnable update = () -> {
+            writer.increment();
+            updates[0]++;
+        };
+        return timing -> {
+            double nanos = medianNanos(update, listeners, timing);
+            writer.check(updates[0]);
+            check();
+            return nanos;
+        };
     }
 
     /** Returns the median latency in nanoseconds for topics that have one listener each and are updated round-robin. */

@@ -1,5 +1,7 @@
 package io.distsync.benchmarks;
 
+import io.distsync.backend.Commit;
+import io.distsync.backend.redis.ScriptTexts;
 import io.lettuce.core.RedisClient;
 import io.lettuce.core.ScriptOutputType;
 import io.lettuce.core.api.async.RedisAsyncCommands;
@@ -20,9 +22,9 @@ final class ScriptTopics implements SharedTopics {
     private static final String CHANNEL = CommitScript.CHANNEL + "{" + SharedTopics.PREFIX;
 
     private final RedisClient client;
-    private final RedisAsyncCommands<String, String> redis;
-    private final StatefulRedisPubSubConnection<String, String> subscriber;
-    private final String put;
+    private final RedisAsyncCommands<String, byte[]> redis;
+    private final StatefulRedisPubSubConnection<String, byte[]> subscriber;
+    private final String update;
     private final String commit;
     private final List<UpdateChain> topics;
     private final AtomicReferenceArray<Listener> listeners;
@@ -45,12 +47,12 @@ final class ScriptTopics implements SharedTopics {
         subscriber = client.connectPubSub(CommitScript.CODEC);
         subscriber.addListener(new RedisPubSubAdapter<>() {
             @Override
-            public void message(String channel, String message) {
+            public void message(String channel, byte[] message) {
                 int topic = Integer.parseInt(channel, CHANNEL.length(), channel.length() - 1, 10);
                 listeners.get(topic).onState(topic, CommitScript.counterIn(message));
             }
         });
-        put = redis.scriptLoad(CommitScript.put()).toCompletableFuture().join();
+        update = redis.scriptLoad(CommitScript.update()).toCompletableFuture().join();
         commit = redis.scriptLoad(CommitScript.commit()).toCompletableFuture().join();
         topics = IntStream.range(0, count)
                 .mapToObj(topic -> new UpdateChain(SharedTopics.name(topic)))
@@ -65,14 +67,14 @@ final class ScriptTopics implements SharedTopics {
     }
 
     private CompletionStage<?> increment(CommitScript.Entry entry) {
-        entry.advance();
+        Commit next = entry.next();
         CompletionStage<List<Object>> reply =
-                redis.evalsha(put, ScriptOutputType.MULTI, entry.putKeys(), entry.putArguments());
+                redis.evalsha(update, ScriptOutputType.MULTI, entry.updateKeys(), ScriptTexts.updateArguments(next));
         return reply.thenCompose(response -> CommitScript.Entry.isDeclined(response)
                         ? redis.<List<Object>>evalsha(
-                                commit, ScriptOutputType.MULTI, entry.keys(), entry.commitArguments())
+                                commit, ScriptOutputType.MULTI, entry.keys(), ScriptTexts.commitArguments(next))
                         : CompletableFuture.completedFuture(response))
-                .thenAccept(entry::committed);
+                .thenAccept(response -> entry.committed(next, response));
     }
 
     @Override
@@ -87,7 +89,7 @@ final class ScriptTopics implements SharedTopics {
 
     @Override
     public CompletionStage<Long> counter(int topic) {
-        return redis.hget(topics.get(topic).entry.stateKey(), "p").thenApply(SharedState::counter);
+        return redis.hget(topics.get(topic).entry.stateKey(), "p").thenApply(CommitScript::counterIn);
     }
 
     @Override

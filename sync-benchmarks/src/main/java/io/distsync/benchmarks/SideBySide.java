@@ -5,9 +5,12 @@ import io.distsync.testsupport.kafka.KafkaProcess;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.function.DoubleSupplier;
 import java.util.function.Function;
+import java.util.function.ToDoubleFunction;
 
 /**
  * Compares distsync with its alternative and its floor in one JVM. The contenders take short turns, so a comparison
@@ -49,7 +52,7 @@ public final class SideBySide {
                             Way.BATCHED_INCREMENT,
                             Way.PARK_AND_WAKE);
                 case "two-processes" -> twoProcesses(fixture);
-                case "listener" -> listener();
+                case "listener" -> listener(fixture);
                 case "lock" -> lock(fixture);
                 case "kafka" -> kafka();
                 default -> throw new IllegalArgumentException("Unknown workload: " + workload);
@@ -88,14 +91,27 @@ public final class SideBySide {
         }
     }
 
-    private List<String> listener() {
-        List<Way> ways = List.of(Way.ONE_TRIP_PUBLISHED, Way.OPTIMISTIC_UPDATE, Way.COMMIT_SCRIPT);
-        return compare("median latency, us", ways, way -> () -> {
-            try (Fixture fixture = new Fixture(REDIS_ONLY)) {
-                Timing timing = new Timing(turnMillis, turnMillis);
-                return PropagationLatency.ofState(fixture.open(way), List.of(fixture.open(way)), 1, 0, timing) / 1e3;
-            }
-        });
+    private List<String> listener(Fixture fixture) {
+        // The hand-written listeners run on the driver's event loop, unless they hand the message to another thread.
+        record Receiver(Way way, boolean handsOff) {}
+        List<Receiver> receivers = List.of(
+                new Receiver(Way.ONE_TRIP_PUBLISHED, false),
+                new Receiver(Way.OPTIMISTIC_UPDATE, false),
+                new Receiver(Way.ONE_TRIP_PUBLISHED, true),
+                new Receiver(Way.COMMIT_SCRIPT, true));
+        ExecutorService thread = Executors.newSingleThreadExecutor();
+        try (Fixture second = new Fixture(REDIS_ONLY)) {
+            return compare("median latency, us", receivers, receiver -> {
+                Fixture redis = receiver.handsOff() ? second : fixture;
+                ToDoubleFunction<Timing> nanos = PropagationLatency.repeatable(
+                        redis.open(receiver.way()),
+                        redis.open(receiver.way()),
+                        receiver.handsOff() ? thread : Runnable::run);
+                return () -> nanos.applyAsDouble(new Timing(turnMillis, turnMillis)) / 1e3;
+            });
+        } finally {
+            thread.shutdownNow();
+        }
     }
 
     private List<String> lock(Fixture fixture) {
