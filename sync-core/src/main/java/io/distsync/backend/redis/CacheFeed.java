@@ -243,7 +243,7 @@ final class CacheFeed {
         private void verify(CacheScripts scripts, int stripe) {
             long before = tracker.position(stripe);
             long sentAtNanos = time.nanos();
-            scripts.run(new byte[][] {names.stripe(stripe)}, "position", "")
+            scripts.run(names.keys(stripe), "position", "")
                     .whenComplete((reply, failure) -> post(() -> {
                         if (failure == null) {
                             missedHeartbeats = 0;

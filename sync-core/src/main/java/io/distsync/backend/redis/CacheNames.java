@@ -50,15 +50,32 @@ final class CacheNames {
         return Objects.requireNonNull(stripesByName.get(channel), channel);
     }
 
-    /** Returns the keys of a script: the common stripe, followed by the entries. */
-    byte[][] keys(List<Address> entries) {
+    /** Returns the keys of {@code cache.lua} for an operation on a whole stripe. */
+    byte[][] keys(int stripe) {
+        return new byte[][] {stripe(stripe), floors(stripe)};
+    }
+
+    /** Returns the keys of {@code cache.lua} for an operation on an entry. */
+    byte[][] keys(Address entry) {
+        return new byte[][] {stripe(entry.stripe()), floors(entry.stripe()), entry(entry)};
+    }
+
+    /** Returns the keys of {@code cache-write.lua}: the common stripe, followed by the entries. */
+    byte[][] writeKeys(List<Address> entries) {
         byte[][] keys = new byte[entries.size() + 1][];
         keys[0] = stripe(entries.get(0).stripe());
         for (int i = 0; i < entries.size(); i++) {
-            Address entry = entries.get(i);
-            keys[i + 1] = (names[entry.stripe()] + ":" + entry.cache() + "#" + entry.id()).getBytes(US_ASCII);
+            keys[i + 1] = entry(entries.get(i));
         }
         return keys;
+    }
+
+    private byte[] floors(int stripe) {
+        return (names[stripe] + ":floors").getBytes(US_ASCII);
+    }
+
+    private byte[] entry(Address entry) {
+        return (names[entry.stripe()] + ":" + entry.cache() + "#" + entry.id()).getBytes(US_ASCII);
     }
 
     /** Parses the key of an entry, or returns {@code null} if it is malformed. */

@@ -20,29 +20,35 @@ import org.jspecify.annotations.Nullable;
 /** Runs the two scripts of caches on one connection. Their texts contain the incarnation of the server. */
 final class CacheScripts {
 
-    /** The length of the header of an entry or message. Its last eight bytes are the position. */
-    static final int HEADER_BYTES = 13;
+    /** The number of positions after the known one at which a put is valid. */
+    static final int PUT_WINDOW = 4_096;
 
+    /** The position of a stripe that is unknown or does not exist. */
+    static final long NO_POSITION = 0;
+
+    private static final int HEADER_BYTES = 13;
     private static final String GENERAL = Scripts.load("cache.lua");
     private static final String WRITE = Scripts.load("cache-write.lua");
 
     private final RedisAsyncCommands<byte[], byte[]> commands;
+    private final int fingerprint;
     private final Script general;
     private final Script write;
 
     /** Sends the scripts to the server, ahead of all calls. */
     CacheScripts(RedisAsyncCommands<byte[], byte[]> commands, String incarnation, boolean sharded) {
         this.commands = commands;
-        general = resolve(GENERAL, incarnation, sharded);
-        write = resolve(WRITE, incarnation, sharded);
+        fingerprint = ByteBuffer.wrap(Sha1.of(incarnation.getBytes(UTF_8))).getInt() >>> 1;
+        general = resolve(GENERAL, sharded);
+        write = resolve(WRITE, sharded);
         for (Script script : List.of(general, write)) {
             var unused = commands.eval(script.text(), ScriptOutputType.INTEGER, new byte[0][]);
         }
     }
 
-    private static Script resolve(String source, String incarnation, boolean sharded) {
-        int fingerprint = ByteBuffer.wrap(Sha1.of(incarnation.getBytes(UTF_8))).getInt() >>> 1;
+    private Script resolve(String source, boolean sharded) {
         String text = source.replace("@incarnation@", Integer.toString(fingerprint))
+                .replace("@window@", Integer.toString(PUT_WINDOW))
                 .replace("@publish@", sharded ? "SPUBLISH" : "PUBLISH");
         return new Script(text, HexFormat.of().formatHex(Sha1.of(text.getBytes(UTF_8))));
     }
@@ -58,9 +64,21 @@ final class CacheScripts {
         return commands.eval(general.text(), ScriptOutputType.MULTI, keys, encode(arguments));
     }
 
-    /** Runs {@code cache-write.lua}. */
-    CompletionStage<Reply> write(byte[][] keys, Object... arguments) {
-        return this.<Long>call(write, ScriptOutputType.INTEGER, keys, encode(arguments))
+    /**
+     * Runs {@code cache-write.lua}. The script stores the entry as it arrives if the known position is still current.
+     *
+     * @param value the value of a put, or {@code null} for an eviction
+     */
+    CompletionStage<Reply> write(byte[][] keys, byte @Nullable [] value, Duration timeToLive, long knownPosition) {
+        ByteBuffer entry = ByteBuffer.allocate(HEADER_BYTES + (value == null ? 0 : value.length))
+                .putDouble((double) (knownPosition == NO_POSITION ? NO_POSITION : knownPosition + 1))
+                .put((byte) (value == null ? 'M' : 'V'))
+                .putInt(fingerprint);
+        if (value != null) {
+            entry.put(value);
+        }
+        byte[][] arguments = {text(timeToLive).getBytes(US_ASCII), entry.array()};
+        return this.<Long>call(write, ScriptOutputType.INTEGER, keys, arguments)
                 .thenApply(position -> new Reply(Math.abs(position), position > 0));
     }
 

@@ -1,6 +1,7 @@
 package io.distsync.backend.redis;
 
 import io.distsync.backend.CacheStore;
+import io.distsync.error.BackendUnavailableException;
 import io.distsync.time.Scheduler;
 import io.distsync.time.TimeSource;
 import java.time.Duration;
@@ -24,8 +25,6 @@ import org.jspecify.annotations.Nullable;
 final class RedisCacheStore implements CacheStore {
 
     /* Threads. Callers send requests, and driver threads complete them. All state is atomic. */
-
-    private static final int PUT_WINDOW = 4_096;
 
     private final Topology topology;
     private final CacheNames names;
@@ -116,27 +115,12 @@ final class RedisCacheStore implements CacheStore {
 
     @Override
     public CompletionStage<Reply> put(Address key, byte[] value, Duration timeToLive) {
-        long lastValid = positions.get(key.stripe()) + PUT_WINDOW;
-        return put(key, value, timeToLive, lastValid)
-                .thenCompose(reply -> reply.position() > lastValid
-                        ? put(key, value, timeToLive, reply.position() + PUT_WINDOW)
-                        : CompletableFuture.completedFuture(reply));
-    }
-
-    private CompletionStage<Reply> put(Address key, byte[] value, Duration timeToLive, long lastValid) {
-        return send(
-                key,
-                scripts -> scripts.write(names.keys(List.of(key)), timeToLive, value, lastValid)
-                        .whenComplete((reply, failure) -> {
-                            if (failure != null && !Failures.isErrorReply(Failures.unwrap(failure))) {
-                                failedPuts.incrementAndGet(key.stripe());
-                            }
-                        }));
+        return new Write(List.of(key), value, timeToLive).start();
     }
 
     @Override
     public CompletionStage<Reply> evict(List<Address> keys, Duration settlingTime) {
-        return send(keys.get(0), scripts -> scripts.write(names.keys(keys), settlingTime));
+        return new Write(keys, null, settlingTime).start();
     }
 
     @Override
@@ -145,7 +129,7 @@ final class RedisCacheStore implements CacheStore {
     }
 
     private CompletionStage<Reply> run(Address key, @Nullable Object... arguments) {
-        return send(key, scripts -> scripts.run(names.keys(List.of(key)), arguments));
+        return send(key, scripts -> scripts.run(names.keys(key), arguments));
     }
 
     /** Sends a request without waiting for a connection, because a cache can do without the store. */
@@ -171,7 +155,7 @@ final class RedisCacheStore implements CacheStore {
         if (failed == fencedPuts.get(stripe)) {
             return request.apply(scripts);
         }
-        return scripts.runInOrder(new byte[][] {names.stripe(stripe)}, "skip", "", PUT_WINDOW)
+        return scripts.runInOrder(names.keys(stripe), "skip", "", CacheScripts.PUT_WINDOW)
                 .thenRun(() -> fencedPuts.accumulateAndGet(stripe, failed, Math::max))
                 .thenCombine(request.apply(scripts), (skipped, reply) -> reply);
     }
@@ -184,6 +168,54 @@ final class RedisCacheStore implements CacheStore {
                 RedisSyncBackend.awaitBriefly(started.close());
             }
             onClose.accept(this);
+        }
+    }
+
+    /** A put, or an eviction if it has no value. */
+    private final class Write {
+
+        private final Address first;
+        private final byte[][] keys;
+        private final byte @Nullable [] value;
+        private final Duration timeToLive;
+
+        Write(List<Address> entries, byte @Nullable [] value, Duration timeToLive) {
+            first = entries.get(0);
+            keys = names.writeKeys(entries);
+            this.value = value;
+            this.timeToLive = timeToLive;
+        }
+
+        /** Repeats the write once if its stripe has to be created, or if a put has missed its window. */
+        CompletionStage<Reply> start() {
+            long known = positions.get(first.stripe());
+            return sendAfter(known).thenCompose(reply -> {
+                if (reply.position() == CacheScripts.NO_POSITION) {
+                    return run(first, "position", "").thenCompose(this::repeat);
+                }
+                return value != null && reply.position() > known + CacheScripts.PUT_WINDOW
+                        ? repeat(reply)
+                        : CompletableFuture.completedFuture(reply);
+            });
+        }
+
+        private CompletionStage<Reply> repeat(Reply previous) {
+            return sendAfter(previous.position()).thenApply(reply -> {
+                if (reply.position() == CacheScripts.NO_POSITION) {
+                    throw new BackendUnavailableException("Redis has lost a stripe of cache '" + first.cache() + "'");
+                }
+                return reply;
+            });
+        }
+
+        private CompletionStage<Reply> sendAfter(long position) {
+            return send(
+                    first,
+                    scripts -> scripts.write(keys, value, timeToLive, position).whenComplete((reply, failure) -> {
+                        if (value != null && failure != null && !Failures.isErrorReply(Failures.unwrap(failure))) {
+                            failedPuts.incrementAndGet(first.stripe());
+                        }
+                    }));
         }
     }
 }

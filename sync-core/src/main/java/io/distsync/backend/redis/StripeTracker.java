@@ -52,12 +52,12 @@ final class StripeTracker {
     }
 
     void onMessage(int stripe, byte[] message) {
-        int header = CacheScripts.HEADER_BYTES;
+        int header = Double.BYTES;
         if (message.length <= header) {
             listener.onGap(stripe);
             return;
         }
-        long position = (long) ByteBuffer.wrap(message).getDouble(header - Double.BYTES);
+        long position = (long) ByteBuffer.wrap(message).getDouble();
         advance(stripe, positions[stripe] + 1, position);
         for (String name : new String(message, header, message.length - header, US_ASCII).split("\n", -1)) {
             Address key = names.parse(stripe, name);

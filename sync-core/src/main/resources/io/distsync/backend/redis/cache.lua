@@ -1,61 +1,63 @@
 -- The operations of a cache, except put and evict (ADR 0025). Times are in milliseconds.
--- KEYS: the stripe, the entry. ARGV: the operation, the name of the cache, the arguments of the operation.
+-- KEYS: the stripe, its floors, the entry. ARGV: the operation, the name of the cache, the operation's arguments.
 -- Returns {position, granted, token, settling, time to live, value}, or the beginning of that list.
 --
--- A stripe is a hash without a time to live. Its key is also the name of its channel.
---   position   counts the writes. It starts at the time in microseconds, so a lost stripe repeats no position.
+-- A stripe has two keys without a time to live. If one is lost, the stripe starts again. The first key names the channel
+-- and holds the position, which counts the writes. It starts at the time in microseconds, so no position repeats.
+-- The second key is the hash of the floors:
 --   floor      the first position
 --   #CACHE     the position of the last clear of a cache, and the end of its settling time
 --
--- An entry is a string that starts with its kind, the incarnation of the server and the position of its write. It
+-- An entry is a string that starts with the position of its write, its kind and the incarnation of the server. It
 -- counts as absent if another incarnation wrote it, or if it precedes the floor or the last clear.
 --   V   a value, which lives as long as the key
 --   M   the marker of an eviction, which settles as long as the key lives
 --   L   a key that is loading or settling: its deadlines, its token and possibly a value
 --
--- A message is such a header, followed by keys on separate lines.
-local stripe, key, operation = KEYS[1], KEYS[2], ARGV[1]
+-- A message is a position, followed by keys on separate lines.
+local stripe, floors, key, operation = KEYS[1], KEYS[2], KEYS[3], ARGV[1]
 if not stripe then return 0 end
 
-local HEADER, HEADER_SIZE = '>c1I4d', 13
+local HEADER, HEADER_SIZE = '>dc1I4', 13
 local LOAD, LOAD_SIZE = '>dddddB', 41
 local INCARNATION = @incarnation@
 
 -- A full server accepts a deletion, and after it every other command of the script.
 local function ignoreMemoryLimit()
-  redis.call('HDEL', stripe, '')
+  redis.call('HDEL', floors, '')
 end
 
 local time = redis.call('TIME')
 local now = time[1] * 1000 + math.floor(time[2] / 1000)
-local fields = redis.call('HMGET', stripe, 'position', 'floor', '#' .. ARGV[2])
-if not fields[1] or not fields[2] then
-  local first = time[1] .. string.format('%06d', time[2])
-  ignoreMemoryLimit()
-  redis.call('HSET', stripe, 'position', first, 'floor', first)
-  fields = {first, first}
+local counter, fields = redis.call('GET', stripe), redis.call('HMGET', floors, 'floor', '#' .. ARGV[2])
+if not counter or not fields[1] then
+  counter = time[1] .. string.format('%06d', time[2])
+  redis.call('DEL', floors) -- also lifts the memory limit
+  redis.call('SET', stripe, counter)
+  redis.call('HSET', floors, 'floor', counter)
+  fields = {counter}
 end
-local position, floor, clearSettlesAt = tonumber(fields[1]), tonumber(fields[2]), 0
-if fields[3] then floor, clearSettlesAt = struct.unpack('>dd', fields[3]) end
+local position, floor, clearSettlesAt = counter + 0, fields[1] + 0, 0 -- tonumber would parse them twice
+if fields[2] then floor, clearSettlesAt = struct.unpack('>dd', fields[2]) end
 
 local function header(kind)
-  return struct.pack(HEADER, kind, INCARNATION, position)
+  return struct.pack(HEADER, position, kind, INCARNATION)
 end
 
 local function broadcast()
   ignoreMemoryLimit()
-  position = redis.call('HINCRBY', stripe, 'position', '1')
-  redis.call('@publish@', stripe, header('M') .. key)
+  position = redis.call('INCR', stripe)
+  redis.call('@publish@', stripe, struct.pack('>dc0', position, key))
 end
 
 if operation == 'position' then
   return {position}
 elseif operation == 'skip' then -- the number of positions
   ignoreMemoryLimit()
-  return {redis.call('HINCRBY', stripe, 'position', ARGV[3])}
+  return {redis.call('INCRBY', stripe, ARGV[3])}
 elseif operation == 'clear' then -- the settling time
   broadcast()
-  redis.call('HSET', stripe, '#' .. ARGV[2], struct.pack('>dd', position, now + ARGV[3]))
+  redis.call('HSET', floors, '#' .. ARGV[2], struct.pack('>dd', position, now + ARGV[3]))
   return {position, 1}
 end
 
@@ -63,7 +65,7 @@ local value
 local expiresAt, settlesAt, token, tokenEndsAt, heldUntil, doomed = 0, 0, 0, 0, 0, 0
 local stored = redis.pcall('GET', key)
 if type(stored) == 'string' and #stored >= HEADER_SIZE then
-  local kind, incarnation, written = struct.unpack(HEADER, stored)
+  local written, kind, incarnation = struct.unpack(HEADER, stored)
   if incarnation == INCARNATION and written >= floor and written <= position then
     if kind == 'V' then
       value, expiresAt = string.sub(stored, HEADER_SIZE + 1), now + redis.call('PTTL', key)

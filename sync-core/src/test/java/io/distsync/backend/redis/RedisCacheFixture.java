@@ -79,7 +79,7 @@ public final class RedisCacheFixture implements CacheFixture {
             for (Object found : (List<?>) Objects.requireNonNull(server.call("KEYS", "cache:*:" + cache + "#" + key))) {
                 String entry = found.toString();
                 server.call("DEL", entry);
-                server.call("HINCRBY", entry.substring(0, entry.indexOf('}') + 1), "position", "1");
+                server.call("INCR", entry.substring(0, entry.indexOf('}') + 1));
             }
         }
     }

@@ -20,8 +20,11 @@ import io.distsync.testsupport.redis.RedisServer.Durability;
 import io.distsync.testsupport.tier.FullBuildTest;
 import io.distsync.testsupport.tier.ServerTest;
 import io.lettuce.core.RedisURI;
+import io.lettuce.core.ScriptOutputType;
 import io.lettuce.core.cluster.RedisClusterClient;
 import io.lettuce.core.cluster.SlotHash;
+import io.lettuce.core.codec.ByteArrayCodec;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -34,6 +37,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.slf4j.LoggerFactory;
 
 /** Checks caches against the events and deployments that only Redis has. */
@@ -94,36 +99,56 @@ class RedisCacheStoreTest {
         server.call("CONFIG", "SET", "slowlog-log-slower-than", "0");
         proxy.loseRepliesTo("delayed", 1);
         cache.put("key", "delayed");
-        String[] delayedPut = loggedScriptCall("delayed");
+        Runnable delayedPut = loggedScriptCall("delayed");
         eventually().until(() -> cache.mode() == CacheMode.NORMAL);
         cache.put("key", "newer");
 
-        server.call(delayedPut);
+        delayedPut.run();
 
         assertThat(cache(redis(server.port())).getIfPresent("key")).isNull();
     }
 
-    private String[] loggedScriptCall(String text) {
-        return ((List<?>) Objects.requireNonNull(server.call("SLOWLOG", "GET", "100000")))
-                .stream()
-                        .map(entry -> (List<?>) ((List<?>) entry).get(3))
-                        .filter(command -> command.get(0).equals("EVALSHA")
-                                && command.toString().contains(text))
-                        .findFirst()
-                        .orElseThrow()
-                        .stream()
-                        .map(String::valueOf)
-                        .toArray(String[]::new);
+    /** Returns an action that repeats the logged write of a value. */
+    private Runnable loggedScriptCall(String value) {
+        var commands = closeLater(STORE.get().driver().connect(ByteArrayCodec.INSTANCE, RedisURI.create(server.uri())))
+                .sync();
+        byte[][] call = commands.slowlogGet(100_000).stream()
+                .map(entry -> ((List<?>) ((List<?>) entry).get(3))
+                        .stream().map(byte[].class::cast).toArray(byte[][]::new))
+                .filter(words -> text(words[0]).equals("EVALSHA")
+                        && text(words[words.length - 1]).contains(value))
+                .findFirst()
+                .orElseThrow();
+        return () -> commands.evalsha(
+                text(call[1]), ScriptOutputType.INTEGER, new byte[][] {call[3], call[4]}, call[5], call[6]);
+    }
+
+    private static String text(byte[] bytes) {
+        return new String(bytes, StandardCharsets.ISO_8859_1);
     }
 
     @Test
-    void anEvictedStripeDoesNotReviveClearedEntries() {
+    void aPutThatExpectsAPositionBeforeAClearIsStored() {
+        SyncCache<String, String> cache = cache(redis(server.port()));
+        server.call("CONFIG", "SET", "slowlog-log-slower-than", "0");
+        cache.put("key", "overtaken");
+        Runnable put = loggedScriptCall("overtaken");
+        cache.clear();
+
+        put.run();
+
+        assertThat(cache.getIfPresent("key")).isEqualTo("overtaken");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"", ":floors"})
+    void anEvictedStripeDoesNotReviveClearedEntries(String suffix) {
         SyncCache<String, String> cache = cache(redis(server.port()));
         cache.put("key", "old");
         cache.clear();
         String entry = entries(server).get(0);
 
-        server.call("DEL", entry.substring(0, entry.indexOf('}') + 1));
+        server.call("DEL", entry.substring(0, entry.indexOf('}') + 1) + suffix);
 
         assertThat(cache.getIfPresent("key")).isNull();
     }
