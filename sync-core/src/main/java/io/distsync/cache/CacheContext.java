@@ -38,7 +38,7 @@ final class CacheContext {
     private final ForkJoinPool workers;
     private final Callbacks loaders = new Callbacks("distsync-caches-loader");
     private final Set<CompletableFuture<Void>> delays = ConcurrentHashMap.newKeySet();
-    private volatile long coarseNanos;
+    private final HitClock hitClock = new HitClock();
     private volatile boolean closed;
 
     CacheContext(CacheStore store, TimeSource time, Scheduler scheduler) {
@@ -52,7 +52,7 @@ final class CacheContext {
     }
 
     void startClock() {
-        repeat(TICK, () -> coarseNanos = nanos());
+        repeat(TICK, () -> hitClock.tick(nanos()));
     }
 
     private static ForkJoinWorkerThread worker(ForkJoinPool pool, @Nullable ClassLoader classes) {
@@ -73,7 +73,11 @@ final class CacheContext {
 
     /** Returns {@link #nanos()} as of the last tick. */
     long coarseNanos() {
-        return coarseNanos;
+        return hitClock.nanos();
+    }
+
+    HitClock hitClock() {
+        return hitClock;
     }
 
     /** Runs a task that does not block. */

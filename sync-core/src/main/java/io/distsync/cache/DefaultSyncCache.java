@@ -157,6 +157,9 @@ final class DefaultSyncCache<K, V> implements SyncCache<K, V> {
 
     private @Nullable MemoryEntry<V> fromMemory(K key) {
         MemoryEntry<V> entry = table.fresh(Objects.requireNonNull(key, "key"));
+        if (entry == null && table.hasCollisions()) {
+            entry = table.freshById(id(key));
+        }
         if (entry != null) {
             memoryHits.increment();
         }
@@ -291,9 +294,12 @@ final class DefaultSyncCache<K, V> implements SyncCache<K, V> {
         if (known != null) {
             return known;
         }
-        Object mapped = levels.options.keyMapper().apply(key);
-        String id = KeyIds.of(Objects.requireNonNull(mapped, "the key mapper returned null"));
+        String id = id(key);
         return new CacheKey(key, new Address(storedName, KeyIds.stripe(id, levels.memory.stripes.size()), id));
+    }
+
+    private String id(K key) {
+        return KeyIds.of(Objects.requireNonNull(levels.options.keyMapper().apply(key), "the key mapper returned null"));
     }
 
     private CacheKey forRead(K key) {

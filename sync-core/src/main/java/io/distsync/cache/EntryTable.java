@@ -4,7 +4,6 @@ import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
 import com.github.benmanes.caffeine.cache.Expiry;
 import java.time.Duration;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
@@ -16,26 +15,27 @@ final class EntryTable<V> {
 
     /* Threads. Reads take no lock. The monitor of a MemoryStripe orders the writes of each id. */
 
-    private static final int TOLERATED_ORPHANS = 1_000;
+    /** After its first reads, the eviction policy learns of one read of an entry in this time. */
+    private static final long SAMPLING_NANOS = Duration.ofMillis(130).toNanos();
 
-    private final CacheContext context;
-    private final ConcurrentHashMap<Object, MemoryEntry<V>> byKey = new ConcurrentHashMap<>();
+    private final HitClock clock;
+    private final KeyIndex<MemoryEntry<V>> byKey = new KeyIndex<>();
     private final Cache<String, MemoryEntry<V>> byId;
     private final AtomicBoolean sweepDue = new AtomicBoolean();
     private final long maximumSize;
 
-    /** Like Caffeine, the table ignores reads until it has been half full. A reader may see the change late. */
-    private boolean recordsReads;
+    /** Like Caffeine, the table ignores reads until it has been half full. */
+    private volatile boolean recordsReads;
 
-    EntryTable(CacheContext context, long maximumSize, Counters counters) {
-        this.context = context;
+    EntryTable(HitClock clock, long maximumSize, Counters counters) {
+        this.clock = clock;
         this.maximumSize = maximumSize;
         byId = Caffeine.newBuilder()
                 .maximumSize(maximumSize)
-                .ticker(context::coarseNanos)
+                .ticker(clock::nanos)
                 .executor(Runnable::run)
                 .expireAfter(Expiry.<String, MemoryEntry<V>>writing(
-                        (id, entry) -> Duration.ofNanos(entry.retainedUntilNanos - context.coarseNanos())))
+                        (id, entry) -> Duration.ofNanos(entry.retainedUntilNanos - clock.nanos())))
                 .<String, MemoryEntry<V>>evictionListener((id, entry, cause) -> {
                     unindex(entry);
                     counters.evictions.increment();
@@ -47,14 +47,31 @@ final class EntryTable<V> {
     @Nullable
     MemoryEntry<V> fresh(Object key) {
         MemoryEntry<V> entry = byKey.get(key);
-        long now = context.coarseNanos();
-        if (entry == null || now >= entry.expiresAtNanos || now >= entry.generation.trustedUntilNanos) {
-            return null;
+        return entry != null && (clock.reading() < entry.approval || check(entry)) ? entry : null;
+    }
+
+    /** Returns whether a read may use the entry, and approves it for as long as later reads need no check. */
+    private boolean check(MemoryEntry<V> entry) {
+        long reading = clock.reading();
+        long now = clock.nanos();
+        long usableUntil = Math.min(entry.expiresAtNanos, entry.generation.trustedUntilNanos);
+        if (now >= usableUntil) {
+            return false;
         }
-        if (recordsReads && entry.sampleRead(now)) {
+        if (recordsReads) {
             var unused = byId.getIfPresent(entry.key.id());
+            if (entry.countEarlyRead()) {
+                return true;
+            }
+            usableUntil = Math.min(usableUntil, now + SAMPLING_NANOS);
         }
-        return entry;
+        entry.approval = clock.approval(reading, usableUntil);
+        return true;
+    }
+
+    /** Returns whether so many hash codes have collided that only {@link #freshById} finds some entries. */
+    boolean hasCollisions() {
+        return byKey.isIncomplete();
     }
 
     /** Returns the encoded form of an equal key that has an entry. */
@@ -68,22 +85,23 @@ final class EntryTable<V> {
     @Nullable
     MemoryEntry<V> freshById(String id) {
         MemoryEntry<V> entry = retained(id);
-        return entry != null && context.coarseNanos() < entry.expiresAtNanos ? entry : null;
+        return entry != null && clock.nanos() < entry.expiresAtNanos ? entry : null;
     }
 
     /** Returns the entry if it may replace a failed load. */
     @Nullable
     MemoryEntry<V> retained(String id) {
         MemoryEntry<V> entry = byId.getIfPresent(id);
-        return entry != null && context.coarseNanos() < entry.generation.trustedUntilNanos ? entry : null;
+        return entry != null && clock.nanos() < entry.generation.trustedUntilNanos ? entry : null;
     }
 
     void put(MemoryEntry<V> entry) {
         if (!recordsReads && byId.estimatedSize() >= maximumSize / 2) {
             recordsReads = true;
+            clock.revokeAll();
         }
         if (entry.key.isIndexable()) {
-            byKey.put(entry.key.given(), entry); // comes first, because Caffeine may evict the entry at once
+            byKey.put(entry); // comes first, because Caffeine may evict the entry at once
         }
         unindex(byId.asMap().put(entry.key.id(), entry));
     }
@@ -101,12 +119,13 @@ final class EntryTable<V> {
 
     private void unindex(@Nullable MemoryEntry<V> entry) {
         if (entry != null) {
-            entry.expiresAtNanos = Long.MIN_VALUE;
-            byKey.remove(entry.key.given(), entry);
+            byKey.remove(entry);
         }
     }
 
-    void requestSweep() {
+    /** Makes a change of any generation effective. */
+    void onGenerationChange() {
+        clock.revokeAll();
         sweepDue.set(true);
     }
 
@@ -120,17 +139,6 @@ final class EntryTable<V> {
             });
         }
         byId.cleanUp();
-        if (byKey.mappingCount() > 2 * byId.estimatedSize() + TOLERATED_ORPHANS) {
-            rebuildIndex();
-        }
-    }
-
-    /** Frees the entries of modified keys, which a hash map cannot remove. */
-    private void rebuildIndex() {
-        byKey.clear();
-        byId.asMap().values().stream()
-                .filter(entry -> entry.key.isIndexable())
-                .forEach(entry -> byKey.putIfAbsent(entry.key.given(), entry));
     }
 
     long size() {

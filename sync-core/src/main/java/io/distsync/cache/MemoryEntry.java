@@ -3,33 +3,32 @@ package io.distsync.cache;
 import org.jspecify.annotations.Nullable;
 
 /** A value in the memory level. All times are on the clock of the {@link CacheContext}. */
-final class MemoryEntry<V> implements CacheLookup.Hit<V> {
+final class MemoryEntry<V> extends KeyIndex.Keyed implements CacheLookup.Hit<V> {
 
     /** Caffeine's frequency sketch counts to 15. */
     private static final int ALWAYS_RECORDED_READS = 15;
 
-    /** Divides the time into periods of about 130 ms. */
-    private static final int PERIOD_SHIFT = 27;
+    // HotSpot places the two fields of a hit beside the inherited ones if they come first and no field is an int.
+    private final @Nullable V value;
+    /** The reading of the {@link HitClock} before which a hit needs no further check. */
+    volatile long approval;
 
     final CacheKey key;
     final Generation generation;
     /** The position of the stripe at which the value was current. */
     final long position;
 
-    /** A removal expires the entry, because the index still holds it if the application has modified its key. */
-    volatile long expiresAtNanos;
+    final long expiresAtNanos;
     /** The end of the time in which the value may replace a failed load. */
     final long retainedUntilNanos;
 
     volatile long refreshAtNanos;
 
-    private final @Nullable V value;
     /** Updated without synchronization, because a lost increment is harmless. */
-    private int reads;
-
-    private int recordedPeriod;
+    private long reads;
 
     MemoryEntry(CacheKey key, Content<V> content, Generation generation, long position) {
+        super(key.given(), key.hash());
         this.key = key;
         this.generation = generation;
         this.position = position;
@@ -44,24 +43,15 @@ final class MemoryEntry<V> implements CacheLookup.Hit<V> {
         return value;
     }
 
-    /** Returns whether the eviction policy should learn of this read: the first reads, and then one per period. */
-    boolean sampleRead(long nowNanos) {
-        if (reads < ALWAYS_RECORDED_READS) {
-            reads++;
-            return true;
-        }
-        int period = (int) (nowNanos >> PERIOD_SHIFT);
-        if (period == recordedPeriod) {
-            return false;
-        }
-        recordedPeriod = period;
-        return true;
+    /** Counts a read, and returns whether the eviction policy should also learn of the next one. */
+    boolean countEarlyRead() {
+        return ++reads < ALWAYS_RECORDED_READS;
     }
 
     /** A value with its deadlines. */
     record Content<V>(@Nullable V value, long refreshAtNanos, long expiresAtNanos, long retainedUntilNanos) {}
 
-    /** A group of entries that one assignment can suspend or end. */
+    /** A group of entries that are suspended or ended together. */
     static final class Generation {
 
         volatile long trustedUntilNanos = Long.MIN_VALUE;

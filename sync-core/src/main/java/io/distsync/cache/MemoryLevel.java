@@ -18,7 +18,7 @@ final class MemoryLevel<V> {
     final List<MemoryStripe<V>> stripes;
 
     MemoryLevel(CacheContext context, CacheOptions options, Counters counters) {
-        EntryTable<V> entries = new EntryTable<>(context, options.maximumSize(), counters);
+        EntryTable<V> entries = new EntryTable<>(context.hitClock(), options.maximumSize(), counters);
         int count = context.store().stripes();
         table = entries;
         stripes = Stream.generate(() -> new MemoryStripe<>(entries, options, Math.max(1, EVENT_COUNTERS / count)))

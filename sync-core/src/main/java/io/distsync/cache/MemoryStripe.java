@@ -137,11 +137,11 @@ final class MemoryStripe<V> {
     private void enter(State next) {
         unconfirmed.end();
         unconfirmed = new Generation();
-        table.requestSweep();
         if (!closed) {
             confirmed.trustedUntilNanos = CacheRules.trustedUntilNanos(options, next, feedLostAtNanos);
             unconfirmed.trustedUntilNanos = CacheRules.usesMemory(options, next) ? Long.MAX_VALUE : Long.MIN_VALUE;
         }
+        table.onGenerationChange();
         state = next; // comes last, so reads already behave as the reported mode says
     }
 

@@ -98,6 +98,19 @@ class SyncCachesTest {
     }
 
     @Test
+    void keysWithOneHashCodeAreAllReadFromMemory() {
+        SyncCache<Long, String> cache = caches.cache("a", String.class);
+        List<Long> keys =
+                IntStream.range(0, 200).mapToObj(i -> ((long) i << 32) | i).toList();
+        keys.forEach(key -> cache.put(key, key.toString()));
+
+        assertThat(keys).allMatch(key -> key.hashCode() == 0 && key.toString().equals(cache.getIfPresent(key)));
+        assertThat(cache.statistics().memoryHits()).isEqualTo(200);
+        cache.evictAll(keys);
+        assertThat(keys).allMatch(key -> cache.getIfPresent(key) == null);
+    }
+
+    @Test
     void aFullCacheKeepsAnEntryThatIsReadOften() {
         SyncCache<String, String> cache = caches.cache("a", String.class, DEFAULTS.withMaximumSize(100));
         IntStream.range(0, 300).forEach(i -> cache.put("earlier " + i, "value"));
