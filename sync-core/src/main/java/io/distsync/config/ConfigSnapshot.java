@@ -1,10 +1,12 @@
 package io.distsync.config;
 
 import io.distsync.log.Text;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Stream;
+import java.util.Set;
 
 /**
  * The documents of several profiles at one point in time.
@@ -19,11 +21,16 @@ public record ConfigSnapshot(List<ConfigDocument> documents) {
 
     /** Returns version 0 of the default profile and of the given profiles. */
     public static ConfigSnapshot empty(List<String> profiles) {
-        return new ConfigSnapshot(Stream.concat(Stream.of(ConfigDocument.DEFAULT_PROFILE), profiles.stream())
-                .distinct()
-                .map(ConfigLimits::checkProfile)
-                .map(ConfigDocument::empty)
-                .toList());
+        return new ConfigSnapshot(
+                withDefault(profiles).stream().map(ConfigDocument::empty).toList());
+    }
+
+    /** Returns the default profile, followed by the other distinct profiles. */
+    static List<String> withDefault(List<String> profiles) {
+        Set<String> all = new LinkedHashSet<>();
+        all.add(ConfigDocument.DEFAULT_PROFILE);
+        profiles.forEach(profile -> all.add(ConfigLimits.checkProfile(profile)));
+        return List.copyOf(all);
     }
 
     /** Returns the profiles in ascending precedence. */
@@ -37,11 +44,12 @@ public record ConfigSnapshot(List<ConfigDocument> documents) {
      * @throws IllegalArgumentException if this snapshot does not include the profile
      */
     public ConfigDocument document(String profile) {
-        return documents.stream()
-                .filter(document -> document.profile().equals(profile))
-                .findFirst()
-                .orElseThrow(() ->
-                        new IllegalArgumentException("profile '" + Text.quote(profile) + "' is not part of " + this));
+        for (ConfigDocument document : documents) {
+            if (document.profile().equals(profile)) {
+                return document;
+            }
+        }
+        throw new IllegalArgumentException("profile '" + Text.quote(profile) + "' is not part of " + this);
     }
 
     /** Merges the documents. A later profile overrides an earlier one. */
@@ -52,9 +60,19 @@ public record ConfigSnapshot(List<ConfigDocument> documents) {
     }
 
     ConfigSnapshot with(ConfigDocument replacement) {
-        return new ConfigSnapshot(documents.stream()
-                .map(document -> document.profile().equals(replacement.profile()) ? replacement : document)
-                .toList());
+        List<ConfigDocument> replaced = new ArrayList<>(documents);
+        replaced.replaceAll(document -> document.profile().equals(replacement.profile()) ? replacement : document);
+        return new ConfigSnapshot(replaced);
+    }
+
+    /** Returns whether any document has a lower version than in the other snapshot. */
+    boolean isBehind(ConfigSnapshot other) {
+        for (ConfigDocument known : other.documents) {
+            if (document(known.profile()).version() < known.version()) {
+                return true;
+            }
+        }
+        return false;
     }
 
     @Override

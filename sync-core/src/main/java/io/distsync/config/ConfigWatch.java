@@ -170,8 +170,7 @@ final class ConfigWatch<T> implements LiveConfig<T>, MapListener<StoredDocument>
 
     private void receive(ConfigSnapshot snapshot) {
         ConfigSnapshot previous = status.latest();
-        if (previous.documents().stream()
-                .anyMatch(known -> snapshot.document(known.profile()).version() < known.version())) {
+        if (snapshot.isBehind(previous)) {
             LogEvent.CONFIG_REWOUND
                     .on(log)
                     .log("The store has lost configuration changes: it has {} after {}", snapshot, previous);

@@ -27,7 +27,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The layout of an application's topic. The entry {@code current/PROFILE} holds a profile's document. The same commit
- * writes a copy to {@code version/NUMBER/PROFILE}, so the entry versions of the copies order the changes of all profiles.
+ * writes a copy to {@code history/SLOT/PROFILE}, so the entry versions of the copies order the changes of all profiles.
+ * The slots form a ring: each copy replaces the oldest one.
  */
 final class DocumentStore implements AutoCloseable {
 
@@ -87,7 +88,7 @@ final class DocumentStore implements AutoCloseable {
 
     /** Returns the result of the last read or commit, if it has these profiles. It may be outdated. */
     Optional<State> lastSeen(List<String> profiles) {
-        List<String> withDefault = ConfigSnapshot.empty(profiles).profiles();
+        List<String> withDefault = ConfigSnapshot.withDefault(profiles);
         return Optional.ofNullable(lastSeen)
                 .filter(state -> state.snapshot().profiles().equals(withDefault));
     }
@@ -95,8 +96,12 @@ final class DocumentStore implements AutoCloseable {
     Optional<ConfigDocument> read(String profile, long version) {
         return version == 0
                 ? Optional.of(ConfigDocument.empty(profile))
-                : map.get(versionKey(profile, version))
-                        .map(stored -> stored.value().toDocument(profile));
+                : readCopy(profile, version).map(stored -> stored.value().toDocument(profile));
+    }
+
+    private Optional<Versioned<StoredDocument>> readCopy(String profile, long version) {
+        return map.get(versionKey(profile, version))
+                .filter(stored -> stored.value().version() == version);
     }
 
     /** Reads the retained versions in the inclusive range, newest first. */
@@ -111,6 +116,7 @@ final class DocumentStore implements AutoCloseable {
                     .entries()
                     .forEach(entry -> documents.add(entry.value().toDocument(profile)));
         }
+        documents.removeIf(document -> document.version() > newest); // a concurrent write has reused the slot
         return documents;
     }
 
@@ -132,24 +138,18 @@ final class DocumentStore implements AutoCloseable {
         long previous = state.snapshot().document(profile).version() - 1;
         return previous < 1
                 ? Optional.of(state.without(profile))
-                : map.get(versionKey(profile, previous))
-                        .filter(stored -> stored.value().version() == previous)
-                        .map(stored -> state.with(profile, stored));
+                : readCopy(profile, previous).map(stored -> state.with(profile, stored));
     }
 
     /** Writes the document if no document of the expected state has changed. */
     CommitOutcome<StoredDocument> commit(State expected, ConfigDocument document) {
         StoredDocument stored = StoredDocument.of(document);
-        long expired = document.version() - ConfigLimits.RETAINED_VERSIONS;
         CommitOutcome<StoredDocument> outcome = map.commit(commit -> {
             for (String profile : expected.snapshot().profiles()) {
                 commit.expect(CURRENT + profile, expected.positions().getOrDefault(profile, Version.ABSENT));
             }
             commit.put(CURRENT + document.profile(), stored)
                     .put(versionKey(document.profile(), document.version()), stored);
-            if (expired > 0) {
-                commit.delete(versionKey(document.profile(), expired));
-            }
         });
         if (outcome instanceof CommitOutcome.Committed<StoredDocument> committed) {
             lastSeen =
@@ -168,12 +168,12 @@ final class DocumentStore implements AutoCloseable {
     }
 
     private static List<String> currentKeys(List<String> profiles) {
-        return ConfigSnapshot.empty(profiles).profiles().stream()
+        return ConfigSnapshot.withDefault(profiles).stream()
                 .map(profile -> CURRENT + profile)
                 .toList();
     }
 
     private static String versionKey(String profile, long version) {
-        return "version/" + version + "/" + profile;
+        return "history/" + version % ConfigLimits.RETAINED_VERSIONS + "/" + profile;
     }
 }
