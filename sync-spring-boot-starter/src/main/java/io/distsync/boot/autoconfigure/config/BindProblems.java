@@ -47,6 +47,11 @@ final class BindProblems implements PlaceholdersResolver {
         return resolved;
     }
 
+    /** Forgets the values of the last binding. */
+    void clear() {
+        values.clear();
+    }
+
     List<String> describe(BindException failure) {
         Throwable cause = failure.getCause();
         if (cause instanceof BindValidationException invalid) {

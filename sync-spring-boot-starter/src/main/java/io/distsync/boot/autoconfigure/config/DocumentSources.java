@@ -2,13 +2,15 @@ package io.distsync.boot.autoconfigure.config;
 
 import io.distsync.config.ConfigDocument;
 import io.distsync.config.ConfigSnapshot;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.IntStream;
-import java.util.stream.Stream;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
 import org.springframework.boot.context.properties.source.ConfigurationPropertySource;
 import org.springframework.boot.context.properties.source.ConfigurationPropertySources;
@@ -17,6 +19,7 @@ import org.springframework.boot.env.PropertySourceInfo;
 import org.springframework.core.env.MapPropertySource;
 import org.springframework.core.env.MutablePropertySources;
 import org.springframework.core.env.PropertySource;
+import org.springframework.util.Assert;
 
 /**
  * Represents each document as an immutable property source. Documents stay separate, because a list in one profile must
@@ -30,6 +33,9 @@ final class DocumentSources {
     private final String marker;
     private final String namePrefix;
     private final KeyRule keys;
+    /** The source that was last built for each active profile. Validation, binding and installation share it. */
+    private final Map<String, DocumentSource> recent = new ConcurrentHashMap<>();
+
     private volatile ConfigSnapshot installed;
 
     DocumentSources(
@@ -43,7 +49,8 @@ final class DocumentSources {
         this.namePrefix = ImportResolver.PREFIX + application + "/";
         this.keys = keys;
         this.installed = initial;
-        insert(initial, environment);
+        initial.documents().forEach(document -> recent.put(document.profile(), source(document)));
+        sources(initial).forEach(source -> environment.addBefore(marker, source));
     }
 
     ConfigSnapshot installed() {
@@ -64,66 +71,122 @@ final class DocumentSources {
     }
 
     /** Returns the sources that the environment would have with the candidate. */
-    MutablePropertySources preview(ConfigSnapshot candidate) {
-        MutablePropertySources preview = new MutablePropertySources();
-        environment.stream()
-                .filter(source -> !ConfigurationPropertySources.isAttachedConfigurationPropertySource(source))
-                .filter(source -> !source.getName().startsWith(namePrefix))
-                .forEach(preview::addLast);
-        insert(candidate, preview);
+    List<PropertySource<?>> preview(ConfigSnapshot candidate) {
+        Assert.state(environment.contains(marker), "the environment has lost the property source of the import");
+        List<PropertySource<?>> preview = new ArrayList<>();
+        for (PropertySource<?> source : environment) {
+            if (source.getName().equals(marker)) {
+                preview.addAll(sources(candidate));
+            }
+            if (!ConfigurationPropertySources.isAttachedConfigurationPropertySource(source)
+                    && !source.getName().startsWith(namePrefix)) {
+                preview.add(source);
+            }
+        }
         return preview;
     }
 
     /** Returns the stored keys that never enter the environment. */
     List<String> ignoredKeys(ConfigSnapshot snapshot) {
-        return snapshot.values().keySet().stream()
-                .filter(key -> !keys.allows(key))
-                .toList();
+        Set<String> ignored = new LinkedHashSet<>();
+        snapshot.documents().forEach(document -> ignored.addAll(source(document).ignoredKeys));
+        return List.copyOf(ignored);
+    }
+
+    boolean setsLogLevels(ConfigSnapshot snapshot) {
+        for (ConfigDocument document : snapshot.documents()) {
+            if (source(document).setsLogLevels) {
+                return true;
+            }
+        }
+        return false;
     }
 
     /** Returns the keys of a document that an earlier source of the preview defines, with that source's name. */
     Map<String, String> overridden(ConfigDocument document, Iterable<ConfigurationPropertySource> preview) {
+        List<KeyLookup> lookups =
+                document.values().keySet().stream().map(KeyLookup::of).toList();
         Map<String, String> overridden = new HashMap<>();
         for (ConfigurationPropertySource adapter : preview) {
             if (adapter.getUnderlyingSource() instanceof PropertySource<?> source) {
                 if (source.getName().equals(namePrefix + document.profile())) {
                     break;
                 }
-                document.values().keySet().stream()
-                        .filter(key -> defines(adapter, KeyRule.name(key)))
-                        .forEach(key -> overridden.putIfAbsent(key, source.getName()));
+                lookups.forEach(lookup -> {
+                    if (lookup.isDefinedIn(adapter)) {
+                        overridden.putIfAbsent(lookup.key(), source.getName());
+                    }
+                });
             }
         }
         return overridden;
     }
 
     /** The binder takes a whole list from one source, either as indexed keys or as one comma-separated value. */
-    private static boolean defines(ConfigurationPropertySource source, ConfigurationPropertyName name) {
-        ConfigurationPropertyName list = name.chop(IntStream.range(1, name.getNumberOfElements())
-                .filter(name::isNumericIndex)
-                .findFirst()
-                .orElse(name.getNumberOfElements()));
-        ConfigurationPropertyName first = list.append("[0]");
-        return Stream.of(name, list, first).anyMatch(it -> source.getConfigurationProperty(it) != null)
-                || source.containsDescendantOf(first) == ConfigurationPropertyState.PRESENT;
-    }
+    private record KeyLookup(
+            String key,
+            ConfigurationPropertyName name,
+            ConfigurationPropertyName list,
+            ConfigurationPropertyName first) {
 
-    private void insert(ConfigSnapshot snapshot, MutablePropertySources target) {
-        for (int i = snapshot.documents().size() - 1; i >= 0; i--) {
-            target.addBefore(marker, source(snapshot.documents().get(i)));
+        static KeyLookup of(String key) {
+            ConfigurationPropertyName name = KeyRule.name(key);
+            int length = 1;
+            while (length < name.getNumberOfElements() && !name.isNumericIndex(length)) {
+                length++;
+            }
+            ConfigurationPropertyName list = name.chop(length);
+            return new KeyLookup(key, name, list, list.append("[0]"));
+        }
+
+        boolean isDefinedIn(ConfigurationPropertySource source) {
+            return source.getConfigurationProperty(name) != null
+                    || (!list.equals(name) && source.getConfigurationProperty(list) != null)
+                    || source.getConfigurationProperty(first) != null
+                    || source.containsDescendantOf(first) == ConfigurationPropertyState.PRESENT;
         }
     }
 
-    private PropertySource<?> source(ConfigDocument document) {
-        Map<String, Object> values = new LinkedHashMap<>(document.values());
-        values.keySet().removeIf(key -> !keys.allows(key));
-        return new DocumentSource(namePrefix + document.profile(), Collections.unmodifiableMap(values));
+    /** Returns the sources in descending precedence. */
+    private List<DocumentSource> sources(ConfigSnapshot snapshot) {
+        List<DocumentSource> sources = new ArrayList<>();
+        snapshot.documents().forEach(document -> sources.add(0, source(document)));
+        return sources;
+    }
+
+    private DocumentSource source(ConfigDocument document) {
+        DocumentSource source = recent.get(document.profile());
+        if (source == null || !source.isFor(document)) {
+            source = new DocumentSource(namePrefix + document.profile(), document, keys, new LinkedHashMap<>());
+            recent.replace(document.profile(), source);
+        }
+        return source;
     }
 
     private static final class DocumentSource extends MapPropertySource implements PropertySourceInfo {
 
-        DocumentSource(String name, Map<String, Object> values) {
-            super(name, values);
+        private final ConfigDocument document;
+        private final List<String> ignoredKeys = new ArrayList<>();
+        private boolean setsLogLevels;
+
+        /** @param allowed an empty map, which receives the allowed keys */
+        DocumentSource(String name, ConfigDocument document, KeyRule keys, Map<String, Object> allowed) {
+            super(name, Collections.unmodifiableMap(allowed));
+            this.document = document;
+            document.values().forEach((key, value) -> {
+                ConfigurationPropertyName parsed = KeyRule.name(key);
+                setsLogLevels |= KeyRule.LOG_LEVELS.isAncestorOf(parsed);
+                if (keys.allows(parsed)) {
+                    allowed.put(key, value);
+                } else {
+                    ignoredKeys.add(key);
+                }
+            });
+        }
+
+        @SuppressWarnings("ReferenceEquality") // Equal documents can order their keys differently.
+        boolean isFor(ConfigDocument other) {
+            return document == other;
         }
 
         @Override

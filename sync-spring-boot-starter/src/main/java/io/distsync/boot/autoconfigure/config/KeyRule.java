@@ -35,13 +35,11 @@ record KeyRule(List<ConfigurationPropertyName> prefixes) {
     }
 
     static boolean isReserved(ConfigurationPropertyName name) {
-        return name.isEmpty()
-                || (RESERVED.stream().anyMatch(prefix -> covers(prefix, name)) && !covers(LOG_LEVELS, name));
+        return name.isEmpty() || (anyCovers(RESERVED, name) && !covers(LOG_LEVELS, name));
     }
 
-    boolean allows(String key) {
-        ConfigurationPropertyName name = name(key);
-        return !isReserved(name) && prefixes.stream().anyMatch(prefix -> covers(prefix, name));
+    boolean allows(ConfigurationPropertyName name) {
+        return !isReserved(name) && anyCovers(prefixes, name);
     }
 
     void check(String key) {
@@ -49,7 +47,7 @@ record KeyRule(List<ConfigurationPropertyName> prefixes) {
             throw new InvalidConfigException(
                     List.of("'" + key + "' may have characters other than A-Z a-z 0-9 . - _ only inside [ ]"));
         }
-        if (!allows(key)) {
+        if (!allows(name(key))) {
             String reason = isReserved(name(key))
                     ? "is reserved; the store cannot set keys under " + RESERVED
                     : "is outside the prefixes " + prefixes
@@ -69,6 +67,15 @@ record KeyRule(List<ConfigurationPropertyName> prefixes) {
                 }
             }
         }
+    }
+
+    private static boolean anyCovers(List<ConfigurationPropertyName> prefixes, ConfigurationPropertyName name) {
+        for (ConfigurationPropertyName prefix : prefixes) {
+            if (covers(prefix, name)) {
+                return true;
+            }
+        }
+        return false;
     }
 
     private static boolean covers(ConfigurationPropertyName prefix, ConfigurationPropertyName name) {

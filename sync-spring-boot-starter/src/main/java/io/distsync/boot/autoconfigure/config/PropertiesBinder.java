@@ -33,7 +33,7 @@ import org.springframework.boot.validation.MessageInterpolatorFactory;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.core.convert.ConversionService;
-import org.springframework.core.env.MutablePropertySources;
+import org.springframework.core.env.PropertySource;
 import org.springframework.format.support.FormattingConversionService;
 import org.springframework.util.ClassUtils;
 import org.springframework.validation.Validator;
@@ -47,25 +47,32 @@ final class PropertiesBinder {
 
     /* Threads. Writers and the watch take turns under `lock`, because Spring Boot's binder changes the adapters. */
 
-    private final ConfigurableApplicationContext context;
     private final DocumentSources sources;
     private final List<PropertiesType> types;
-    private final List<ConversionService> conversions;
+    private final List<TypeBinder> binders;
     private final List<ConfigurationPropertiesBindHandlerAdvisor> advisors;
     private final @Nullable Validator customValidator;
     private final @Nullable Validator beanValidator;
     private final Lock lock = new ReentrantLock();
-    private MutablePropertySources preview = new MutablePropertySources();
+    private List<PropertySource<?>> preview = List.of();
 
     /** Keeps the parsed names of unchanged sources, such as the environment variables, from one binding to the next. */
     private final Iterable<ConfigurationPropertySource> adapters =
             ConfigurationPropertySources.from(() -> preview.iterator());
 
+    /** The result of {@link #adapters} for the preview. A binder iterates over it several times for each property. */
+    private final List<ConfigurationPropertySource> adapted = new ArrayList<>();
+
+    private final BindProblems recorder =
+            new BindProblems(new PropertySourcesPlaceholdersResolver(() -> preview.iterator()));
+
     PropertiesBinder(ConfigurableApplicationContext context, DocumentSources sources) {
-        this.context = context;
         this.sources = sources;
         this.types = PropertiesType.findAll(context.getBeanFactory());
-        this.conversions = conversions(context.getBeanFactory());
+        List<ConversionService> conversions = conversions(context.getBeanFactory());
+        Supplier<Binder> factory = () -> new Binder(
+                adapted, recorder, conversions, context.getBeanFactory()::copyRegisteredEditorsTo, null, null);
+        this.binders = types.stream().map(type -> new TypeBinder(type, factory)).toList();
         this.advisors = context.getBeanProvider(ConfigurationPropertiesBindHandlerAdvisor.class)
                 .orderedStream()
                 .toList();
@@ -98,7 +105,7 @@ final class PropertiesBinder {
      */
     List<Object> bind(ConfigSnapshot candidate) {
         return withPreview(candidate, () -> {
-            if (candidate.values().keySet().stream().map(KeyRule::name).anyMatch(KeyRule.LOG_LEVELS::isAncestorOf)) {
+            if (sources.setsLogLevels(candidate)) {
                 checkLogLevels();
             }
             return bindPreview();
@@ -107,9 +114,9 @@ final class PropertiesBinder {
 
     /** An unknown level would fail the next startup before any fallback. */
     private void checkLogLevels() {
-        BindProblems recorder = new BindProblems(new PropertySourcesPlaceholdersResolver(preview));
+        recorder.clear();
         try {
-            new Binder(adapters, recorder).bind(KeyRule.LOG_LEVELS, Bindable.mapOf(String.class, LogLevel.class));
+            new Binder(adapted, recorder).bind(KeyRule.LOG_LEVELS, Bindable.mapOf(String.class, LogLevel.class));
         } catch (BindException e) {
             throw new InvalidConfigException(recorder.describe(e));
         }
@@ -118,13 +125,13 @@ final class PropertiesBinder {
     private List<Object> bindPreview() {
         List<Object> objects = new ArrayList<>();
         List<String> problems = new ArrayList<>();
-        for (PropertiesType type : types) {
-            BindProblems recorder = new BindProblems(new PropertySourcesPlaceholdersResolver(preview));
-            // A binder remembers which nested beans had no keys, so it cannot be reused for another snapshot.
-            Binder binder = new Binder(
-                    adapters, recorder, conversions, context.getBeanFactory()::copyRegisteredEditorsTo, null, null);
+        for (TypeBinder binder : binders) {
+            recorder.clear();
+            if (!advisors.isEmpty()) {
+                binder.reset(); // An advisor may have used the binder for other objects.
+            }
             try {
-                objects.add(binder.bindOrCreate(type.prefix(), type.bindable(), handler(type)));
+                objects.add(binder.bind(handler(binder.type())));
             } catch (BindException e) {
                 problems.addAll(recorder.describe(e));
             }
@@ -137,16 +144,18 @@ final class PropertiesBinder {
 
     /** Returns the keys of a profile's document that a source of higher precedence defines, with that source's name. */
     Map<String, String> overridden(String profile, ConfigSnapshot candidate) {
-        return withPreview(candidate, () -> sources.overridden(candidate.document(profile), adapters));
+        return withPreview(candidate, () -> sources.overridden(candidate.document(profile), adapted));
     }
 
     private <R> R withPreview(ConfigSnapshot candidate, Supplier<R> task) {
         lock.lock();
         try {
             preview = sources.preview(candidate);
+            adapted.clear();
+            adapters.forEach(adapted::add);
             // The override checks each mutable source for new names once, instead of for each lookup.
             ConfigurationPropertyCaching.CacheOverride caching =
-                    ConfigurationPropertyCaching.get(adapters).override();
+                    ConfigurationPropertyCaching.get(adapted).override();
             try (caching) {
                 return task.get();
             }

@@ -37,6 +37,7 @@ import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
 import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.context.properties.ConfigurationPropertiesBinding;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
+import org.springframework.boot.context.properties.bind.DefaultValue;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.core.convert.converter.Converter;
@@ -315,6 +316,12 @@ class LivePropertiesTest extends ConfigApplications {
     @EnableConfigurationProperties(Settings.class)
     record SettingsClient(LiveProperties<Settings> settings) {}
 
+    @ConfigurationProperties("outer")
+    record Outer(@DefaultValue Settings settings) {}
+
+    @EnableConfigurationProperties(Outer.class)
+    record OuterClient(LiveProperties<Outer> outer) {}
+
     @Test
     void firstKeyOfNestedBeanWithoutDefaultConstructorIsBound() {
         PropertySource<?> notEnumerable = new PropertySource<>("lookup") {
@@ -324,13 +331,20 @@ class LivePropertiesTest extends ConfigApplications {
             }
         };
         App app = start(
-                application(SettingsClient.class)
+                application(SettingsClient.class, OuterClient.class)
                         .initializers(context ->
                                 context.getEnvironment().getPropertySources().addLast(notEnumerable)),
                 IMPORT);
 
-        app.set("app.workers.size=16");
+        app.set("app.workers.size=16", "outer.settings.workers.size=32");
 
+        assertThat(app.bean(OuterClient.class)
+                        .outer()
+                        .get()
+                        .settings()
+                        .getWorkers()
+                        .getSize())
+                .isEqualTo(32);
         assertThat(app.bean(SettingsClient.class).settings().get().getWorkers().getSize())
                 .isEqualTo(16);
     }
