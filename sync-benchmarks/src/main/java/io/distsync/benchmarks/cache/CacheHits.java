@@ -46,12 +46,13 @@ import org.springframework.cache.caffeine.CaffeineCache;
 public class CacheHits {
 
     private static final int KEYS = 1_024;
+    private static final int ROUNDS = 9;
     private static final long DEFAULT_SIZE = CacheFixture.OPTIONS.maximumSize();
 
     public enum Reader {
         CAFFEINE,
-        CAFFEINE_EXPIRING,
         SYNC_CACHE,
+        CAFFEINE_EXPIRING,
         CAFFEINE_SPRING,
         SYNC_CACHE_SPRING,
         CAFFEINE_FULL,
@@ -73,24 +74,24 @@ public class CacheHits {
             Stream.of(Reader.values()).forEach(CacheHits::readOnce);
             return;
         }
-        TimeValue time = TimeValue.milliseconds(250);
+        TimeValue time = TimeValue.milliseconds(200);
         Options options = new OptionsBuilder()
                 .include(CacheHits.class.getName())
                 .forks(1)
                 .jvmArgs("-Xms256m", "-Xmx256m", "-XX:+AlwaysPreTouch")
-                .warmupIterations(4)
+                .warmupIterations(5)
                 .warmupTime(time)
-                .measurementIterations(2)
+                .measurementIterations(5)
                 .measurementTime(time)
                 .shouldFailOnError(true)
                 .verbosity(VerboseMode.SILENT)
                 .build();
         Results results = new Results("ns per hit");
-        for (int round = 0; round < 3; round++) {
+        for (int round = 0; round < ROUNDS; round++) {
             for (RunResult result : new Runner(options).run()) {
                 results.add(
                         result.getParams().getParam("reader"),
-                        result.getPrimaryResult().getScore());
+                        result.getPrimaryResult().getStatistics().getPercentile(50));
             }
         }
         results.print();

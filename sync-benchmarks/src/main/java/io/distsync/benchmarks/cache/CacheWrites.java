@@ -6,6 +6,8 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.stream.IntStream;
 
 /**
  * Compares blocking writes with a script that sets a key and publishes it. Each contender has two subscribers, the
@@ -15,6 +17,15 @@ final class CacheWrites {
 
     private static final String SCRIPT =
             "redis.call('SET', KEYS[1], ARGV[1], 'PX', ARGV[2]) return redis.call('PUBLISH', ARGV[3], KEYS[1])";
+    /** The least that a cache with stripes must do. It sends no count, so a node could not detect a lost message. */
+    private static final String COUNTING_SCRIPT = """
+            local KEYS, ARGV, call = KEYS, ARGV, redis.call
+            local count = call('INCR', KEYS[1])
+            call('PSETEX', KEYS[2], ARGV[1], ARGV[2])
+            call('PUBLISH', KEYS[1], KEYS[2])
+            return count""";
+
+    private static final int STRIPES = 256;
     private static final String SCRIPT_MICROS = "cmdstat_evalsha:calls=\\d+,usec=";
     private static final int KEYS = 1_000;
 
@@ -30,6 +41,7 @@ final class CacheWrites {
             fixture.node(CacheFixture.OPTIONS);
             Map<String, Consumer<String>> writers = new LinkedHashMap<>();
             writers.put("script", script(fixture));
+            writers.put("script that also counts", countingScript(fixture));
             writers.put("put", key -> cache.put(key, CacheFixture.VALUE));
             writers.put("evict", cache::evict);
 
@@ -59,14 +71,42 @@ final class CacheWrites {
     }
 
     private static Consumer<String> script(CacheFixture fixture) {
+        return script(
+                fixture,
+                SCRIPT,
+                new String[] {"items"},
+                key -> new String[] {key},
+                CacheFixture.VALUE,
+                "3600000",
+                "items");
+    }
+
+    private static Consumer<String> countingScript(CacheFixture fixture) {
+        String[] stripes =
+                IntStream.range(0, STRIPES).mapToObj(i -> "stripe:" + i).toArray(String[]::new);
+        return script(
+                fixture,
+                COUNTING_SCRIPT,
+                stripes,
+                key -> new String[] {stripes[Math.floorMod(key.hashCode(), STRIPES)], "counted:" + key},
+                "3600000",
+                CacheFixture.VALUE);
+    }
+
+    private static Consumer<String> script(
+            CacheFixture fixture,
+            String text,
+            String[] channels,
+            Function<String, String[]> keys,
+            String... arguments) {
         var connection = fixture.client.connect();
-        fixture.client.connectPubSub().sync().subscribe("items");
-        fixture.client.connect(); // The other node's connection gives both contenders the same event loops.
-        fixture.client.connectPubSub().sync().subscribe("items");
-        String sha = connection.sync().scriptLoad(SCRIPT);
+        fixture.client.connectPubSub().sync().subscribe(channels);
+        fixture.client.connect(); // The other node's connection gives all contenders the same event loops.
+        fixture.client.connectPubSub().sync().subscribe(channels);
+        String sha = connection.sync().scriptLoad(text);
         return key -> connection
                 .async()
-                .evalsha(sha, ScriptOutputType.INTEGER, new String[] {key}, CacheFixture.VALUE, "3600000", "items")
+                .evalsha(sha, ScriptOutputType.INTEGER, keys.apply(key), arguments)
                 .toCompletableFuture()
                 .join();
     }

@@ -20,6 +20,8 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.boot.context.properties.source.MapConfigurationPropertySource;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.ConfigurableApplicationContext;
 
@@ -27,8 +29,13 @@ import org.springframework.context.ConfigurableApplicationContext;
 public final class ConfigBenchmark {
 
     private static final int NODES = 8;
+    private static final int WARM_UP_ROUNDS = 16;
     private static final String KEY = "pool.max-connections";
     private static final Topic<Integer> TOPIC = Topic.of("limit", Integer.class).withInitial(() -> 0);
+
+    /** Its listeners bind the same record, as an application without live configuration would. */
+    private static final Topic<Integer> BOUND_TOPIC =
+            Topic.of("bound", Integer.class).withInitial(() -> 0);
 
     private final Map<String, List<Double>> figures = new LinkedHashMap<>();
     private final Semaphore arrivals = new Semaphore(0);
@@ -40,18 +47,20 @@ public final class ConfigBenchmark {
 
     private ConfigBenchmark() {}
 
-    /** Accepts the number of rounds, and the number of changes in each round. */
+    /** Accepts the number of rounds, the number of changes in each round, and the number of rounds of startups. */
     public static void main(String[] arguments) throws IOException, InterruptedException {
-        int rounds = arguments.length > 0 ? Integer.parseInt(arguments[0]) : 3;
-        int changes = arguments.length > 1 ? Integer.parseInt(arguments[1]) : 1_000;
-        run(rounds, changes).forEach((name, values) -> System.out.println(name + ": " + Spread.of(values)));
+        int rounds = arguments.length > 0 ? Integer.parseInt(arguments[0]) : 5;
+        int changes = arguments.length > 1 ? Integer.parseInt(arguments[1]) : 500;
+        int startups = arguments.length > 2 ? Integer.parseInt(arguments[2]) : 3;
+        run(rounds, changes, startups).forEach((name, values) -> System.out.println(name + ": " + Spread.of(values)));
     }
 
-    static Map<String, List<Double>> run(int rounds, int changes) throws IOException, InterruptedException {
+    static Map<String, List<Double>> run(int rounds, int changes, int startups)
+            throws IOException, InterruptedException {
         ConfigBenchmark benchmark = new ConfigBenchmark();
         try (RedisServer server = RedisServer.start(RedisServer.Durability.NONE)) {
             benchmark.measurePropagation(server.port(), rounds, changes);
-            for (int round = 0; round < rounds; round++) {
+            for (int round = 0; round < startups; round++) {
                 benchmark.measureStartup(server);
             }
         }
@@ -70,6 +79,9 @@ public final class ConfigBenchmark {
                 nodes.add(node);
                 node.getBean(ConfigNode.class).pool().onChange(pool -> arrived(pool.maxConnections()));
                 node.getBean(SyncService.class).sync(TOPIC).onChange(state -> arrived(state.value()));
+                node.getBean(SyncService.class)
+                        .sync(BOUND_TOPIC)
+                        .onChange(state -> arrived(bind(state.value()).maxConnections()));
                 SyncConfig plain = SyncConfig.builder(node.getBean(SyncService.class), "plain")
                         .build();
                 plainConfigs.add(plain);
@@ -78,7 +90,7 @@ public final class ConfigBenchmark {
                                 snapshot -> Integer.valueOf(snapshot.values().getOrDefault(KEY, "0")))
                         .onChange(this::arrived);
             }
-            compare(nodes.get(0), 3 * changes);
+            compare(nodes.get(0), WARM_UP_ROUNDS * changes);
             figures.clear(); // The first comparison is the warm-up.
             for (int round = 0; round < rounds; round++) {
                 compare(nodes.get(0), changes);
@@ -87,6 +99,12 @@ public final class ConfigBenchmark {
             plainConfigs.forEach(SyncConfig::close);
             nodes.forEach(ConfigurableApplicationContext::close);
         }
+    }
+
+    /** Uses the cheapest binder: it has one source, no placeholders and the shared converters. */
+    private static ConfigNode.Pool bind(int value) {
+        return new Binder(new MapConfigurationPropertySource(Map.of(KEY, Integer.toString(value))))
+                .bindOrCreate("pool", ConfigNode.Pool.class);
     }
 
     private void arrived(int value) {
@@ -99,11 +117,13 @@ public final class ConfigBenchmark {
         SyncService service = writer.getBean(SyncService.class);
         SyncConfig config = writer.getBean(SyncConfig.class);
         List<Double> topicMillis = new ArrayList<>();
+        List<Double> boundMillis = new ArrayList<>();
         List<Double> plainMillis = new ArrayList<>();
         List<Double> configMillis = new ArrayList<>();
         for (int i = 0; i < changes; i++) {
             int next = ++version;
             topicMillis.add(millisUntilAllNodes(() -> service.optimisticUpdate(TOPIC, previous -> next)));
+            boundMillis.add(millisUntilAllNodes(() -> service.optimisticUpdate(BOUND_TOPIC, previous -> next)));
             ConfigChange change =
                     ConfigChange.of(ConfigDocument.DEFAULT_PROFILE, next - 1L).set(KEY, Integer.toString(next));
             plainMillis.add(millisUntilAllNodes(() -> plainConfigs.get(0).write(change)));
@@ -114,6 +134,7 @@ public final class ConfigBenchmark {
         add("topic change, ms", topic);
         add("configuration change, ms", configuration);
         add("configuration / topic", configuration / topic);
+        add("topic with a binder / topic", Spread.of(boundMillis).median() / topic);
         add("configuration without the binder / topic", Spread.of(plainMillis).median() / topic);
     }
 

@@ -12,6 +12,6 @@ class ConfigBenchmarkTest {
 
     @Test
     void oneShortRoundProducesAllFigures() throws Exception {
-        assertThat(ConfigBenchmark.run(1, 2)).containsKeys("configuration / topic", "delay if Redis is silent, ms");
+        assertThat(ConfigBenchmark.run(1, 2, 1)).containsKeys("configuration / topic", "delay if Redis is silent, ms");
     }
 }
