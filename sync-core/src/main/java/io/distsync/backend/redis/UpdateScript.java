@@ -57,27 +57,29 @@ final class UpdateScript {
         String assumed = VersionEncoding.text(known);
         String request = commit.request().toString();
         String link = VersionEncoding.link(head.link());
+        String hash = link.substring(0, link.length() - 2);
         String epoch = Long.toString(head.epoch());
-        String id = String.join("-", epoch, Long.toString(head.revision()));
-        String first = Long.toString(known.revision() + 1);
-        List<byte[]> body = body(String.join(" ", "", assumed, assumed).concat("\n"));
+        String id = epoch + "-" + head.revision();
+        String receipt =
+                epoch + " " + (known.revision() + 1) + " " + "1".repeat(count) + "  " + Arguments.digest(commit);
+        List<byte[]> body = body(" " + assumed + " " + assumed + "\n"); // the previous head, and the replaced version
         long retained = Arguments.retained(commit.options());
         long keepFrom = retained > 0 && head.revision() % TRIM_INTERVAL < count ? head.revision() - retained + 1 : 0;
         byte[][] arguments = {
             ascii(commit.topic()),
             ascii(request),
-            ascii(String.join(" ", epoch, first, "1".repeat(count), "", Arguments.digest(commit))),
+            ascii(receipt),
             ascii(epoch),
             ascii(known.revision()),
             ascii(retained),
             ascii(assumed),
-            ascii(String.join("-", id, link)),
+            ascii(id + "-" + link),
             ascii(id),
-            ascii(String.join(" ", "W".repeat(count), link.substring(0, link.length() - 2), request, "")),
+            ascii("W".repeat(count) + " " + hash + " " + request + " "),
             body.get(0),
             body.get(1),
             body.size() > 2 ? body.get(2) : EMPTY,
-            keepFrom > 1 ? ascii(String.join("-", epoch, Long.toString(keepFrom))) : EMPTY
+            keepFrom > 1 ? ascii(epoch + "-" + keepFrom) : EMPTY
         };
         int unusedOptional = keepFrom > 1 ? 0 : body.size() > 2 ? 1 : 2;
         return Arrays.copyOf(arguments, arguments.length - unusedOptional);
