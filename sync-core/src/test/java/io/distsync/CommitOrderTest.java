@@ -4,10 +4,12 @@ import static io.distsync.Nodes.eventually;
 import static io.distsync.Nodes.failureOf;
 import static io.distsync.Nodes.join;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import io.distsync.ScriptedBackend.Delayed;
 import io.distsync.ScriptedBackend.Fault;
 import io.distsync.ScriptedBackend.Held;
+import io.distsync.Together.Running;
 import io.distsync.backend.Commit;
 import io.distsync.error.NotAppliedException;
 import io.distsync.error.OutcomeUnknownException;
@@ -76,6 +78,42 @@ class CommitOrderTest {
         assertThat(Stream.of(one, other, another).map(it -> join(it).version().revision()))
                 .as("in the order of the calls")
                 .isSorted();
+    }
+
+    @Test
+    void blockedCallerReturnsBeforeTheNextBatchIsPlanned() {
+        node = nodes.open(builder -> builder.timeout(Duration.ofMinutes(5))); // a deadline would wake the caller too
+        connection = connections.get(connections.size() - 1);
+        node.send(topic, Counter.ZERO);
+        Held first = new Held();
+        Held second = new Held();
+        connection.next(first);
+        connection.next(second);
+        var unused = node.sendAsync(topic, Counter.of(1));
+        Running<?> combiner = startBlockedIncrement(2);
+        Running<Versioned<Counter>> caller = startBlockedIncrement(3);
+        first.release();
+        await().until(() -> attempts().size() == 2);
+        Gate planning = new Gate();
+        var next = node.optimisticUpdateAsync(topic, state -> {
+            planning.pass();
+            return state.plus(1);
+        });
+
+        second.release();
+        planning.awaitArrival();
+
+        assertThat(caller.result().value()).isEqualTo(Counter.of(3));
+        planning.open();
+        assertThat(join(next).value()).isEqualTo(Counter.of(4));
+        combiner.result();
+    }
+
+    private Running<Versioned<Counter>> startBlockedIncrement(int pendingAfterwards) {
+        var caller = Together.start("caller", () -> node.optimisticUpdate(topic, state -> state.plus(1)));
+        await().until(() -> node.status().pendingUpdates() == pendingAfterwards
+                && caller.thread().getState() == Thread.State.TIMED_WAITING);
+        return caller;
     }
 
     @Test

@@ -84,7 +84,7 @@ class RedisCommonScriptsTest extends RedisTestCase {
     private static String counting(String script) {
         return script.contains("{'G'}")
                 ? script.replaceAll(
-                        "(?m)^(return \\{'[CP]'| +return 'C '|return reply$|return 'C')",
+                        "(?m)^(return \\{'[CP]'| +return 'C '|return reply$)",
                         "redis.call('INCR', '" + DECIDED + "')\n$1")
                 : script;
     }
@@ -136,6 +136,9 @@ class RedisCommonScriptsTest extends RedisTestCase {
         Random random = new Random(seed);
         TopicOptions options =
                 TopicOptions.defaults().withRetention(seed == 1 ? Retention.everything() : Retention.changes(256));
+        fast.close();
+        fast = open(
+                FAST, script -> script.replace("\nreturn 'C'", "\nredis.call('INCR', '" + DECIDED + "') return 'C'"));
         for (int step = 0; step < 600; step++) {
             String description =
                     commit(step % 9 == 8 ? sent.get(random.nextInt(step)) : nextUpdate(random, options, step));
