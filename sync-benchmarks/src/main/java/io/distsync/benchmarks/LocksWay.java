@@ -5,6 +5,7 @@ import java.time.Duration;
 /** The distributed lock implementations that the benchmarks compare. */
 public enum LocksWay {
     SYNC_LOCKS("SyncLocks"),
+    LOCK_COMMITS("the two commits alone"),
     REDISSON_LOCK("Redisson RLock"),
     REDISSON_FAIR_LOCK("Redisson RFairLock"),
     BY_HAND("SET NX, then a script");
@@ -29,6 +30,7 @@ public enum LocksWay {
     NamedLocks open(String uri, Duration lease) {
         return switch (this) {
             case SYNC_LOCKS -> new ServiceLocks(uri, lease);
+            case LOCK_COMMITS -> new LockCommits(uri, lease);
             case REDISSON_LOCK -> RedissonLocks.plain(uri, lease);
             case REDISSON_FAIR_LOCK -> RedissonLocks.fair(uri, lease);
             case BY_HAND -> new ScriptLocks(uri, lease);

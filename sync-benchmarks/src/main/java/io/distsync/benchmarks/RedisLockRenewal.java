@@ -43,7 +43,7 @@ public class RedisLockRenewal {
 
     private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
 
-    @Param
+    @Param({"SYNC_LOCKS", "REDISSON_LOCK", "REDISSON_FAIR_LOCK", "BY_HAND"})
     public LocksWay way;
 
     @Param("NONE")

@@ -41,7 +41,7 @@ public class RedisLocks {
 
     private static final long WARM_UP_MILLIS = 500;
 
-    @Param
+    @Param({"SYNC_LOCKS", "REDISSON_LOCK", "REDISSON_FAIR_LOCK", "BY_HAND"})
     public LocksWay way;
 
     @Param("NONE")

@@ -115,7 +115,7 @@ public final class SideBySide {
     }
 
     private List<String> lock(Fixture fixture) {
-        return compare("holds/s", List.of(LocksWay.REDISSON_LOCK, LocksWay.SYNC_LOCKS), way -> {
+        return compare("holds/s", List.of(LocksWay.REDISSON_LOCK, LocksWay.SYNC_LOCKS, LocksWay.LOCK_COMMITS), way -> {
             NamedLocks locks = fixture.open(way, Duration.ofSeconds(30));
             return () -> rate(() -> locks.acquire(way.name()).release());
         });
