@@ -9,6 +9,7 @@ import io.lettuce.core.RedisClient;
 import java.time.Duration;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.KafkaException;
+import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
@@ -98,5 +99,11 @@ class KafkaBackendConfiguration {
     @Bean
     KafkaTopicsCheck syncKafkaTopicsCheck(KafkaSyncBackend backend, SyncProperties properties, TimeSource time) {
         return new KafkaTopicsCheck(backend, properties.kafka().startTimeout(), time);
+    }
+
+    @Bean
+    RedisWarmUp syncRedisWarmUp(KafkaSyncBackend backend, SyncProperties properties, BeanFactory beans) {
+        return new RedisWarmUp(
+                backend, properties.redis().startTimeout(), beans.containsBean(StartupBackend.UNREACHABLE_BEAN));
     }
 }

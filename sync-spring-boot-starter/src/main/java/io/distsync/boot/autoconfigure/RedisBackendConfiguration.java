@@ -5,6 +5,7 @@ import io.distsync.backend.SyncBackend;
 import io.distsync.backend.redis.RedisSyncBackend;
 import io.distsync.time.TimeSource;
 import io.lettuce.core.RedisClient;
+import org.springframework.beans.factory.BeanFactory;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.boot.data.redis.autoconfigure.DataRedisConnectionDetails;
@@ -26,5 +27,11 @@ class RedisBackendConfiguration {
     RedisSyncBackend syncBackend(DerivedRedisClient client, SyncProperties properties, TimeSource time) {
         properties.requireMode(SyncMode.REDIS);
         return client.backend(properties, time).build();
+    }
+
+    @Bean
+    RedisWarmUp syncRedisWarmUp(RedisSyncBackend backend, SyncProperties properties, BeanFactory beans) {
+        return new RedisWarmUp(
+                backend, properties.redis().startTimeout(), beans.containsBean(StartupBackend.UNREACHABLE_BEAN));
     }
 }

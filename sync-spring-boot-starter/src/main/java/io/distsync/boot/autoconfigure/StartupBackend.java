@@ -30,6 +30,9 @@ import org.springframework.util.ClassUtils;
  */
 public final class StartupBackend {
 
+    /** The name of a singleton that exists if the store did not respond before the application had beans. */
+    public static final String UNREACHABLE_BEAN = "syncStoreUnreachableAtStartup";
+
     private StartupBackend() {}
 
     /** Passes a backend that can read the topic in the configured mode to the reader, and closes it afterwards. */

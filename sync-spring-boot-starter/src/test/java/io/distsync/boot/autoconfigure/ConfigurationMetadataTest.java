@@ -61,6 +61,7 @@ class ConfigurationMetadataTest {
             Map.entry("sync.json.strict", "false"),
             Map.entry("sync.kafka.topics", "none"),
             Map.entry("sync.kafka.broker-wait", "0s"),
+            Map.entry("sync.redis.start-timeout", "30s"),
             Map.entry("sync.kafka.start-timeout", "5s"),
             Map.entry("sync.circuit-breaker.enabled", "true"),
             Map.entry("sync.circuit-breaker.open-after", "none"),

@@ -110,6 +110,18 @@ class RedisServerModeTest {
     }
 
     @Test
+    void startupReadsFromRedisAndWritesNothing() {
+        shared.call("CONFIG", "RESETSTAT");
+        on(shared).run(context -> {
+            await().atMost(TIMEOUT)
+                    .until(() ->
+                            String.valueOf(shared.call("INFO", "commandstats")).contains("hmget"));
+            assertThat(shared.call("DBSIZE")).isEqualTo(0L);
+            assertThat(context.getBean(SyncService.class).status().topics()).isEmpty();
+        });
+    }
+
+    @Test
     void prefixKeepsApplicationsApart() {
         on(shared)
                 .withPropertyValues("sync.prefix=shop:")
