@@ -42,7 +42,7 @@ public final class SideBySide {
     List<String> run(String workload) {
         try (Fixture fixture = new Fixture(REDIS_ONLY)) {
             return switch (workload) {
-                case "single" -> updates(fixture, 1, Way.TWO_TRIPS, Way.OPTIMISTIC_UPDATE);
+                case "single" -> updates(fixture, 1, Way.TWO_TRIPS, Way.OPTIMISTIC_UPDATE, Way.COMMIT_SCRIPT);
                 case "hot-key" ->
                     updates(
                             fixture,
