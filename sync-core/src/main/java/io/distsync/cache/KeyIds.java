@@ -43,7 +43,7 @@ final class KeyIds {
 
     private static final int MAX_LENGTH = 200;
     private static final int MAX_DEPTH = 16;
-    private static final String RESERVED = "(),%";
+    private static final BitSet RESERVED = "(),%".chars().collect(BitSet::new, BitSet::set, BitSet::or);
     /** Marks an object whose equals compares identities. No escaped text contains it. */
     private static final String IDENTITY = "%!";
 
@@ -171,7 +171,7 @@ final class KeyIds {
         StringBuilder escaped = new StringBuilder(text.length());
         for (int i = 0; i < text.length(); i++) {
             char c = text.charAt(i);
-            if (c < ' ' || c > '~' || RESERVED.indexOf(c) >= 0) {
+            if (c < ' ' || c > '~' || RESERVED.get(c)) {
                 escaped.append('%').append(HexFormat.of().toHexDigits(c));
             } else {
                 escaped.append(c);
