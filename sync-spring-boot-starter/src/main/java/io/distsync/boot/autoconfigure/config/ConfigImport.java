@@ -47,6 +47,7 @@ final class ConfigImport {
     private final @Nullable Codec codec;
     private final DocumentSources sources;
     private @Nullable String skipReason;
+    private boolean unreachable;
     private boolean caughtUp;
 
     /** @param codec the application's own codec, if the bootstrap registry has one */
@@ -76,6 +77,11 @@ final class ConfigImport {
 
     DocumentSources sources() {
         return sources;
+    }
+
+    /** Returns whether the import has waited for the store in vain. */
+    boolean foundStoreUnreachable() {
+        return unreachable;
     }
 
     Optional<CacheFile> cacheFile() {
@@ -208,6 +214,7 @@ final class ConfigImport {
                     "Check the store and its connection properties, raise sync.config.import-timeout, or import 'optional:sync:' to start without the store.",
                     failure);
         }
+        unreachable = failure instanceof BackendUnavailableException || failure instanceof DeadlineExceededException;
         skipReason = String.valueOf(failure.getMessage());
     }
 }

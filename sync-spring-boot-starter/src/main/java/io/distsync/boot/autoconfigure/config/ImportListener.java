@@ -1,8 +1,10 @@
 package io.distsync.boot.autoconfigure.config;
 
 import io.distsync.boot.autoconfigure.InvalidSyncPropertyException;
+import io.distsync.boot.autoconfigure.StartupBackend;
 import io.distsync.codec.Codec;
 import java.util.List;
+import org.springframework.beans.factory.config.SingletonBeanRegistry;
 import org.springframework.boot.context.event.ApplicationEnvironmentPreparedEvent;
 import org.springframework.boot.context.logging.LoggingApplicationListener;
 import org.springframework.boot.context.properties.bind.Binder;
@@ -49,6 +51,13 @@ final class ImportListener implements ApplicationListener<ApplicationEnvironment
         }
         event.getBootstrapContext()
                 .addCloseListener(closed ->
-                        closed.getApplicationContext().getBeanFactory().registerSingleton(BEAN_NAME, imported));
+                        register(imported, closed.getApplicationContext().getBeanFactory()));
+    }
+
+    private static void register(ConfigImport imported, SingletonBeanRegistry beans) {
+        beans.registerSingleton(BEAN_NAME, imported);
+        if (imported.foundStoreUnreachable()) {
+            beans.registerSingleton(StartupBackend.UNREACHABLE_BEAN, new Object());
+        }
     }
 }
