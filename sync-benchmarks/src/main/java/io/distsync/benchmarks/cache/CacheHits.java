@@ -37,7 +37,8 @@ import org.springframework.cache.caffeine.CaffeineCache;
 
 /**
  * Measures a memory hit. One thread reads 1,024 keys in turn, and each contender has its own JVM. Caffeine and the near
- * cache record reads only once they are half full, so both also run at their maximum size.
+ * cache record reads only once they are half full, so both also run at their maximum size. A round counts its fastest
+ * iteration, because other work on the host can double the time for a second or more.
  */
 @State(Scope.Thread)
 @BenchmarkMode(Mode.AverageTime)
@@ -46,7 +47,7 @@ import org.springframework.cache.caffeine.CaffeineCache;
 public class CacheHits {
 
     private static final int KEYS = 1_024;
-    private static final int ROUNDS = 9;
+    private static final int ROUNDS = 7;
     private static final long DEFAULT_SIZE = CacheFixture.OPTIONS.maximumSize();
 
     public enum Reader {
@@ -74,14 +75,14 @@ public class CacheHits {
             Stream.of(Reader.values()).forEach(CacheHits::readOnce);
             return;
         }
-        TimeValue time = TimeValue.milliseconds(200);
+        TimeValue time = TimeValue.milliseconds(100);
         Options options = new OptionsBuilder()
                 .include(CacheHits.class.getName())
                 .forks(1)
                 .jvmArgs("-Xms256m", "-Xmx256m", "-XX:+AlwaysPreTouch")
-                .warmupIterations(5)
+                .warmupIterations(8)
                 .warmupTime(time)
-                .measurementIterations(5)
+                .measurementIterations(12)
                 .measurementTime(time)
                 .shouldFailOnError(true)
                 .verbosity(VerboseMode.SILENT)
@@ -91,7 +92,7 @@ public class CacheHits {
             for (RunResult result : new Runner(options).run()) {
                 results.add(
                         result.getParams().getParam("reader"),
-                        result.getPrimaryResult().getStatistics().getPercentile(50));
+                        result.getPrimaryResult().getStatistics().getMin());
             }
         }
         results.print();

@@ -24,6 +24,7 @@ import org.springframework.data.redis.connection.lettuce.LettuceConnectionFactor
 final class CachedApplication {
 
     private static final int ROWS = 1_000;
+    private static final int WARM_UP_ROUNDS = 21;
     private static final int THREADS = 8;
     private static final int READS_PER_WRITE = 100;
 
@@ -41,7 +42,7 @@ final class CachedApplication {
                     Contender.of("near cache", fixture::nearCacheApplication));
             Duration turn = Duration.ofMillis(quick ? 20 : 1_000);
             CachedApplication results = new CachedApplication();
-            for (int round = quick ? 0 : -8; round < (quick ? 1 : 7); round++) {
+            for (int round = quick ? 0 : -WARM_UP_ROUNDS; round < (quick ? 1 : 5); round++) {
                 CachedApplication target = round < 0 ? new CachedApplication() : results;
                 contenders.forEach(contender -> target.measure(fixture, contender, turn));
             }
