@@ -147,10 +147,11 @@ public final class Aggregates<S, C, E> {
         Map<String, String> metadata = commandId == null ? Map.of() : Map.of(RecordedEvent.CAUSATION_ID, commandId);
         Expected expected = Expected.version(before.version());
         PendingAppend pending = log.submit(
-                log.withGeneratedIds(events, metadata),
+                events,
+                metadata,
                 encoded -> new Append(stream, expected, encoded, List.of(), receiptKey, loaded.tail()));
         try {
-            AppendResult appended = pending.await();
+            AppendResult appended = log.await(pending);
             Aggregate<S> after = new Aggregate<>(state, appended.version(), appended.position());
             snapshotIfDue(stream, loaded, after);
             return new CommandResult<>(after, events, false);

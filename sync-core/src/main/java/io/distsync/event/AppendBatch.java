@@ -15,12 +15,12 @@ import java.util.Set;
  */
 final class AppendBatch {
 
-    private final Map<String, Group> groups = new LinkedHashMap<>();
+    private final Map<String, Backlog> streams = new LinkedHashMap<>();
     private final Set<String> receipts = new HashSet<>();
     private long chunks;
     private long bytes;
 
-    private static final class Group {
+    private static final class Backlog {
         final List<PendingAppend> appends = new ArrayList<>();
         long events;
         long bytes;
@@ -40,26 +40,28 @@ final class AppendBatch {
             queue.remove();
         }
         List<PendingAppend> taken = new ArrayList<>();
-        batch.groups.values().forEach(group -> taken.addAll(group.appends));
+        batch.streams.values().forEach(backlog -> taken.addAll(backlog.appends));
         return taken;
     }
 
     private boolean tryAdd(PendingAppend pending, int maxPayloadBytes) {
         Append append = pending.append();
         long size = append.payloadBytes();
-        Group group = groups.computeIfAbsent(append.stream(), stream -> new Group());
-        chunks -= group.chunks();
-        group.events += append.events().size();
-        group.bytes += size;
-        chunks += group.chunks();
+        Backlog backlog = streams.computeIfAbsent(append.stream(), stream -> new Backlog());
+        chunks -= backlog.chunks();
+        backlog.events += append.events().size();
+        backlog.bytes += size;
+        chunks += backlog.chunks();
         bytes += size;
         boolean repeats = append.receiptKey() != null && !receipts.add(append.receiptKey());
-        long mutations = AppendPlan.OWN_MUTATIONS + chunks + receipts.size();
-        int checks = AppendPlan.CHECKS_PER_STREAM * groups.size() + receipts.size();
-        if (repeats || Math.max(mutations, checks) > Limits.MAX_MUTATIONS || bytes > maxPayloadBytes) {
+        long mutations = AppendPlan.OWN_MUTATIONS
+                + (long) AppendPlan.MUTATIONS_PER_STREAM * streams.size()
+                + chunks
+                + receipts.size();
+        if (repeats || mutations > Limits.MAX_MUTATIONS || bytes > maxPayloadBytes) {
             return false;
         }
-        group.appends.add(pending);
+        backlog.appends.add(pending);
         return true;
     }
 }

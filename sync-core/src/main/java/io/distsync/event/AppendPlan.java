@@ -1,13 +1,14 @@
 package io.distsync.event;
 
 import io.distsync.CommitBuilder;
-import io.distsync.CommitOutcome;
 import io.distsync.LeaseOptions;
+import io.distsync.backend.Check;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.LinkedHashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 
 /**
  * The commit for a batch of appends, computed from the assumed tails of their streams. The commit checks these tails,
@@ -15,112 +16,100 @@ import java.util.Map;
  */
 final class AppendPlan {
 
-    /** The index entry and {@link Keys#APPENDED}. */
-    static final int OWN_MUTATIONS = 2;
+    /** The group, the index entry and {@link Keys#APPENDED}. This also covers the two checks of the group. */
+    static final int OWN_MUTATIONS = 3;
 
-    /** The version of the last chunk and the absence of the next chunk. */
-    static final int CHECKS_PER_STREAM = 2;
+    /** A seal and a membership. With at least one chunk, this also covers the three checks of a {@link Tail}. */
+    static final int MUTATIONS_PER_STREAM = 2;
 
-    private final Map<String, Tail> assumed = new HashMap<>();
-    private final Map<String, Draft> lastDrafts = new HashMap<>();
-    private final List<Draft> drafts = new ArrayList<>();
+    private final List<Addition> additions = new ArrayList<>();
+    private final List<Verdict> verdicts;
     private final Map<String, Receipt> receipts = new HashMap<>();
+    private final GroupRule.Division division;
+    private final ChunkLayout layout;
 
     /**
      * The fate of one append if the commit succeeds.
      *
      * @param version the version of the stream afterwards
-     * @param chunk the index of the chunk with the append's last event, or -1 if the append is refused
      */
-    record Verdict(long version, int chunk) {
+    record Verdict(boolean accepted, long version) {}
 
-        boolean isAccepted() {
-            return chunk >= 0;
-        }
-    }
-
-    /** A chunk that can still grow. */
-    private final class Draft {
-        final int index = drafts.size();
-        final List<byte[]> events = new ArrayList<>();
-        final String key;
-        final long first;
-        final long previous;
-        long bytes;
-
-        Draft(String stream, long first, long previous) {
-            this.key = Keys.chunk(stream, first);
-            this.first = first;
-            this.previous = previous;
-        }
-
-        long last() {
-            return first + events.size() - 1;
-        }
-
-        /** A chunk grows only while it is the newest chunk, so the events of an append stay adjacent. */
-        boolean canGrow() {
-            return index == drafts.size() - 1 && events.size() < Chunk.MAX_EVENTS && bytes < Chunk.FULL_BYTES;
-        }
-    }
-
-    Verdict add(Append append, Tail tail) {
-        String stream = append.stream();
-        assumed.put(stream, tail);
-        Draft draft = lastDrafts.get(stream);
-        long version = draft == null ? tail.number() : draft.last();
-        Tail basis = append.basis();
-        // A number alone does not identify an event: after a failover, it can return with other contents.
-        if (!append.expected().matches(version) || (basis != null && !basis.equals(tail))) {
-            return new Verdict(version, -1);
-        }
-        if (append.receiptKey() != null) {
-            receipts.put(
-                    append.receiptKey(),
-                    new Receipt(version + 1, append.events().size()));
-        }
-        for (byte[] event : append.events()) {
-            version++;
-            if (draft == null || !draft.canGrow()) {
-                draft = new Draft(stream, version, draft == null ? tail.first() : draft.first);
-                drafts.add(draft);
-                lastDrafts.put(stream, draft);
+    /** Plans a batch in which the appends to each stream are adjacent. */
+    AppendPlan(List<PendingAppend> batch, Tails tails, int maxPayloadBytes) {
+        verdicts = new ArrayList<>(batch.size());
+        Addition addition = null;
+        long bytes = GroupRule.RESERVED_BYTES;
+        for (PendingAppend pending : batch) {
+            if (addition == null || !addition.stream().equals(pending.stream())) {
+                addition = tails.startAddition(pending.stream());
+                additions.add(addition);
             }
-            draft.events.add(event);
-            draft.bytes += event.length;
+            verdicts.add(decide(pending.append(), addition));
+            bytes += pending.append().payloadBytes();
         }
-        return new Verdict(version, drafts.size() - 1);
+        division = bytes > maxPayloadBytes
+                ? GroupRule.Division.withoutGroup(additions)
+                : GroupRule.divide(additions, tails.group(), Group::create);
+        layout = new ChunkLayout(division);
+    }
+
+    private Verdict decide(Append append, Addition addition) {
+        long first = addition.version() + 1;
+        boolean accepted = addition.tryAdd(append);
+        if (accepted && append.receiptKey() != null) {
+            receipts.put(append.receiptKey(), new Receipt(first, append.events().size()));
+        }
+        return new Verdict(accepted, addition.version());
     }
 
     void writeTo(CommitBuilder<byte[]> commit, LeaseOptions receiptLease) {
-        assumed.forEach((stream, tail) -> commit.expect(Keys.chunk(stream, tail.first()), tail.version())
-                .expectAbsent(Keys.chunk(stream, tail.number() + 1)));
-        if (drafts.isEmpty()) {
-            return;
+        Group group = division.group();
+        if (group != null && !division.shared().isEmpty()) {
+            commit.expect(group.key(), group.version()).expectAbsent(Keys.seal(group.key()));
         }
+        Set<Check.VersionIs> formerGroups = new HashSet<>();
+        Set<String> seals = new HashSet<>();
+        for (Addition each : additions) {
+            Tail tail = each.tail();
+            if (group != null && tail.isIn(group)) {
+                continue;
+            }
+            commit.expect(Keys.chunk(each.stream(), tail.first()), tail.version())
+                    .expectAbsent(Keys.chunk(each.stream(), tail.number() + 1));
+            Tail.Shared former = tail.shared();
+            if (former != null) {
+                formerGroups.add(new Check.VersionIs(former.group(), former.groupVersion()));
+                if (!each.events().isEmpty()) {
+                    seals.add(former.group());
+                }
+            }
+        }
+        formerGroups.forEach(check -> commit.expect(check.key(), check.version()));
+        seals.forEach(former -> Group.seal(commit, former));
         receipts.forEach((key, receipt) -> commit.expectAbsent(key).put(key, receipt.encode(), receiptLease));
-        Map<String, List<byte[]>> index = new LinkedHashMap<>();
-        long bytes = IndexItem.ENTRY_OVERHEAD;
-        for (Draft draft : drafts) {
-            commit.put(draft.key, Chunk.encode(null, draft.previous, draft.events));
-            index.put(draft.key, draft.events);
-            bytes += IndexItem.sizeOf(draft.key, draft.events);
-        }
-        commit.putSequential(Keys.INDEX, IndexItem.encode(index), LeaseOptions.none())
-                .add(Keys.APPENDED, bytes);
+        layout.writeTo(commit);
     }
 
-    /** Returns the chunk that holds the last event of an accepted append. */
-    Tail tail(Verdict accepted, CommitOutcome.Committed<byte[]> committed) {
-        Draft draft = drafts.get(accepted.chunk());
-        return new Tail(
-                draft.first,
-                draft.last(),
-                committed
-                        .written()
-                        .get(receipts.size() + draft.index)
-                        .versioned()
-                        .version());
+    Verdict verdict(int index) {
+        return verdicts.get(index);
+    }
+
+    GroupRule.Division division() {
+        return division;
+    }
+
+    ChunkLayout layout() {
+        return layout;
+    }
+
+    /** Returns the streams whose assumed tails are in the group. */
+    List<String> membersOf(String group) {
+        return additions.stream()
+                .filter(each -> each.tail().shared() != null
+                        && each.tail().shared().group().equals(group))
+                .map(Addition::stream)
+                .toList();
     }
 
     boolean isReceipt(String key) {

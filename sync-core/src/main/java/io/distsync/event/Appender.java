@@ -3,6 +3,7 @@ package io.distsync.event;
 import io.distsync.CommitOutcome;
 import io.distsync.InternalRawMap;
 import io.distsync.LeaseOptions;
+import io.distsync.MapEntry;
 import io.distsync.MapPage;
 import io.distsync.backend.Check;
 import io.distsync.backend.Selection;
@@ -16,16 +17,13 @@ import io.distsync.log.Text;
 import io.distsync.version.Version;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Deque;
 import java.util.HashMap;
 import java.util.HashSet;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentLinkedDeque;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
@@ -40,8 +38,6 @@ final class Appender {
      * fail before the next call, so an append needs no timer.
      */
 
-    private static final int MAX_CACHED_TAILS = 10_000;
-
     /** The attempts that contended streams get before the appends behind them have their turn. */
     private static final int ATTEMPTS_PER_TURN = 4;
 
@@ -50,9 +46,9 @@ final class Appender {
     private final long maxBytes;
     private final LeaseOptions receiptLease;
     private final Mailbox mailbox;
-    private final Deque<PendingAppend> queue = new ConcurrentLinkedDeque<>();
+    private final AppendQueue queue = new AppendQueue();
     private final AtomicBoolean scheduled = new AtomicBoolean();
-    private final Map<String, Tail> tails = new LinkedHashMap<>(16, 0.75f, true);
+    private final Tails tails = new Tails();
     private @Nullable Totals totals;
 
     Appender(String store, InternalRawMap topic, long maxBytes, Duration idempotencyWindow, Executor threads) {
@@ -65,9 +61,13 @@ final class Appender {
 
     void submit(PendingAppend append) {
         queue.add(append);
-        if (!scheduled.getAndSet(true)) {
+        if (!scheduled.get() && !scheduled.getAndSet(true)) {
             mailbox.post(this::drain);
         }
+    }
+
+    AppendResult await(PendingAppend append) {
+        return queue.await(append);
     }
 
     /** Returns a future that completes when the submitted appends have been committed or have failed. */
@@ -79,19 +79,15 @@ final class Appender {
 
     private void drain() {
         scheduled.set(false);
-        while (!queue.isEmpty()) {
-            List<PendingAppend> batch = AppendBatch.take(queue, topic.limits().maxPayloadBytes());
+        int limit = topic.limits().maxPayloadBytes();
+        for (List<PendingAppend> batch = queue.take(limit); !batch.isEmpty(); batch = queue.take(limit)) {
             try {
-                List<PendingAppend> unfinished = commitWithRetries(batch);
-                for (int i = unfinished.size() - 1; i >= 0; i--) {
-                    queue.addFirst(unfinished.get(i));
-                }
+                queue.putBack(commitWithRetries(batch));
             } catch (RuntimeException | Error e) {
+                tails.endGroup();
                 batch.forEach(each -> each.fail(new OutcomeUnknownException("unexpected error during an append", e)));
             }
-            while (tails.size() > MAX_CACHED_TAILS) {
-                tails.remove(tails.keySet().iterator().next());
-            }
+            tails.evictEldest();
         }
     }
 
@@ -117,8 +113,7 @@ final class Appender {
 
     private Retry attempt(List<PendingAppend> candidates, @Nullable String contendedStream) {
         List<PendingAppend> batch = new ArrayList<>(candidates);
-        AppendPlan plan = new AppendPlan();
-        List<AppendPlan.Verdict> verdicts = new ArrayList<>();
+        AppendPlan plan;
         CommitOutcome<byte[]> outcome;
         try {
             removeOverdue(batch);
@@ -130,21 +125,21 @@ final class Appender {
             if (batch.isEmpty()) {
                 return Retry.NONE;
             }
-            batch.forEach(
-                    each -> verdicts.add(plan.add(each.append(), Objects.requireNonNull(tails.get(each.stream())))));
+            plan = new AppendPlan(batch, tails, topic.limits().maxPayloadBytes());
             Selection selection = contendedStream == null ? Selection.none() : Tail.selection(contendedStream);
             outcome = topic.commit(commit -> plan.writeTo(commit.select(selection), receiptLease));
         } catch (SyncException e) {
+            tails.endGroup();
             batch.forEach(each -> each.fail(e));
             return Retry.NONE;
         }
         if (outcome instanceof CommitOutcome.Committed<byte[]> committed) {
-            onCommitted(batch, verdicts, plan, committed);
+            onCommitted(batch, plan, committed);
             return Retry.NONE;
         }
         Retry retry = onConflict(batch, plan, (CommitOutcome.Conflict<byte[]>) outcome);
         if (contendedStream != null) {
-            tails.put(contendedStream, Tail.of(outcome.selected()));
+            tails.assume(contendedStream, Tail.of(outcome.selected(), Map.of()));
         }
         return retry;
     }
@@ -164,12 +159,11 @@ final class Appender {
     private void readMissingState(List<PendingAppend> batch) {
         Map<String, CompletableFuture<MapPage<byte[]>>> reads = new HashMap<>();
         for (PendingAppend each : batch) {
-            Tail cached = tails.get(each.stream());
+            long known = tails.version(each.stream());
             Tail guess = each.takeGuess();
-            if (guess != null && (cached == null || cached.number() < guess.number())) {
-                tails.put(each.stream(), guess);
-            } else if (cached == null
-                    || cached.number() < each.append().expected().minimum()) {
+            if (guess != null && known < guess.number()) {
+                tails.assume(each.stream(), guess);
+            } else if (known < each.append().expected().minimum()) {
                 var unused = reads.computeIfAbsent(
                         each.stream(), stream -> topic.map().readAsync(Tail.selection(stream)));
             }
@@ -184,31 +178,43 @@ final class Appender {
             batch.clear();
             return;
         }
-        reads.forEach((stream, read) -> tails.put(stream, Tail.of(Futures.join(read))));
+        if (!reads.isEmpty()) {
+            assumeTails(batch, reads);
+        }
     }
 
-    private void onCommitted(
-            List<PendingAppend> batch,
-            List<AppendPlan.Verdict> verdicts,
-            AppendPlan plan,
-            CommitOutcome.Committed<byte[]> committed) {
+    private void assumeTails(List<PendingAppend> batch, Map<String, CompletableFuture<MapPage<byte[]>>> reads) {
+        List<MapEntry<byte[]>> entries = reads.values().stream()
+                .flatMap(read -> Futures.join(read).entries().stream())
+                .toList();
+        removeOverdue(batch);
+        if (!batch.isEmpty()) {
+            Map<String, Group> groups = Group.read(topic.map(), entries);
+            // If a trim has just removed a group, the empty tail causes a conflict and another read.
+            reads.forEach((stream, read) ->
+                    tails.assume(stream, Objects.requireNonNullElse(Tail.of(read.join(), groups), Tail.EMPTY)));
+        }
+    }
+
+    private void onCommitted(List<PendingAppend> batch, AppendPlan plan, CommitOutcome.Committed<byte[]> committed) {
         List<CommitOutcome.Written<byte[]>> written = committed.written();
         if (totals != null && !written.isEmpty()) {
             Totals updated = totals.afterAppend(written.get(written.size() - 1).versioned());
             totals = updated.appendedBytes() > totals.appendedBytes() ? updated : null; // null after a loss of data
         }
+        ChunkLayout.Stored stored = plan.layout().stored(committed);
+        queue.expectCallersOf(batch);
         for (int i = 0; i < batch.size(); i++) {
             PendingAppend pending = batch.get(i);
-            AppendPlan.Verdict verdict = verdicts.get(i);
-            if (verdict.isAccepted()) {
-                Tail tail = plan.tail(verdict, committed);
-                tails.put(pending.stream(), tail);
-                Version position = Chunk.position(tail.version(), tail.number() - verdict.version());
+            AppendPlan.Verdict verdict = plan.verdict(i);
+            if (verdict.accepted()) {
+                Version position = stored.position(pending.stream(), verdict.version());
                 pending.succeed(new AppendResult(verdict.version(), position));
             } else {
                 refuse(pending, verdict.version());
             }
         }
+        tails.onCommitted(plan.division(), stored);
     }
 
     private Retry onConflict(List<PendingAppend> batch, AppendPlan plan, CommitOutcome.Conflict<byte[]> conflict) {
@@ -220,11 +226,14 @@ final class Appender {
                 receipts.put(
                         key,
                         Receipt.of(key, Objects.requireNonNull(failed.current()).value()));
+            } else if (Keys.isOfGroup(key)) {
+                staleStreams.addAll(plan.membersOf(Keys.groupOf(key)));
+                stopGroup(Keys.groupOf(key));
             } else {
                 staleStreams.add(Keys.streamOf(key));
             }
         }
-        staleStreams.forEach(tails::remove);
+        staleStreams.forEach(tails::onConflict);
         Retry retry = new Retry(new ArrayList<>(), new ArrayList<>());
         for (PendingAppend pending : batch) {
             pending.markUnsent();
@@ -236,6 +245,20 @@ final class Appender {
             }
         }
         return retry;
+    }
+
+    /** Keeps a group from growing, because appends to its other members could defeat every retry. */
+    private void stopGroup(String key) {
+        Group open = tails.group();
+        if (open != null && open.key().equals(key)) {
+            tails.endGroup();
+            return;
+        }
+        try {
+            var unused = topic.map().commitAsync(commit -> Group.seal(commit.expectExists(key), key));
+        } catch (SyncException closed) {
+            // The next attempt reports the failure as not applied.
+        }
     }
 
     private void onReceipt(PendingAppend pending, Receipt receipt) {

@@ -1,78 +1,84 @@
 package io.distsync.event;
 
 import io.distsync.MapEntry;
-import io.distsync.MapPage;
 import io.distsync.SyncMap;
 import io.distsync.backend.Selection;
 import io.distsync.version.Version;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The entry that holds consecutive events of one stream from one commit. Its key contains the number of its first event.
+ * The entry that holds events of one commit. A stream's own chunk has one run, and its key contains the stream and the
+ * first number. A shared chunk belongs to a {@link Group} and has runs of several streams.
  *
  * <p>The position of an event is the chunk's original version with a scaled revision: the last event has {@link
  * #MAX_EVENTS} times the revision, and the earlier events count down from there.
  *
  * @param version the version of the entry
- * @param origin the version before any erasure or trim
- * @param previous the first number of the stream's previous chunk, or 0
+ * @param end the position of the last event
  */
-record Chunk(String key, Version version, Version origin, long previous, List<byte[]> encodedEvents) {
+record Chunk(String key, Version version, Version end, List<Run> runs) {
 
     /** Stored checkpoints depend on this value. */
     static final int MAX_EVENTS = 64;
 
-    /** The size at which a chunk takes no further event. */
+    /** The size at which a stream's own chunk takes no further event. */
     static final int FULL_BYTES = 16 * 1024;
 
-    static byte[] encode(@Nullable Version origin, long previous, List<byte[]> events) {
-        return Binary.encode(out -> {
-            out.writeBoolean(origin != null);
-            if (origin != null) {
-                Binary.writeVersion(out, origin);
+    /** Encodes a chunk. The end is {@code null} for a new chunk, whose version determines its positions. */
+    static byte[] encode(String key, @Nullable Version end, List<Run> runs) {
+        boolean shared = Keys.isOfGroup(key);
+        return Binary.encode(IndexItem.sizeOf(key, runs), out -> {
+            out.writeByte(end == null ? 0 : 1);
+            if (end != null) {
+                out.writeVersion(end);
             }
-            out.writeLong(previous);
-            for (byte[] event : events) {
-                out.writeInt(event.length);
-                out.write(event);
+            for (Run run : runs) {
+                if (shared) {
+                    out.writeText(run.stream());
+                    out.writeNumber(run.first());
+                }
+                out.writeNumber(run.previous() - Run.CONTINUED);
+                out.writeNumber(run.events().size());
+                for (byte[] event : run.events()) {
+                    out.writeBytes(event);
+                }
             }
         });
     }
 
     static Chunk of(MapEntry<byte[]> entry) {
+        String key = entry.key();
+        boolean shared = Keys.isOfGroup(key);
         Version version = entry.versioned().version();
-        return Binary.decode(entry.key(), entry.value(), in -> {
-            Version origin = in.readBoolean() ? Binary.readVersion(in) : version;
-            long previous = in.readLong();
-            List<byte[]> events = new ArrayList<>();
-            while (in.available() > 0) {
-                events.add(in.readNBytes(in.readInt()));
-            }
-            return new Chunk(entry.key(), version, origin, previous, events);
+        return Binary.decode(key, entry.value(), in -> {
+            Version end = in.readUnsignedByte() == 1 ? in.readVersion() : position(version, 0);
+            List<Run> runs = new ArrayList<>();
+            do {
+                String stream = shared ? in.readText() : Keys.streamOf(key);
+                long first = shared ? in.readNumber() : Keys.numberOf(key);
+                long previous = in.readNumber() + Run.CONTINUED;
+                List<byte[]> events = new ArrayList<>();
+                for (long left = in.readNumber(); left > 0; left--) {
+                    events.add(in.readBytes());
+                }
+                runs.add(new Run(stream, first, previous, events));
+            } while (in.hasRemaining());
+            return new Chunk(key, version, end, runs);
         });
     }
 
-    static List<Chunk> of(MapPage<byte[]> page) {
-        return page.entries().stream().map(Chunk::of).toList();
-    }
-
-    /** Selects the chunks that start before the number, newest first. */
-    static Selection before(String stream, long number, int limit) {
-        return new Selection.Range(Keys.stream(stream), Keys.chunk(stream, number), limit, Selection.Order.DESCENDING);
-    }
-
-    /** Reads the chunk that holds the event. */
-    static Optional<Chunk> holding(SyncMap<byte[]> map, String stream, long number) {
-        return number == Long.MAX_VALUE
-                ? Optional.empty()
-                : of(map.read(before(stream, number + 1, 1))).stream()
-                        .filter(chunk -> chunk.last() >= number)
-                        .findAny();
+    /** Reads the chunks that exist. After a failover, a membership can have the key of a lost chunk. */
+    static List<Chunk> read(SyncMap<byte[]> map, List<String> keys) {
+        return keys.isEmpty()
+                ? List.of()
+                : map.read(Selection.keys(keys)).entries().stream()
+                        .filter(entry -> !Membership.matches(entry))
+                        .map(Chunk::of)
+                        .toList();
     }
 
     static Version position(Version origin, long laterEvents) {
@@ -84,47 +90,65 @@ record Chunk(String key, Version version, Version origin, long previous, List<by
         return -Math.floorDiv(-position.revision(), MAX_EVENTS);
     }
 
-    long first() {
-        return Keys.numberOf(key);
+    static int countEvents(List<Run> runs) {
+        int count = 0;
+        for (Run run : runs) {
+            count += run.events().size();
+        }
+        return count;
     }
 
-    long last() {
-        return first() + encodedEvents.size() - 1;
-    }
-
+    /** Describes a stream's own chunk. */
     Tail tail() {
-        return new Tail(first(), last(), version);
+        return new Tail(runs.get(0).first(), runs.get(0).last(), version, null);
     }
 
     boolean holds(Version position) {
-        long laterEvents = position(origin, 0).revision() - position.revision();
+        long laterEvents = end.revision() - position.revision();
         return laterEvents >= 0
-                && laterEvents < encodedEvents.size()
-                && position(origin, laterEvents).equals(position);
+                && laterEvents < countEvents(runs)
+                && beforeEnd(laterEvents).equals(position);
     }
 
-    StoredEvent event(long number) {
-        return events().get((int) (number - first()));
+    private Version beforeEnd(long laterEvents) {
+        return new Version(end.epoch(), end.revision() - laterEvents, end.link());
     }
 
     List<StoredEvent> events() {
-        String stream = Keys.streamOf(key);
-        long first = first();
-        int count = encodedEvents.size();
-        List<StoredEvent> events = new ArrayList<>(count);
-        for (int i = 0; i < count; i++) {
-            events.add(new StoredEvent(stream, first + i, position(origin, count - 1L - i), encodedEvents.get(i)));
+        return select(stream -> true);
+    }
+
+    List<StoredEvent> eventsOf(String stream) {
+        return select(stream::equals);
+    }
+
+    private List<StoredEvent> select(Predicate<String> streams) {
+        List<StoredEvent> events = new ArrayList<>();
+        long remaining = countEvents(runs);
+        for (Run run : runs) {
+            if (streams.test(run.stream())) {
+                for (int i = 0; i < run.events().size(); i++) {
+                    events.add(new StoredEvent(
+                            run.stream(),
+                            run.first() + i,
+                            beforeEnd(remaining - 1 - i),
+                            run.events().get(i)));
+                }
+            }
+            remaining -= run.events().size();
         }
         return events;
     }
 
     /** Returns the value of this entry with tombstones in place of the selected events. */
     byte[] without(Predicate<StoredEvent> removed, Function<StoredEvent, byte[]> tombstone) {
-        return encode(
-                origin,
-                previous,
-                events().stream()
-                        .map(event -> removed.test(event) ? tombstone.apply(event) : event.encoded())
-                        .toList());
+        List<Run> changed = new ArrayList<>();
+        for (Run run : runs) {
+            List<byte[]> events = eventsOf(run.stream()).stream()
+                    .map(event -> removed.test(event) ? tombstone.apply(event) : event.encoded())
+                    .toList();
+            changed.add(new Run(run.stream(), run.first(), run.previous(), events));
+        }
+        return encode(key, end, changed);
     }
 }

@@ -15,9 +15,11 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.UUID;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -71,27 +73,45 @@ final class EventLog<E> {
     }
 
     /** Counts up from a random UUID, because a secure random number per event would serialise the callers. */
-    List<NewEvent<E>> withGeneratedIds(List<? extends E> events, Map<String, String> metadata) {
-        List<NewEvent<E>> identified = new ArrayList<>(events.size());
-        for (E event : events) {
-            UUID id = new UUID(
-                    firstId.getMostSignificantBits(),
-                    firstId.getLeastSignificantBits() ^ generatedIds.getAndIncrement());
-            identified.add(new NewEvent<>(id.toString(), event, metadata));
-        }
-        return identified;
+    private EventId nextId() {
+        return new EventId.Generated(
+                firstId.getMostSignificantBits(), firstId.getLeastSignificantBits() ^ generatedIds.getAndIncrement());
+    }
+
+    PendingAppend submit(
+            List<? extends E> events, Map<String, String> metadata, Function<List<byte[]>, Append> toAppend) {
+        return enqueue(
+                events,
+                (event, common) ->
+                        types.encode(topic, nextId(), Objects.requireNonNull(event, "event"), merge(common, metadata)),
+                toAppend);
+    }
+
+    PendingAppend submitWithIds(List<? extends NewEvent<? extends E>> events, Function<List<byte[]>, Append> toAppend) {
+        return enqueue(
+                events,
+                (event, common) -> types.encode(
+                        topic, new EventId.Chosen(event.id()), event.data(), merge(common, event.metadata())),
+                toAppend);
+    }
+
+    AppendResult await(PendingAppend append) {
+        return appender.await(append);
     }
 
     /** Encodes the events on the caller's thread, and queues the append that the function creates from them. */
-    PendingAppend submit(List<? extends NewEvent<? extends E>> events, Function<List<byte[]>, Append> toAppend) {
+    private <T> PendingAppend enqueue(
+            List<T> events,
+            BiFunction<T, Map<String, String>, byte[]> encoder,
+            Function<List<byte[]>, Append> toAppend) {
         Arguments.count("the number of events in an append", events.size(), EventStore.MAX_EVENTS_PER_APPEND);
         requireOpen();
         SyncTracing.Span span = topic.startSpan();
         try {
             Map<String, String> common = merge(InternalRawMap.headers(span), Arguments.metadata(callerMetadata.get()));
             List<byte[]> encoded = new ArrayList<>(events.size());
-            for (NewEvent<? extends E> event : events) {
-                encoded.add(types.encode(topic, event.id(), event.data(), merge(common, event.metadata())));
+            for (T event : events) {
+                encoded.add(encoder.apply(event, common));
             }
             PendingAppend pending =
                     new PendingAppend(requireFitsCommit(toAppend.apply(encoded)), topic.deadlineNanos(), span);

@@ -1,7 +1,6 @@
 package io.distsync.event;
 
 import io.distsync.MapEntry;
-import io.distsync.MapPage;
 import io.distsync.SyncService;
 import io.distsync.backend.Selection;
 import io.distsync.backend.Subscription;
@@ -12,7 +11,6 @@ import io.distsync.version.Limits;
 import io.distsync.version.Version;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -77,7 +75,7 @@ public final class EventStore<E> implements AutoCloseable {
      * @throws IllegalArgumentException if the list is empty or too large, or an event's class has no type name
      */
     public AppendResult append(String stream, Expected expected, List<? extends E> events) {
-        return submit(stream, expected, events).await();
+        return log.await(submit(stream, expected, events));
     }
 
     /** Starts an {@link #append}. Only appends to the same stream keep the order of their calls. Cancelling succeeds only before the append is sent. */
@@ -93,7 +91,7 @@ public final class EventStore<E> implements AutoCloseable {
      * @throws IllegalArgumentException if two events have the same id
      */
     public AppendResult appendOnce(String stream, Expected expected, List<? extends NewEvent<? extends E>> events) {
-        return submitOnce(stream, expected, events).await();
+        return log.await(submitOnce(stream, expected, events));
     }
 
     /** Starts an {@link #appendOnce}. */
@@ -105,9 +103,7 @@ public final class EventStore<E> implements AutoCloseable {
     private PendingAppend submit(String stream, Expected expected, List<? extends E> events) {
         Arguments.stream(stream);
         Objects.requireNonNull(expected, "expected");
-        return log.submit(
-                log.withGeneratedIds(events, Map.of()),
-                encoded -> new Append(stream, expected, encoded, List.of(), null, null));
+        return log.submit(events, Map.of(), encoded -> new Append(stream, expected, encoded, List.of(), null, null));
     }
 
     private PendingAppend submitOnce(String stream, Expected expected, List<? extends NewEvent<? extends E>> events) {
@@ -120,7 +116,7 @@ public final class EventStore<E> implements AutoCloseable {
                         "event id '" + Text.quote(event.id()) + "' occurs twice in one append");
             }
         }
-        return log.submit(events, encoded -> {
+        return log.submitWithIds(events, encoded -> {
             String receiptKey = expected.isExact()
                     ? null
                     : Keys.appendReceipt(stream, events.get(0).id());
@@ -130,7 +126,7 @@ public final class EventStore<E> implements AutoCloseable {
 
     /** Returns the number of the stream's last event, or 0 if the stream does not exist. */
     public long version(String stream) {
-        return Tail.of(log.map().read(Tail.selection(Arguments.stream(stream)))).number();
+        return new StreamReader(log.map(), Arguments.stream(stream)).version();
     }
 
     /** Returns the position of the last event, or {@link Version#ABSENT} if there is none. */
@@ -144,9 +140,9 @@ public final class EventStore<E> implements AutoCloseable {
             }
             List<IndexItem> items = IndexItem.of(index.get(0));
             IndexItem last = items.get(items.size() - 1);
-            List<Chunk> found = Chunk.of(log.map().read(Selection.keys(last.key())));
+            List<Chunk> found = Chunk.read(log.map(), List.of(last.key()));
             if (!found.isEmpty()) {
-                return Chunk.position(found.get(0).origin(), 0);
+                return found.get(0).end();
             }
             if (last.index().equals(missing)) {
                 throw new EventsGoneException("the last event of event store '" + Text.quote(name()) + "' is missing");
@@ -172,20 +168,20 @@ public final class EventStore<E> implements AutoCloseable {
      * @param limit from 1 to 100,000
      */
     public List<RecordedEvent<E>> readBackwards(String stream, long before, int limit) {
-        Arguments.stream(stream);
-        long from = Arguments.notNegative("before", before);
+        StreamReader reader = new StreamReader(log.map(), Arguments.stream(stream));
+        long next = Arguments.notNegative("before", before) - 1;
         Arguments.count("limit", limit, MAX_EVENTS_PER_READ);
         List<RecordedEvent<E>> events = new ArrayList<>();
         while (true) {
-            int size = Math.min(limit - events.size(), StreamCursor.MAX_PAGE_CHUNKS);
-            MapPage<byte[]> page = log.map().read(Chunk.before(stream, from, size));
-            for (Chunk chunk : Chunk.of(page)) {
-                chunk.events().stream()
-                        .filter(event -> event.isLive() && event.number() < before)
-                        .sorted(Comparator.comparingLong(StoredEvent::number).reversed())
-                        .limit(limit - events.size())
-                        .forEach(event -> events.add(log.decode(event)));
-                from = chunk.first();
+            StreamReader.Page page = reader.backwards(next, limit - events.size());
+            for (StreamReader.Slice slice : page.slices()) {
+                for (int i = slice.events().size() - 1; i >= 0 && events.size() < limit; i--) {
+                    StoredEvent event = slice.events().get(i);
+                    if (event.number() <= next && event.isLive()) {
+                        events.add(log.decode(event));
+                    }
+                    next = Math.min(next, event.number() - 1);
+                }
             }
             if (!page.more() || events.size() == limit) {
                 return List.copyOf(events);

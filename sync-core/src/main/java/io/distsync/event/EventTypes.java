@@ -87,7 +87,7 @@ public final class EventTypes<E> {
     }
 
     @SuppressWarnings("unchecked") // the class is the event's own class
-    byte[] encode(InternalRawMap topic, String id, E event, Map<String, String> metadata) {
+    byte[] encode(InternalRawMap topic, EventId id, E event, Map<String, String> metadata) {
         Class<E> type =
                 (Class<E>) (event instanceof Enum<?> constant ? constant.getDeclaringClass() : event.getClass());
         String name = names.get(type);

@@ -18,22 +18,33 @@ record IndexItem(String key, int events, int size, long revision, Version index)
     /** The approximate memory that a store needs for an entry in addition to its key and value. */
     static final int ENTRY_OVERHEAD = 300;
 
-    /** Redis holds a key four times: in two hash fields, in the sorted set of keys, and in the index entry. */
-    static int sizeOf(String key, List<byte[]> events) {
-        int size = ENTRY_OVERHEAD + 4 * key.length();
-        for (byte[] event : events) {
-            size += Integer.BYTES + event.length;
+    /** Estimates the memory of a chunk. A shared chunk also accounts for the memberships that start with it. */
+    static int sizeOf(String key, List<Run> runs) {
+        boolean shared = Keys.isOfGroup(key);
+        int size = sizeOfEntry(key);
+        for (Run run : runs) {
+            if (shared) {
+                size += Long.BYTES + run.stream().length() + (run.startsEntry() ? sizeOfEntry(run.stream()) : 0);
+            }
+            for (byte[] event : run.events()) {
+                size += Integer.BYTES + event.length;
+            }
         }
         return size;
     }
 
-    static byte[] encode(Map<String, List<byte[]>> chunks) {
+    /** Redis holds a key four times: in two hash fields, in the sorted set of keys, and in the index entry. */
+    private static int sizeOfEntry(String key) {
+        return ENTRY_OVERHEAD + 4 * key.length();
+    }
+
+    static byte[] encode(Map<String, List<Run>> chunks) {
         return Binary.encode(out -> {
             out.writeByte(chunks.size());
-            for (Map.Entry<String, List<byte[]>> chunk : chunks.entrySet()) {
-                out.writeUTF(chunk.getKey());
-                out.writeByte(chunk.getValue().size());
-                out.writeInt(sizeOf(chunk.getKey(), chunk.getValue()));
+            for (Map.Entry<String, List<Run>> chunk : chunks.entrySet()) {
+                out.writeText(chunk.getKey());
+                out.writeByte(Chunk.countEvents(chunk.getValue()));
+                out.writeNumber(sizeOf(chunk.getKey(), chunk.getValue()));
             }
         });
     }
@@ -44,15 +55,19 @@ record IndexItem(String key, int events, int size, long revision, Version index)
             List<IndexItem> items = new ArrayList<>();
             for (int distance = in.readUnsignedByte(); distance > 0; distance--) {
                 items.add(new IndexItem(
-                        in.readUTF(), in.readUnsignedByte(), in.readInt(), index.revision() - distance, index));
+                        in.readText(),
+                        in.readUnsignedByte(),
+                        (int) in.readNumber(),
+                        index.revision() - distance,
+                        index));
             }
             return items;
         });
     }
 
     boolean refersTo(Chunk chunk) {
-        return chunk.origin().revision() == revision
-                && chunk.origin().epoch() == index.epoch()
-                && chunk.encodedEvents().size() == events;
+        return Chunk.revisionOf(chunk.end()) == revision
+                && chunk.end().epoch() == index.epoch()
+                && Chunk.countEvents(chunk.runs()) == events;
     }
 }

@@ -1,6 +1,7 @@
 package io.distsync.event;
 
 import io.distsync.version.Limits;
+import java.util.UUID;
 
 /** The keys of an event store's topic. docs/adr/0032-event-store-layout.md explains the layout. */
 final class Keys {
@@ -13,6 +14,11 @@ final class Keys {
 
     /** The {@link TrimMark}. */
     static final String TRIMMED = "trimmed";
+
+    /** The prefix of the entries that name the groups with trimmed events. */
+    static final String TRIMMED_GROUPS = "t:";
+
+    private static final String GROUPS = "g";
 
     private Keys() {}
 
@@ -37,6 +43,29 @@ final class Keys {
 
     static long numberOf(String chunkKey) {
         return Long.parseLong(chunkKey, chunkKey.lastIndexOf('/') + 2, chunkKey.length(), 10);
+    }
+
+    static String group(UUID id) {
+        return GROUPS + id.toString().replace("-", "");
+    }
+
+    static String sharedChunk(String group, int index) {
+        return group + "/" + sortable(index);
+    }
+
+    /** Returns the key whose existence closes the group for further events. */
+    static String seal(String group) {
+        return group + "/sealed";
+    }
+
+    /** Returns whether this is the key of a group, a shared chunk or a seal. */
+    static boolean isOfGroup(String key) {
+        return key.startsWith(GROUPS);
+    }
+
+    static String groupOf(String key) {
+        int slash = key.indexOf('/');
+        return slash < 0 ? key : key.substring(0, slash);
     }
 
     static String index(long revision) {

@@ -15,7 +15,6 @@ import io.distsync.log.Text;
 import io.distsync.version.Limits;
 import io.distsync.version.TopicName;
 import io.distsync.version.Version;
-import java.io.DataInputStream;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
@@ -134,7 +133,7 @@ public final class MapReadModel<E, V> extends ReadModel<E> {
 
     private static long decodeActive(Map<String, Versioned<byte[]>> stored) {
         Versioned<byte[]> active = stored.get(ACTIVE);
-        return active == null ? 0 : Binary.decode(ACTIVE, active.value(), DataInputStream::readLong);
+        return active == null ? 0 : Binary.decode(ACTIVE, active.value(), Binary.Input::readNumber);
     }
 
     @Override
@@ -195,7 +194,7 @@ public final class MapReadModel<E, V> extends ReadModel<E> {
             throw superseded(name);
         }
         Map<String, byte[]> puts = new HashMap<>();
-        puts.put(checkpointKey, Binary.encode(out -> out.writeUTF(to.text())));
+        puts.put(checkpointKey, Binary.encode(out -> out.writeText(to.text())));
         eventsByKey.forEach((key, changes) -> {
             String rowKey = rowKey(generation, key);
             evolve(key, stored.get(rowKey), changes).ifPresent(row -> puts.put(rowKey, row));
@@ -222,7 +221,7 @@ public final class MapReadModel<E, V> extends ReadModel<E> {
 
     @Override
     void activate(FencingToken token, long generation) {
-        commit(token, commit -> commit.put(ACTIVE, Binary.encode(out -> out.writeLong(generation))));
+        commit(token, commit -> commit.put(ACTIVE, Binary.encode(out -> out.writeNumber(generation))));
     }
 
     @Override
@@ -261,7 +260,7 @@ public final class MapReadModel<E, V> extends ReadModel<E> {
     private static Checkpoint checkpoint(String key, @Nullable Versioned<byte[]> stored) {
         return stored == null
                 ? Checkpoint.START
-                : Binary.decode(key, stored.value(), in -> Checkpoint.parse(in.readUTF()));
+                : Binary.decode(key, stored.value(), in -> Checkpoint.parse(in.readText()));
     }
 
     private static String checkpointKey(long generation) {

@@ -22,7 +22,8 @@ final class PendingAppend {
     private final SyncTracing.Span span;
     private final CompletableFuture<AppendResult> outcome = new CompletableFuture<>();
     private boolean sent;
-    private boolean done;
+    private volatile boolean done;
+    private volatile boolean awaited;
     private boolean guessed; // accessed only by the appender
 
     PendingAppend(Append append, long deadlineNanos, SyncTracing.Span span) {
@@ -63,7 +64,11 @@ final class PendingAppend {
         sent = false;
     }
 
-    synchronized boolean isDone() {
+    boolean isAwaited() {
+        return awaited;
+    }
+
+    boolean isDone() {
         return done;
     }
 
@@ -96,7 +101,9 @@ final class PendingAppend {
     }
 
     /** Blocks until the outcome is known or the thread is interrupted. */
-    AppendResult await() {
+    AppendResult await(AdaptiveYield yielding) {
+        awaited = true;
+        yielding.until(outcome::isDone);
         try {
             return outcome.get();
         } catch (ExecutionException e) {

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 record Receipt(long first, int count) {
 
     static Receipt of(String key, byte[] value) {
-        return Binary.decode(key, value, in -> new Receipt(in.readLong(), in.readUnsignedByte()));
+        return Binary.decode(key, value, in -> new Receipt(in.readNumber(), in.readUnsignedByte()));
     }
 
     static @Nullable Receipt find(SyncMap<byte[]> map, String key) {
@@ -19,7 +19,7 @@ record Receipt(long first, int count) {
 
     byte[] encode() {
         return Binary.encode(out -> {
-            out.writeLong(first);
+            out.writeNumber(first);
             out.writeByte(count);
         });
     }

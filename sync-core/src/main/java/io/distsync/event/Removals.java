@@ -18,8 +18,8 @@ import java.util.function.Predicate;
 /** Erases single events and trims the oldest events. */
 final class Removals {
 
-    /** An event needs up to three mutations: its chunk, the previous chunk and an index entry. */
-    private static final int EVENTS_PER_TRIM = 80;
+    /** An event needs up to four mutations: its chunk, the previous entry, an index entry and the mark of its group. */
+    private static final int EVENTS_PER_TRIM = 63;
 
     private final InternalRawMap topic;
 
@@ -28,18 +28,25 @@ final class Removals {
     }
 
     boolean erase(String stream, long number, boolean acceptsLoss) {
-        while (number <= Tail.of(topic.map().read(Tail.selection(stream))).number()) {
-            Chunk chunk = Chunk.holding(topic.map(), stream, number).orElse(null);
-            boolean live = chunk != null && chunk.event(number).isLive();
-            if (chunk != null && !live && !chunk.event(number).isTrimmed()) {
+        StreamReader reader = new StreamReader(topic.map(), stream);
+        while (number <= reader.version()) {
+            List<StreamReader.Slice> slices = reader.backwards(number, 1).slices();
+            StoredEvent event =
+                    slices.isEmpty() ? null : slices.get(0).event(number).orElse(null);
+            boolean live = event != null && event.isLive();
+            if (event != null && !live && !event.isTrimmed()) {
                 return false; // A snapshot that was taken after the erasure is free of the data.
             }
             Map<String, Version> expected = acceptsLoss ? Map.of() : requireDispensableSnapshot(stream);
             CommitOutcome<byte[]> outcome = topic.map().commit(commit -> {
                 expected.forEach(commit::expect);
-                if (chunk != null && live) {
+                if (event != null && live) {
+                    Chunk chunk = slices.get(0).chunk();
                     commit.expect(chunk.key(), chunk.version())
-                            .put(chunk.key(), chunk.without(event -> event.number() == number, StoredEvent::erased));
+                            .put(
+                                    chunk.key(),
+                                    chunk.without(
+                                            each -> each.position().equals(event.position()), StoredEvent::erased));
                 }
                 // The snapshot can hold the data even of a trimmed event. Unlike a deletion, a new version also defeats
                 // a snapshot that another node is about to write.
@@ -74,6 +81,7 @@ final class Removals {
             for (int step = trimStep(through, guard); step >= 0; step = trimStep(through, guard)) {
                 trimmed += step;
             }
+            TrimmedGroups.remove(topic);
             return trimmed;
         } catch (NotAppliedException e) {
             throw trimmed == 0
@@ -113,7 +121,7 @@ final class Removals {
     }
 
     /**
-     * A stream keeps its last trimmed chunk for its version, and number 0 as proof that the stream exists.
+     * A stream keeps its last trimmed entry for its version, and number 0 as proof that the stream exists.
      *
      * @return whether this commit removes the last event of the chunk
      */
@@ -124,13 +132,20 @@ final class Removals {
             return false;
         }
         commit.expect(chunk.key(), chunk.version()).put(chunk.key(), chunk.without(removed, StoredEvent::trimmed));
-        String previous = Keys.chunk(Keys.streamOf(chunk.key()), chunk.previous());
-        if (chunk.previous() == 0) {
-            commit.put(previous, Chunk.encode(null, 0, List.of()));
-        } else {
-            commit.delete(previous);
+        if (Keys.isOfGroup(chunk.key())) {
+            TrimmedGroups.mark(commit, Keys.groupOf(chunk.key()));
         }
-        return removed.test(chunk.event(chunk.last()));
+        for (Run run : chunk.runs()) {
+            if (run.startsEntry() && removed.test(chunk.eventsOf(run.stream()).get(0))) {
+                String previous = Keys.chunk(run.stream(), run.previous());
+                if (run.previous() == 0) {
+                    commit.put(previous, Chunk.encode(previous, null, List.of(new Run(run.stream(), 0, 0, List.of()))));
+                } else {
+                    commit.delete(previous);
+                }
+            }
+        }
+        return !chunk.end().isNewerThan(last);
     }
 
     /** Keeps the index entry of the last trimmed event, which readers need for their anchor. Returns the freed size. */

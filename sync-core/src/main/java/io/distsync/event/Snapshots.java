@@ -25,13 +25,12 @@ record Snapshots<S>(Class<S> type, String schema, int everyEvents) {
     Optional<Aggregate<S>> decode(InternalRawMap topic, String stream, byte[] value) {
         try {
             return Binary.decode(Keys.snapshot(stream), value, in -> {
-                if (!in.readUTF().equals(schema)) {
+                if (!in.readText().equals(schema)) {
                     return Optional.empty();
                 }
-                long version = Arguments.atLeast("version", in.readLong(), 1);
-                Version position = Binary.readVersion(in);
-                return Optional.of(
-                        new Aggregate<>(topic.format(type).decode(Binary.readRemaining(in)), version, position));
+                long version = Arguments.atLeast("version", in.readNumber(), 1);
+                Version position = in.readVersion();
+                return Optional.of(new Aggregate<>(topic.format(type).decode(in.readBytes()), version, position));
             });
         } catch (UndecodableStateException e) {
             log.debug("Ignoring the snapshot of stream '{}'", Text.quote(stream), e);
@@ -43,10 +42,10 @@ record Snapshots<S>(Class<S> type, String schema, int everyEvents) {
     boolean store(InternalRawMap topic, String stream, Aggregate<S> aggregate, Version replaced) {
         try {
             byte[] value = Binary.encode(out -> {
-                out.writeUTF(schema);
-                out.writeLong(aggregate.version());
-                Binary.writeVersion(out, aggregate.position());
-                out.write(topic.format(type).encode(aggregate.state()));
+                out.writeText(schema);
+                out.writeNumber(aggregate.version());
+                out.writeVersion(aggregate.position());
+                out.writeBytes(topic.format(type).encode(aggregate.state()));
             });
             String key = Keys.snapshot(stream);
             return topic.commit(commit -> commit.expect(key, replaced).put(key, value))

@@ -126,10 +126,7 @@ final class StoreCursor implements Cursor {
 
     /** Returns the events after the position, or {@code null} if the chunks do not match the index. */
     private @Nullable List<StoredEvent> readEvents(List<IndexItem> items) {
-        List<Chunk> chunks = items.isEmpty()
-                ? List.of()
-                : Chunk.of(map.read(
-                        Selection.keys(items.stream().map(IndexItem::key).toList())));
+        List<Chunk> chunks = Chunk.read(map, items.stream().map(IndexItem::key).toList());
         if (chunks.size() != items.size() || (anchor != null && !chunks.get(0).holds(position))) {
             return null;
         }

@@ -2,8 +2,6 @@ package io.distsync.event;
 
 import io.distsync.log.Text;
 import io.distsync.version.Version;
-import java.io.DataInputStream;
-import java.io.IOException;
 import java.util.HashMap;
 import java.util.Map;
 
@@ -16,25 +14,25 @@ record StoredEvent(String stream, long number, Version position, byte[] encoded)
 
     record Body(String id, String type, long epochMillis, Map<String, String> metadata, byte[] data) {}
 
-    static byte[] encode(String id, String type, long epochMillis, Map<String, String> metadata, byte[] data) {
-        return Binary.encode(out -> {
+    static byte[] encode(EventId id, String type, long epochMillis, Map<String, String> metadata, byte[] data) {
+        return Binary.encode(data.length + 64, out -> {
             out.writeByte(LIVE);
-            out.writeUTF(id);
-            out.writeUTF(type);
-            out.writeLong(epochMillis);
-            out.writeShort(metadata.size());
+            id.writeTo(out);
+            out.writeText(type);
+            out.writeNumber(epochMillis);
+            out.writeNumber(metadata.size());
             for (Map.Entry<String, String> entry : metadata.entrySet()) {
-                out.writeUTF(entry.getKey());
-                out.writeUTF(entry.getValue());
+                out.writeText(entry.getKey());
+                out.writeText(entry.getValue());
             }
-            out.write(data);
+            out.writeBytes(data);
         });
     }
 
     byte[] erased() {
         return Binary.encode(out -> {
             out.writeByte(ERASED);
-            out.writeUTF(id());
+            out.writeText(id());
         });
     }
 
@@ -59,20 +57,20 @@ record StoredEvent(String stream, long number, Version position, byte[] encoded)
     Body body() {
         return Binary.decode(stream, encoded, in -> {
             String id = readId(in);
-            String type = in.readUTF();
-            long epochMillis = in.readLong();
-            int entries = in.readUnsignedShort();
+            String type = in.readText();
+            long epochMillis = in.readNumber();
+            int entries = in.readLength();
             Map<String, String> metadata = entries == 0 ? Map.of() : new HashMap<>();
             for (int i = 0; i < entries; i++) {
-                metadata.put(in.readUTF(), in.readUTF());
+                metadata.put(in.readText(), in.readText());
             }
-            return new Body(id, type, epochMillis, metadata, Binary.readRemaining(in));
+            return new Body(id, type, epochMillis, metadata, in.readBytes());
         });
     }
 
-    private static String readId(DataInputStream in) throws IOException {
-        in.skipNBytes(1);
-        return in.readUTF();
+    private static String readId(Binary.Input in) {
+        in.readUnsignedByte(); // the tag
+        return EventId.read(in);
     }
 
     @Override

@@ -14,13 +14,13 @@ record TrimMark(Version position, long freedBytes) {
     static final TrimMark NONE = new TrimMark(Version.ABSENT, 0);
 
     static TrimMark of(Versioned<byte[]> stored) {
-        return Binary.decode(Keys.TRIMMED, stored.value(), in -> new TrimMark(Binary.readVersion(in), in.readLong()));
+        return Binary.decode(Keys.TRIMMED, stored.value(), in -> new TrimMark(in.readVersion(), in.readNumber()));
     }
 
     byte[] encode() {
         return Binary.encode(out -> {
-            Binary.writeVersion(out, position);
-            out.writeLong(freedBytes);
+            out.writeVersion(position);
+            out.writeNumber(freedBytes);
         });
     }
 }

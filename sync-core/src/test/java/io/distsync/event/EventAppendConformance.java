@@ -144,7 +144,7 @@ abstract class EventAppendConformance extends EventTestBase {
         assertThat(amounts(node.store.read("s1", 0, 100))).hasSize(75).isSorted();
         assertThat(node.topic().map().read(Selection.first(Keys.INDEX, 100)).entries())
                 .extracting(entry -> IndexItem.of(entry).size())
-                .containsExactly(1, 2 * 2 + 126, 24);
+                .containsExactly(1, 2 * 2 + 81, 69);
     }
 
     @Test

@@ -45,15 +45,21 @@ class EventRulesTest {
     @Test
     void storedFormatIsStable() {
         assertThat(Keys.chunk("order-7", 12)).isEqualTo("e7:order-7/b12");
-        assertThat(StoredEvent.encode("i", "t", 5, Map.of("k", "v"), new byte[] {9}))
+        assertThat(StoredEvent.encode(new EventId.Chosen("i"), "t", 5, Map.of("k", "v"), new byte[] {9}))
                 .asHexString()
-                .isEqualTo("014C" + "000169" + "000174" + "0000000000000005" + "0001" + "00016B" + "000176" + "09");
-        assertThat(IndexItem.encode(Map.of("k", List.of(new byte[1]))))
+                .isEqualTo("024C" + "0169" + "0174" + "05" + "01" + "016B" + "0176" + "0109");
+        List<Run> runs = List.of(new Run("a", 300, 7, List.of(new byte[] {9})));
+        assertThat(IndexItem.encode(Map.of("k", runs))).asHexString().isEqualTo("02" + "01" + "016B" + "01" + "B502");
+        assertThat(Chunk.encode(Keys.chunk("a", 300), null, runs))
                 .asHexString()
-                .isEqualTo("01" + "01" + "00016B" + "01" + "00000135");
-        assertThat(Chunk.encode(null, 7, List.of(new byte[] {9})))
+                .isEqualTo("0200" + "08" + "01" + "0109");
+        assertThat(Chunk.encode(Keys.sharedChunk("g", 0), null, runs))
                 .asHexString()
-                .isEqualTo("0100" + "0000000000000007" + "00000001" + "09");
+                .isEqualTo("0200" + "0161" + "AC02" + "08" + "01" + "0109");
+        assertThat(new Membership("g", 3).encode()).asHexString().isEqualTo("024D" + "0167" + "03");
+        assertThat(Group.create().withChunk(new int[] {1, 2}).encode())
+                .asHexString()
+                .isEqualTo("02" + "02" + "01" + "02010D");
         assertThat(Chunk.position(new Version(1, 2, 3), 1)).isEqualTo(new Version(1, 127, 3));
         assertThat(Checkpoint.parse("1:2:-3:4")).isEqualTo(new Checkpoint(new Version(1, 2, -3), 4));
     }

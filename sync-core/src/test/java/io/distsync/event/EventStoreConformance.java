@@ -26,6 +26,14 @@ public abstract class EventStoreConformance {
     }
 
     @Nested
+    class Groups extends EventGroupConformance {
+        @Override
+        protected ServiceFixture createFixture() throws Exception {
+            return EventStoreConformance.this.createFixture();
+        }
+    }
+
+    @Nested
     class Commands extends EventCommandConformance {
         @Override
         protected ServiceFixture createFixture() throws Exception {

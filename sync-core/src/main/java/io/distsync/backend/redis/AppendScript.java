@@ -9,8 +9,8 @@ import io.distsync.backend.Selection;
 import io.distsync.backend.support.KeyEncoding;
 import io.distsync.backend.support.VersionEncoding;
 import io.distsync.version.Version;
+import java.io.ByteArrayOutputStream;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
@@ -19,12 +19,8 @@ import java.util.Set;
 /** The commits, arguments and replies of {@code append.lua}. */
 final class AppendScript {
 
-    /** The number of arguments with which all commit scripts start. */
-    private static final int COMMON_ARGUMENTS = 6;
-
     private static final byte[] EMPTY = {};
     private static final byte[] SCORE = {'0'};
-    private static final byte[] ABSENT = VersionEncoding.bytes(Version.ABSENT);
 
     private AppendScript() {}
 
@@ -55,62 +51,63 @@ final class AppendScript {
         int puts = mutations.size() - 2;
         Mutation.PutSequential sequential = (Mutation.PutSequential) mutations.get(puts);
         Mutation.Add add = (Mutation.Add) mutations.get(puts + 1);
-        List<byte[]> arguments =
-                new ArrayList<>(Arrays.asList(Arguments.commit(commit)).subList(0, COMMON_ARGUMENTS));
-        Collections.addAll(
-                arguments,
+        List<Mutation.Put> entries = new ArrayList<>(puts);
+        mutations.subList(0, puts).forEach(put -> entries.add((Mutation.Put) put));
+        ByteArrayOutputStream arrays = new ByteArrayOutputStream(512);
+        addReads(arrays, commit.checks(), entries);
+        addWrites(arrays, entries);
+        List<byte[]> arguments = new ArrayList<>(List.of(
+                Arguments.ascii(commit.topic()),
+                Arguments.ascii(commit.request().toString()),
+                Arguments.ascii(Arguments.digest(commit)),
+                Arguments.ascii(commit.known().epoch()),
+                Arguments.ascii(commit.known().revision()),
+                Arguments.ascii(Arguments.retained(commit.options())),
                 KeyEncoding.encode(sequential.prefix()),
                 sequential.payload().bytes(),
                 KeyEncoding.encode(add.key()),
                 Arguments.ascii(add.delta()),
-                Arguments.ascii(commit.checks().size()));
-        List<Mutation.Put> entries = mutations.subList(0, puts).stream()
-                .map(Mutation.Put.class::cast)
-                .toList();
-        addReads(arguments, commit.checks(), entries);
-        addWrites(arguments, entries);
+                arrays.toByteArray(),
+                startOfBody(entries)));
+        entries.forEach(put -> arguments.add(put.payload().bytes()));
         return arguments.toArray(byte[][]::new);
     }
 
-    private static void addReads(List<byte[]> arguments, List<Check> checks, List<Mutation.Put> puts) {
-        List<Check> reads = new ArrayList<>(checks);
-        Set<Check> checked = new HashSet<>(checks);
-        for (Mutation.Put put : puts) {
-            Check isNew = new Check.VersionIs(put.key(), Version.ABSENT);
-            if (!checked.contains(isNew)) {
-                reads.add(isNew);
-            }
-        }
-        MessagePack.Pieces fields = new MessagePack.Pieces(reads.size());
-        MessagePack.Pieces versions = new MessagePack.Pieces(reads.size());
-        for (Check read : reads) {
-            Check.VersionIs check = (Check.VersionIs) read;
+    private static void addReads(ByteArrayOutputStream arrays, List<Check> checks, List<Mutation.Put> puts) {
+        MessagePack.Pieces fields = new MessagePack.Pieces(checks.size() + puts.size());
+        MessagePack.Pieces versions = new MessagePack.Pieces(checks.size());
+        for (Check each : checks) {
+            Check.VersionIs check = (Check.VersionIs) each;
             fields.add(KeyEncoding.encode("v" + check.key()));
             versions.add(check.version().equals(Version.ABSENT) ? EMPTY : VersionEncoding.bytes(check.version()));
         }
-        arguments.addAll(fields.end());
-        arguments.addAll(versions.end());
+        puts.forEach(put -> fields.add(KeyEncoding.encode("v" + put.key())));
+        fields.end().forEach(arrays::writeBytes);
+        versions.end().forEach(arrays::writeBytes);
     }
 
-    private static void addWrites(List<byte[]> arguments, List<Mutation.Put> puts) {
+    private static void addWrites(ByteArrayOutputStream arrays, List<Mutation.Put> puts) {
         MessagePack.Pieces state = new MessagePack.Pieces(4 * puts.size());
         MessagePack.Pieces members = new MessagePack.Pieces(2 * puts.size());
-        MessagePack.Pieces logged = new MessagePack.Pieces(2 * (puts.size() + 2));
         for (Mutation.Put put : puts) {
-            byte[] key = KeyEncoding.encode(put.key());
             state.add(KeyEncoding.encode("v" + put.key()));
             state.add(EMPTY);
             state.add(KeyEncoding.encode("p" + put.key()));
             state.add(EMPTY);
             members.add(SCORE);
-            members.add(key);
-            logged.add(key);
+            members.add(KeyEncoding.encode(put.key()));
+        }
+        state.end().forEach(arrays::writeBytes);
+        members.end().forEach(arrays::writeBytes);
+    }
+
+    private static byte[] startOfBody(List<Mutation.Put> puts) {
+        MessagePack.Pieces logged = new MessagePack.Pieces(2 * (puts.size() + 2));
+        for (Mutation.Put put : puts) {
+            logged.add(KeyEncoding.encode(put.key()));
             logged.add(EMPTY);
         }
-        arguments.addAll(state.end());
-        arguments.addAll(members.end());
-        arguments.addAll(logged.end());
-        puts.forEach(put -> arguments.add(put.payload().bytes()));
+        return logged.end().get(0);
     }
 
     /** Parses a reply that is not a fallback, by expanding it to the reply of {@code commit.lua}. */
@@ -119,8 +116,10 @@ final class AppendScript {
             return Replies.commit(commit, reply);
         }
         int count = commit.mutations().size();
-        List<byte[]> replaced = new ArrayList<>(Collections.nCopies(count - 1, ABSENT));
-        replaced.add(Replies.bytes(reply, 3));
+        List<byte[]> replaced = new ArrayList<>(count);
+        for (String version : KeyEncoding.decode(Replies.bytes(reply, 3)).split(" ", -1)) {
+            replaced.add(Arguments.ascii(version));
+        }
         List<Object> expanded = new ArrayList<>(reply.subList(0, 3));
         Collections.addAll(
                 expanded, KeyEncoding.encode("1".repeat(count)), replaced, List.of(Replies.bytes(reply, 4)), List.of());

@@ -18,6 +18,7 @@ import io.distsync.error.OutcomeUnknownException;
 import io.distsync.event.Accounts;
 import io.distsync.event.Accounts.Event;
 import io.distsync.event.Accounts.Noted;
+import io.distsync.event.CommitGate;
 import io.distsync.event.EventStore;
 import io.distsync.event.EventsGoneException;
 import io.distsync.event.Expected;
@@ -46,8 +47,10 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.LongConsumer;
 import java.util.function.LongFunction;
 import java.util.stream.Collectors;
+import java.util.stream.LongStream;
 import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.DisplayName;
@@ -67,6 +70,7 @@ class EventStoreFaultsTest {
     private final Deque<AutoCloseable> resources = new ArrayDeque<>();
 
     private final class Client {
+        final CommitGate gate = new CommitGate();
         final SyncService service;
         final SyncElections elections;
         final EventStore<Event> store;
@@ -75,6 +79,7 @@ class EventStoreFaultsTest {
         Client(List<String> servers, Duration timeout) {
             service = closing(SyncService.builder(closing(Servers.open(servers)))
                     .timeout(timeout)
+                    .tracing(gate)
                     .build());
             elections = closing(SyncElections.builder(service)
                     .defaults(CandidateOptions.defaults().withLease(Duration.ofSeconds(3)))
@@ -240,9 +245,7 @@ class EventStoreFaultsTest {
         AtomicReference<Object> lastReceived = new AtomicReference<>();
         client.store.subscribe(Version.ABSENT, event -> lastReceived.set(event.position()), lastReceived::set);
         client.store.append("a", Expected.absent(), booked(1));
-        master.call("SET", "replicated", "yes");
-        eventually().ignoreExceptions().until(() -> "yes".equals(replica.call("GET", "replicated")));
-        replica.call("REPLICAOF", "NO", "ONE");
+        detach(master, replica);
         Version lost = client.store.append("a", Expected.version(1), booked(10)).position();
         eventually().until(() -> memory.state() == 11 && client.sum() == 11 && lost.equals(lastReceived.get()));
 
@@ -264,6 +267,35 @@ class EventStoreFaultsTest {
         eventually().until(() -> client.sum() == 1_101);
         inMemory.rebuild();
         eventually().until(() -> memory.state() == 1_101);
+    }
+
+    private static void detach(RedisServer master, RedisServer replica) {
+        master.call("SET", "replicated", "yes");
+        eventually().ignoreExceptions().until(() -> "yes".equals(replica.call("GET", "replicated")));
+        replica.call("REPLICAOF", "NO", "ONE");
+    }
+
+    @Test
+    void busyStreamsHaveNoGapsAfterLostRepliesAndFailover() {
+        RedisServer master = closing(RedisServer.start(Durability.NONE, "repl-diskless-sync-delay 0"));
+        FaultProxy proxy = closing(FaultProxy.to(master.port()));
+        Client client = new Client(List.of(String.valueOf(proxy.port())), BOUND);
+        List<String> streams = List.of("a", "b", "c", "d");
+        LongConsumer bookAll = amount -> client.gate.append(client.store, streams, stream -> booked(amount));
+        LongStream.rangeClosed(1, 4).forEach(bookAll);
+        proxy.loseRepliesTo("booked", 1);
+        bookAll.accept(5);
+        RedisServer replica = closing(RedisServer.start(Durability.NONE, "replicaof 127.0.0.1 " + master.port()));
+        detach(master, replica);
+        bookAll.accept(-1);
+
+        master.kill();
+        proxy.retarget(replica.port());
+        bookAll.accept(6);
+
+        assertThat(proxy.faults()).isPositive();
+        streams.forEach(stream ->
+                assertThat(Accounts.amounts(client.store.read(stream, 0, 10))).containsExactly(1L, 2L, 3L, 4L, 5L, 6L));
     }
 
     @Test

@@ -1,0 +1,198 @@
+package io.distsync.event;
+
+import io.distsync.CommitBuilder;
+import io.distsync.CommitOutcome;
+import io.distsync.LeaseOptions;
+import io.distsync.version.Version;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/** Distributes the additions of one commit over chunks, and writes the entries that hold and locate them. */
+final class ChunkLayout {
+
+    private final List<Draft> drafts = new ArrayList<>();
+    private final Map<String, Placement> placements;
+    private final Map<String, Membership> memberships = new LinkedHashMap<>();
+    private final @Nullable Group extendedGroup;
+
+    /** A chunk that can still grow. */
+    private static final class Draft {
+        final String key;
+        final List<Run> runs = new ArrayList<>();
+        int events;
+        long bytes;
+
+        Draft(String key) {
+            this.key = key;
+        }
+    }
+
+    /**
+     * The place of a run.
+     *
+     * @param through the number of events in the chunk up to the end of the run
+     * @param member the stream's number in the group, or -1 for its own chunk
+     * @param earlier the stream's previous run in this commit
+     */
+    private record Placement(
+            Run run,
+            Draft chunk,
+            int through,
+            int member,
+            @Nullable Placement earlier) {}
+
+    ChunkLayout(GroupRule.Division division) {
+        placements = new HashMap<>(
+                2 * (division.shared().size() + division.separate().size()));
+        extendedGroup = division.group() == null ? null : addShared(division.group(), division.shared());
+        division.separate().forEach(this::addSeparate);
+    }
+
+    /** Returns the extended group, or {@code null} if it receives no events. */
+    private @Nullable Group addShared(Group group, List<Addition> additions) {
+        Group extended = group;
+        Draft draft = null;
+        int[] counts = new int[GroupRule.MAX_MEMBERS];
+        for (Addition each : additions) {
+            if (each.events().isEmpty()) {
+                continue;
+            }
+            if (draft != null
+                    && (draft.events + each.events().size() > Chunk.MAX_EVENTS
+                            || draft.bytes >= GroupRule.FULL_CHUNK_BYTES)) {
+                extended = extended.withChunk(Arrays.copyOf(counts, group.members() + memberships.size()));
+                Arrays.fill(counts, 0);
+                draft = null;
+            }
+            if (draft == null) {
+                draft = startChunk(Keys.sharedChunk(group.key(), extended.chunks()));
+            }
+            counts[addMember(group, each, draft)] = each.events().size();
+        }
+        return draft == null ? null : extended.withChunk(Arrays.copyOf(counts, group.members() + memberships.size()));
+    }
+
+    private int addMember(Group group, Addition addition, Draft draft) {
+        Tail tail = addition.tail();
+        boolean joins = !tail.isIn(group);
+        int member = joins
+                ? group.members() + memberships.size()
+                : Objects.requireNonNull(tail.shared()).member();
+        Run run =
+                new Run(addition.stream(), tail.number() + 1, joins ? tail.first() : Run.CONTINUED, addition.events());
+        if (joins) {
+            memberships.put(Keys.chunk(run.stream(), run.first()), new Membership(group.key(), member));
+        }
+        draft.bytes += addition.bytes() + run.stream().length();
+        place(run, draft, member);
+        return member;
+    }
+
+    private void addSeparate(Addition addition) {
+        List<byte[]> events = addition.events();
+        long previous = addition.tail().first();
+        int next = 0;
+        while (next < events.size()) {
+            int start = next;
+            long first = addition.tail().number() + 1 + start;
+            Draft draft = startChunk(Keys.chunk(addition.stream(), first));
+            while (next < events.size() && next - start < Chunk.MAX_EVENTS && draft.bytes < Chunk.FULL_BYTES) {
+                draft.bytes += events.get(next++).length;
+            }
+            place(new Run(addition.stream(), first, previous, events.subList(start, next)), draft, -1);
+            previous = first;
+        }
+    }
+
+    private Draft startChunk(String key) {
+        Draft draft = new Draft(key);
+        drafts.add(draft);
+        return draft;
+    }
+
+    private void place(Run run, Draft draft, int member) {
+        draft.runs.add(run);
+        draft.events += run.events().size();
+        placements.compute(run.stream(), (stream, earlier) -> new Placement(run, draft, draft.events, member, earlier));
+    }
+
+    /** Adds the last mutations of the commit. The index entry must follow the chunks directly. */
+    void writeTo(CommitBuilder<byte[]> commit) {
+        if (drafts.isEmpty()) {
+            return;
+        }
+        memberships.forEach((key, membership) -> commit.put(key, membership.encode()));
+        if (extendedGroup != null) {
+            commit.put(extendedGroup.key(), extendedGroup.encode());
+        }
+        Map<String, List<Run>> index = new LinkedHashMap<>();
+        long bytes = IndexItem.ENTRY_OVERHEAD;
+        for (Draft draft : drafts) {
+            commit.put(draft.key, Chunk.encode(draft.key, null, draft.runs));
+            index.put(draft.key, draft.runs);
+            bytes += IndexItem.sizeOf(draft.key, draft.runs);
+        }
+        commit.putSequential(Keys.INDEX, IndexItem.encode(index), LeaseOptions.none())
+                .add(Keys.APPENDED, bytes);
+    }
+
+    Stored stored(CommitOutcome.Committed<byte[]> committed) {
+        return new Stored(committed);
+    }
+
+    /** The layout with the versions that its commit has assigned. */
+    final class Stored {
+
+        private final Map<String, Version> versions = new HashMap<>();
+        private final @Nullable Group group;
+
+        private Stored(CommitOutcome.Committed<byte[]> committed) {
+            committed
+                    .written()
+                    .forEach(each -> versions.put(each.key(), each.versioned().version()));
+            group = extendedGroup == null ? null : extendedGroup.at(versionOf(extendedGroup.key()));
+        }
+
+        /** Returns the group if the commit has extended it. */
+        @Nullable
+        Group group() {
+            return group;
+        }
+
+        Version position(String stream, long number) {
+            Placement place = Objects.requireNonNull(placements.get(stream));
+            while (number < place.run().first()) {
+                place = Objects.requireNonNull(place.earlier());
+            }
+            return Chunk.position(
+                    versionOf(place.chunk().key),
+                    place.chunk().events - place.through() + place.run().last() - number);
+        }
+
+        Tail tailAfter(Addition addition) {
+            Placement place = placements.get(addition.stream());
+            if (place == null) {
+                return addition.tail();
+            }
+            Run run = place.run();
+            if (group == null || place.member() < 0) {
+                return new Tail(run.first(), run.last(), versionOf(place.chunk().key), null);
+            }
+            Tail.Shared shared = new Tail.Shared(group.key(), place.member(), group.version());
+            return run.startsEntry()
+                    ? new Tail(run.first(), run.last(), versionOf(Keys.chunk(run.stream(), run.first())), shared)
+                    : new Tail(
+                            addition.tail().first(), run.last(), addition.tail().version(), shared);
+        }
+
+        private Version versionOf(String key) {
+            return Objects.requireNonNull(versions.get(key));
+        }
+    }
+}

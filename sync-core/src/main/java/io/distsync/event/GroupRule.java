@@ -1,0 +1,87 @@
+package io.distsync.event;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Decides which streams of a commit share their chunks. The cost of a commit depends mainly on its number of entries.
+ * A membership costs one entry, so it pays off only for a stream that soon receives further small appends.
+ */
+final class GroupRule {
+
+    /** A stream is busy after this number of small additions, each within {@link #RECENT_COMMITS} of the one before. */
+    static final int BUSY_ADDITIONS = 3;
+
+    static final int RECENT_COMMITS = 8;
+
+    /** The size at which a shared chunk takes no further run. It bounds the foreign events that a reader fetches. */
+    static final int FULL_CHUNK_BYTES = 8 * 1024;
+
+    /** Exceeds the payload of a group, and that of the commit which removes it. */
+    static final int RESERVED_BYTES = 24 * 1024;
+
+    // One commit removes all members and chunks of a group. Its last append can add up to 12 chunks.
+    static final int MAX_MEMBERS = 128;
+    static final int FULL_CHUNKS = 110;
+
+    private static final int MIN_STREAMS = 4;
+    private static final int MAX_RUN_EVENTS = 8;
+    private static final int MAX_RUN_BYTES = 1_024;
+
+    private GroupRule() {}
+
+    /**
+     * The division of a commit.
+     *
+     * @param group the node's open group, which may be new
+     * @param shared the members and the joining streams
+     * @param separate the streams that get their own chunks
+     */
+    record Division(@Nullable Group group, List<Addition> shared, List<Addition> separate) {
+
+        static Division withoutGroup(List<Addition> additions) {
+            return new Division(null, List.of(), additions);
+        }
+    }
+
+    /** A caller that expects an exact version usually reads the stream first, which is faster in its own chunks. */
+    static boolean canShare(Addition addition) {
+        return !addition.expectsVersion()
+                && addition.events().size() <= MAX_RUN_EVENTS
+                && addition.bytes() + addition.stream().length() <= MAX_RUN_BYTES;
+    }
+
+    static Division divide(List<Addition> additions, @Nullable Group open, Supplier<Group> newGroup) {
+        Group group = open != null && canContinue(open, additions) ? open : null;
+        int vacancies = MAX_MEMBERS - (group == null ? 0 : group.members());
+        List<Addition> shared = new ArrayList<>(additions.size());
+        List<Addition> separate = new ArrayList<>();
+        for (Addition each : additions) {
+            if (group != null && each.tail().isIn(group)) {
+                shared.add(each);
+            } else if (vacancies > 0
+                    && each.isBusy()
+                    && canShare(each)
+                    && !each.events().isEmpty()) {
+                vacancies--;
+                shared.add(each);
+            } else {
+                separate.add(each);
+            }
+        }
+        if (group != null) {
+            return new Division(group, shared, separate);
+        }
+        return shared.size() < MIN_STREAMS
+                ? Division.withoutGroup(additions)
+                : new Division(newGroup.get(), shared, separate);
+    }
+
+    private static boolean canContinue(Group group, List<Addition> additions) {
+        return group.chunks() < FULL_CHUNKS
+                && additions.stream()
+                        .allMatch(each -> canShare(each) || !each.tail().isIn(group));
+    }
+}

@@ -1,0 +1,108 @@
+package io.distsync.event;
+
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/** The tails that a node assumes for its next commit, and its open group. An outdated tail only causes a conflict. Not thread-safe. */
+final class Tails {
+
+    private static final int MAX_CACHED = 10_000;
+
+    private final Map<String, Known> cached = new LinkedHashMap<>(16, 0.75f, true);
+
+    /** Only this node's commits update these tails, so they are valid for the current version of the group. */
+    private final Map<String, Known> members = new HashMap<>();
+
+    private @Nullable Group group;
+    private long commits;
+
+    /**
+     * The knowledge about a stream.
+     *
+     * @param streak the number of small additions in close succession
+     * @param commit the count of commits at the last addition
+     */
+    private record Known(Tail tail, int streak, long commit) {}
+
+    @Nullable
+    Group group() {
+        return group;
+    }
+
+    /** Returns the assumed version of the stream, or -1 if it is unknown. */
+    long version(String stream) {
+        Known known = find(stream);
+        return known == null ? -1 : known.tail().number();
+    }
+
+    /** Starts an addition to a stream whose tail is known. */
+    Addition startAddition(String stream) {
+        Known member = members.get(stream);
+        Known known = member != null ? member : Objects.requireNonNull(cached.get(stream));
+        Tail tail = member != null && group != null ? member.tail().in(group) : known.tail();
+        return new Addition(stream, tail, streak(known) == GroupRule.BUSY_ADDITIONS);
+    }
+
+    private @Nullable Known find(String stream) {
+        Known member = members.get(stream);
+        return member != null ? member : cached.get(stream);
+    }
+
+    private int streak(@Nullable Known known) {
+        return known == null || commits - known.commit() >= GroupRule.RECENT_COMMITS ? 0 : known.streak();
+    }
+
+    /** Replaces a tail, or forgets it for {@code null}. A member keeps its tail until the group ends. */
+    void assume(String stream, @Nullable Tail tail) {
+        if (tail == null) {
+            cached.remove(stream);
+        } else {
+            cached.put(stream, new Known(tail, 0, commits));
+        }
+    }
+
+    void onCommitted(GroupRule.Division division, ChunkLayout.Stored stored) {
+        if (group != null
+                && (division.group() == null || !division.group().key().equals(group.key()))) {
+            endGroup();
+        }
+        if (stored.group() != null) {
+            group = stored.group();
+        }
+        division.shared().forEach(each -> members.put(each.stream(), after(each, stored)));
+        division.separate().forEach(each -> cached.put(each.stream(), after(each, stored)));
+        commits++;
+    }
+
+    private Known after(Addition addition, ChunkLayout.Stored stored) {
+        int streak = addition.isBusy() ? GroupRule.BUSY_ADDITIONS : streak(find(addition.stream())) + 1;
+        return new Known(stored.tailAfter(addition), GroupRule.canShare(addition) ? streak : 0, commits + 1);
+    }
+
+    void onConflict(String stream) {
+        if (members.containsKey(stream)) {
+            endGroup();
+        }
+        cached.remove(stream);
+    }
+
+    /** Stops extending the open group. The next append to one of its members seals it. */
+    void endGroup() {
+        Group ended = group;
+        if (ended != null) {
+            members.forEach((stream, known) ->
+                    cached.put(stream, new Known(known.tail().in(ended), known.streak(), known.commit())));
+        }
+        members.clear();
+        group = null;
+    }
+
+    void evictEldest() {
+        while (cached.size() > MAX_CACHED) {
+            cached.remove(cached.keySet().iterator().next());
+        }
+    }
+}

@@ -1,0 +1,99 @@
+package io.distsync.event;
+
+import io.distsync.CommitBuilder;
+import io.distsync.InternalRawMap;
+import io.distsync.MapEntry;
+import io.distsync.MapPage;
+import io.distsync.SyncMap;
+import io.distsync.Versioned;
+import io.distsync.backend.Selection;
+import io.distsync.version.Limits;
+import io.distsync.version.Version;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+
+/**
+ * Removes a {@link Group} after all its events were trimmed. A trim marks the group in the store, so the next trim
+ * completes an interrupted removal.
+ */
+final class TrimmedGroups {
+
+    private TrimmedGroups() {}
+
+    static void mark(CommitBuilder<byte[]> commit, String group) {
+        commit.put(Keys.TRIMMED_GROUPS + group, new byte[0]);
+    }
+
+    /** Keeps the group of the last trimmed event, because readers need that chunk for their anchor. */
+    static void remove(InternalRawMap topic) {
+        SyncMap<byte[]> map = topic.map();
+        String after = null;
+        MapPage<byte[]> marks;
+        do {
+            marks = map.read(
+                    new Selection.Range(Keys.TRIMMED_GROUPS, after, Limits.MAX_PAGE, Selection.Order.ASCENDING));
+            for (MapEntry<byte[]> mark : marks.entries()) {
+                after = mark.key();
+                String key = after.substring(Keys.TRIMMED_GROUPS.length());
+                List<MapEntry<byte[]>> found =
+                        map.read(Selection.keys(key, Keys.TRIMMED)).entries();
+                if (found.size() == 2) {
+                    removeIfTrimmed(
+                            topic,
+                            Group.of(key, found.get(0).versioned()),
+                            found.get(1).versioned());
+                }
+            }
+        } while (marks.more());
+    }
+
+    /** The commit conflicts if the group has grown, or if another trim runs and will remove the group. */
+    private static void removeIfTrimmed(InternalRawMap topic, Group group, Versioned<byte[]> trimMark) {
+        Version trimmed = TrimMark.of(trimMark).position();
+        if (group.version().revision() > Chunk.revisionOf(trimmed)) {
+            return;
+        }
+        List<String> keys = IntStream.range(0, group.chunks())
+                .mapToObj(index -> Keys.sharedChunk(group.key(), index))
+                .toList();
+        List<Chunk> chunks = Chunk.read(topic.map(), keys);
+        if (chunks.size() < keys.size()
+                || !trimmed.isNewerThan(chunks.get(chunks.size() - 1).end())) {
+            return;
+        }
+        Map<String, byte[]> replacements = replacements(chunks);
+        List<MapEntry<byte[]>> memberships = topic.map()
+                .read(Selection.keys(List.copyOf(replacements.keySet())))
+                .entries();
+        topic.commit(commit -> {
+            commit.expect(group.key(), group.version()).expect(Keys.TRIMMED, trimMark.version());
+            memberships.forEach(
+                    entry -> commit.put(entry.key(), Objects.requireNonNull(replacements.get(entry.key()))));
+            keys.forEach(commit::delete);
+            commit.delete(group.key()).delete(Keys.seal(group.key())).delete(Keys.TRIMMED_GROUPS + group.key());
+        });
+    }
+
+    /** Returns a chunk of tombstones for the key of each membership. It keeps the stream's version and last position. */
+    private static Map<String, byte[]> replacements(List<Chunk> chunks) {
+        Map<String, byte[]> replacements = new HashMap<>();
+        chunks.stream()
+                .flatMap(chunk -> chunk.events().stream())
+                .collect(Collectors.groupingBy(StoredEvent::stream))
+                .forEach((stream, events) -> {
+                    Run run = new Run(
+                            stream,
+                            events.get(0).number(),
+                            0,
+                            events.stream().map(StoredEvent::trimmed).toList());
+                    String key = Keys.chunk(stream, run.first());
+                    replacements.put(
+                            key, Chunk.encode(key, events.get(events.size() - 1).position(), List.of(run)));
+                });
+        return replacements;
+    }
+}
