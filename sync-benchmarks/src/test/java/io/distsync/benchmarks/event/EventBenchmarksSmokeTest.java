@@ -16,7 +16,13 @@ import org.junit.jupiter.params.provider.CsvSource;
 class EventBenchmarksSmokeTest {
 
     @ParameterizedTest
-    @CsvSource({"append:50, | 50 | Axon", "replay:500:redis:1, bytes per event", "follow:500:local:10, lag in events"})
+    @CsvSource({
+        "append:50:50:script:commands:axon, | 50 | AXON",
+        "append:500:49:nodes:local, | 49 | NODES",
+        "read:10:8, read of one stream",
+        "replay:500:redis:1, bytes per event",
+        "follow:500:local:10, lag in events"
+    })
     void measurementReportsFigures(String measurement, String expected) throws IOException, InterruptedException {
         StringBuilder report = new StringBuilder();
 
