@@ -102,8 +102,7 @@ class KafkaBackendConfiguration {
     }
 
     @Bean
-    RedisWarmUp syncRedisWarmUp(KafkaSyncBackend backend, SyncProperties properties, BeanFactory beans) {
-        return new RedisWarmUp(
-                backend, properties.redis().startTimeout(), beans.containsBean(StartupBackend.UNREACHABLE_BEAN));
+    RedisWarmUp syncRedisWarmUp(SyncWarmUpProperties properties, BeanFactory beans) {
+        return RedisWarmUp.of(properties, beans);
     }
 }

@@ -30,8 +30,7 @@ class RedisBackendConfiguration {
     }
 
     @Bean
-    RedisWarmUp syncRedisWarmUp(RedisSyncBackend backend, SyncProperties properties, BeanFactory beans) {
-        return new RedisWarmUp(
-                backend, properties.redis().startTimeout(), beans.containsBean(StartupBackend.UNREACHABLE_BEAN));
+    RedisWarmUp syncRedisWarmUp(SyncWarmUpProperties properties, BeanFactory beans) {
+        return RedisWarmUp.of(properties, beans);
     }
 }

@@ -10,6 +10,10 @@ import io.distsync.codec.Codec;
 import io.distsync.time.TimeSource;
 import java.lang.management.ManagementFactory;
 import java.time.Duration;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.core.NativeDetector;
 
@@ -19,20 +23,28 @@ import org.springframework.core.NativeDetector;
  */
 final class RedisWarmUp implements SmartInitializingSingleton {
 
+    private static final Logger log = LoggerFactory.getLogger(RedisWarmUp.class);
     private static final String TOPIC = "distsync-warm-up";
     private static final double STARVED_SLOWDOWN = 4;
 
     record Sample(long count, String text) {}
 
-    private final SyncBackend backend;
+    private final Supplier<SyncBackend> backend;
     private final Duration timeout;
     private final boolean importFailed;
 
     /** @param timeout the maximum wait for the connection; zero disables the warm-up */
-    RedisWarmUp(SyncBackend backend, Duration timeout, boolean importFailed) {
+    RedisWarmUp(Supplier<SyncBackend> backend, Duration timeout, boolean importFailed) {
         this.backend = backend;
         this.timeout = timeout;
         this.importFailed = importFailed;
+    }
+
+    static RedisWarmUp of(SyncWarmUpProperties properties, BeanFactory beans) {
+        return new RedisWarmUp(
+                () -> beans.getBean(SyncBackend.class),
+                properties.startTimeout(),
+                beans.containsBean(StartupBackend.UNREACHABLE_BEAN));
     }
 
     @Override
@@ -40,6 +52,15 @@ final class RedisWarmUp implements SmartInitializingSingleton {
         if (timeout.isZero() || NativeDetector.inNativeImage()) {
             return; // A native image loads no classes.
         }
+        try {
+            warmUp();
+        } catch (RuntimeException | LinkageError e) {
+            // For example, the backend is a mock, or the runtime lacks the module java.management.
+            log.debug("Skipped the warm-up", e);
+        }
+    }
+
+    private void warmUp() {
         TimeSource time = TimeSource.system();
         long startCpuNanos = cpuNanos();
         long startNanos = time.nanos();
@@ -48,7 +69,7 @@ final class RedisWarmUp implements SmartInitializingSingleton {
         if (isWorthWaiting(importFailed, slowdown)) {
             new ConnectionWait(
                             timeout, time::nanos, ManagementFactory.getClassLoadingMXBean()::getTotalLoadedClassCount)
-                    .await(backend.read(TOPIC, Selection.keys("")).toCompletableFuture(), slowdown);
+                    .await(backend.get().read(TOPIC, Selection.keys("")).toCompletableFuture(), slowdown);
         }
     }
 

@@ -37,7 +37,7 @@ import org.springframework.context.annotation.Scope;
             "org.springframework.boot.kafka.autoconfigure.KafkaAutoConfiguration"
         })
 @ConditionalOnFlag(value = "sync.enabled", matchIfMissing = true)
-@EnableConfigurationProperties({SyncProperties.class, SyncJsonProperties.class})
+@EnableConfigurationProperties({SyncProperties.class, SyncJsonProperties.class, SyncWarmUpProperties.class})
 @Import({
     FixedSettings.class,
     JacksonCodecConfiguration.class,

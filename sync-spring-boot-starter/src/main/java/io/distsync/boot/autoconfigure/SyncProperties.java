@@ -6,7 +6,6 @@ import java.time.Duration;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.ConfigurationProperties;
-import org.springframework.boot.context.properties.bind.ConstructorBinding;
 import org.springframework.boot.context.properties.bind.DefaultValue;
 import org.springframework.util.unit.DataSize;
 
@@ -221,24 +220,14 @@ public record SyncProperties(
      *     of losing commits in a failover. From 0 to 100.
      * @param replicaTimeout Time to wait for Redis replicas to confirm a commit. An unconfirmed commit is retried, and
      *     its outcome is reported as unknown if no retry succeeds. From 1ms to sync.heartbeat.
-     * @param startTimeout Maximum time to wait at startup for the first connection. The wait ends early if Redis is
-     *     unreachable or silent, and the application starts anyway. From 0s (no wait and no warm-up) to 5m.
      */
     public record Redis(
             @DefaultValue("0") int replicas,
-            @DefaultValue("500ms") Duration replicaTimeout,
-            @DefaultValue("30s") Duration startTimeout) {
+            @DefaultValue("500ms") Duration replicaTimeout) {
 
-        @ConstructorBinding
         public Redis {
             requireRange("sync.redis.replicas", replicas, 0, 100);
             requireRange("sync.redis.replica-timeout", replicaTimeout, Duration.ofMillis(1), Duration.ofMinutes(1));
-            requireRange("sync.redis.start-timeout", startTimeout, Duration.ZERO, Duration.ofMinutes(5));
-        }
-
-        /** Creates properties with the default start timeout. */
-        public Redis(int replicas, Duration replicaTimeout) {
-            this(replicas, replicaTimeout, Duration.ofSeconds(30));
         }
     }
 
@@ -330,7 +319,7 @@ public record SyncProperties(
         requireRange(property, value, LeaseKeeper.SHORTEST_LEASE, Limits.MAX_LEASE);
     }
 
-    private static void requireRange(String property, Duration value, Duration min, Duration max) {
+    static void requireRange(String property, Duration value, Duration min, Duration max) {
         if (value.compareTo(min) < 0 || value.compareTo(max) > 0) {
             throw new InvalidSyncPropertyException(
                     property, format(value), "must be from " + format(min) + " to " + format(max));

@@ -1,6 +1,7 @@
 package io.distsync.boot.autoconfigure;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatNoException;
 
 import io.distsync.backend.Page;
 import io.distsync.backend.SyncBackend;
@@ -9,6 +10,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
 class RedisWarmUpTest {
@@ -17,14 +19,32 @@ class RedisWarmUpTest {
     private final SyncBackend backend = (SyncBackend) Proxy.newProxyInstance(
             getClass().getClassLoader(), new Class<?>[] {SyncBackend.class}, (proxy, method, arguments) -> {
                 calls.add(method.getName());
-                return CompletableFuture.completedFuture(Page.NOTHING);
+                return new CompletableFuture<Page>() {
+                    @Override
+                    public Page get(long timeout, TimeUnit unit) {
+                        calls.add("wait");
+                        return Page.NOTHING;
+                    }
+                };
             });
 
     @Test
-    void onlyReadsFromTheStore() {
-        new RedisWarmUp(backend, Duration.ofMinutes(1), false).afterSingletonsInstantiated();
+    void waitsForOneRead() {
+        new RedisWarmUp(() -> backend, Duration.ofMinutes(1), false).afterSingletonsInstantiated();
 
-        assertThat(calls).containsExactly("read");
+        assertThat(calls).containsExactly("read", "wait");
+    }
+
+    @Test
+    void failingBackendDoesNotStopTheStartup() {
+        RedisWarmUp warmUp = new RedisWarmUp(
+                () -> {
+                    throw new IllegalStateException("no backend");
+                },
+                Duration.ofMinutes(1),
+                false);
+
+        assertThatNoException().isThrownBy(warmUp::afterSingletonsInstantiated);
     }
 
     @Test
@@ -35,7 +55,7 @@ class RedisWarmUpTest {
 
     @Test
     void zeroTimeoutDisablesTheWarmUp() {
-        new RedisWarmUp(backend, Duration.ZERO, false).afterSingletonsInstantiated();
+        new RedisWarmUp(() -> backend, Duration.ZERO, false).afterSingletonsInstantiated();
 
         assertThat(calls).isEmpty();
     }

@@ -36,7 +36,6 @@ import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Properties;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -57,7 +56,6 @@ import org.springframework.boot.actuate.endpoint.annotation.ReadOperation;
 import org.springframework.boot.autoconfigure.AutoConfigurationPackage;
 import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
-import org.springframework.boot.context.properties.bind.BindConstructorProvider;
 import org.springframework.boot.test.util.TestPropertyValues;
 import org.springframework.context.annotation.AnnotationConfigApplicationContext;
 import org.springframework.context.annotation.Bean;
@@ -244,10 +242,9 @@ class RuntimeHintsTest {
                         .flatMap(type -> withNested(type.reflect()))
                         .filter(type -> type.isRecord() && !Modifier.isPrivate(type.getModifiers())))
                 .hasSizeGreaterThan(10)
-                .allSatisfy(type -> assertThat(reflection()
-                                .onConstructorInvocation(Objects.requireNonNull(
-                                        BindConstructorProvider.DEFAULT.getBindConstructor(type, true))))
-                        .accepts(hints));
+                .allSatisfy(type -> assertThat(type.getDeclaredConstructors())
+                        .allSatisfy(constructor -> assertThat(reflection().onConstructorInvocation(constructor))
+                                .accepts(hints)));
     }
 
     @Test
