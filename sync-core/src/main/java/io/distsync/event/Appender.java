@@ -72,9 +72,9 @@ final class Appender {
 
     /** Returns a future that completes when the submitted appends have been committed or have failed. */
     CompletableFuture<Void> flush() {
-        return mailbox.size() == 0
+        return !scheduled.get() && mailbox.size() == 0
                 ? CompletableFuture.completedFuture(null)
-                : CompletableFuture.runAsync(() -> {}, mailbox::post);
+                : CompletableFuture.runAsync(this::drain, mailbox::post);
     }
 
     private void drain() {

@@ -30,6 +30,14 @@ final class GroupRule {
     private static final int MAX_RUN_EVENTS = 8;
     private static final int MAX_RUN_BYTES = 1_024;
 
+    /** A trim rewrites the names of up to 63 runs in one commit, which must stay within {@link #RESERVED_BYTES}. */
+    private static final int MAX_NAME_LENGTH = 100;
+
+    /** A group with fewer chunks has saved little or nothing. */
+    private static final int WORTHWHILE_CHUNKS = 4;
+
+    private static final int MAX_PAUSE_COMMITS = 256;
+
     private GroupRule() {}
 
     /**
@@ -49,8 +57,14 @@ final class GroupRule {
     /** A caller that expects an exact version usually reads the stream first, which is faster in its own chunks. */
     static boolean canShare(Addition addition) {
         return !addition.expectsVersion()
+                && addition.stream().length() <= MAX_NAME_LENGTH
                 && addition.events().size() <= MAX_RUN_EVENTS
                 && addition.bytes() + addition.stream().length() <= MAX_RUN_BYTES;
+    }
+
+    /** Returns the number of commits in which no stream joins a group. It doubles while groups keep ending early. */
+    static int pauseAfter(Group ended, int previousPause) {
+        return ended.chunks() >= WORTHWHILE_CHUNKS ? 0 : Math.min(Math.max(1, 2 * previousPause), MAX_PAUSE_COMMITS);
     }
 
     static Division divide(List<Addition> additions, @Nullable Group open, Supplier<Group> newGroup) {

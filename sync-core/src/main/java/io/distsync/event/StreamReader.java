@@ -118,6 +118,7 @@ record StreamReader(SyncMap<byte[]> map, String stream) {
         if (page.entries().stream().noneMatch(Membership::matches)) {
             return toPage(page.entries().stream().map(Chunk::of).toList(), Map.of(), page.more());
         }
+        Map<String, Group> groups = Group.read(map, page.entries());
         List<String> keys = new ArrayList<>();
         Map<String, Tail> memberships = new HashMap<>();
         for (MapEntry<byte[]> entry : page.entries()) {
@@ -128,7 +129,6 @@ record StreamReader(SyncMap<byte[]> map, String stream) {
                 keys.add(entry.key());
                 continue;
             }
-            Map<String, Group> groups = Group.read(map, List.of(entry));
             Tail tail = Tail.of(entry, groups);
             if (tail == null) {
                 return null;

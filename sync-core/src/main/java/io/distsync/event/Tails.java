@@ -18,6 +18,8 @@ final class Tails {
 
     private @Nullable Group group;
     private long commits;
+    private int pause;
+    private long pausedUntil;
 
     /**
      * The knowledge about a stream.
@@ -43,7 +45,7 @@ final class Tails {
         Known member = members.get(stream);
         Known known = member != null ? member : Objects.requireNonNull(cached.get(stream));
         Tail tail = member != null && group != null ? member.tail().in(group) : known.tail();
-        return new Addition(stream, tail, streak(known) == GroupRule.BUSY_ADDITIONS);
+        return new Addition(stream, tail, commits >= pausedUntil && streak(known) == GroupRule.BUSY_ADDITIONS);
     }
 
     private @Nullable Known find(String stream) {
@@ -78,7 +80,9 @@ final class Tails {
     }
 
     private Known after(Addition addition, ChunkLayout.Stored stored) {
-        int streak = addition.isBusy() ? GroupRule.BUSY_ADDITIONS : streak(find(addition.stream())) + 1;
+        int streak = addition.isBusy()
+                ? GroupRule.BUSY_ADDITIONS
+                : Math.min(streak(find(addition.stream())) + 1, GroupRule.BUSY_ADDITIONS);
         return new Known(stored.tailAfter(addition), GroupRule.canShare(addition) ? streak : 0, commits + 1);
     }
 
@@ -93,6 +97,8 @@ final class Tails {
     void endGroup() {
         Group ended = group;
         if (ended != null) {
+            pause = GroupRule.pauseAfter(ended, pause);
+            pausedUntil = commits + pause;
             members.forEach((stream, known) ->
                     cached.put(stream, new Known(known.tail().in(ended), known.streak(), known.commit())));
         }

@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
@@ -73,6 +74,26 @@ abstract class EventGroupConformance extends EventTestBase {
         assertThat(slow.store.append("a", Expected.version(5), booked(6)).version())
                 .isEqualTo(6);
         assertThat(commits).hasValueLessThan(10);
+    }
+
+    @Test
+    void groupsThatKeepEndingEarlyBecomeRare() {
+        Node node = new Node(gate);
+        List<String> streams = IntStream.range(0, 12).mapToObj(i -> "s" + i).toList();
+
+        for (int commit = 0; commit < 40; commit++) {
+            String large = streams.get(commit % streams.size());
+            gate.append(
+                    node.store,
+                    streams,
+                    stream -> List.of(new Noted(1, stream.equals(large) ? "x".repeat(2_000) : "")));
+        }
+
+        assertThat(entries(node, "g").stream()
+                        .map(entry -> Keys.groupOf(entry.key()))
+                        .distinct())
+                .hasSizeBetween(1, 12);
+        assertThat(node.store.read("s0", 0, 100)).hasSize(40);
     }
 
     @Test

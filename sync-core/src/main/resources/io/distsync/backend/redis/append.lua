@@ -63,7 +63,7 @@ local sum = stored[4] + ARGV[10]
 if found[1] or sum > 9007199254740991 or type(redis.pcall('ZCARD', names)) ~= 'number' then
   return {'G'}
 end
-sumList = format('%d', sum)
+sumList = format('%.0f', sum)
 
 local from = retained > 0 and revision + count - retained + 1 or 0 -- the first revision to keep in the log
 local trims = from > 1 and (revision + count) % 128 < count
