@@ -37,8 +37,7 @@ import org.springframework.cache.caffeine.CaffeineCache;
 
 /**
  * Measures a memory hit. One thread reads 1,024 keys in turn, and each contender has its own JVM. Caffeine and the near
- * cache record reads only once they are half full, so both also run at their maximum size. A round counts its fastest
- * iteration, because other work on the host can double the time for a second or more.
+ * cache record reads only once they are half full, so both also run at their maximum size.
  */
 @State(Scope.Thread)
 @BenchmarkMode(Mode.AverageTime)
@@ -92,7 +91,7 @@ public class CacheHits {
             for (RunResult result : new Runner(options).run()) {
                 results.add(
                         result.getParams().getParam("reader"),
-                        result.getPrimaryResult().getStatistics().getMin());
+                        result.getPrimaryResult().getScore());
             }
         }
         results.print();
