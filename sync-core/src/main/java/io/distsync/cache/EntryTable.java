@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The entries in the memory of one cache. Caffeine holds them by id, which invalidations use, and decides on evictions.
- * Reads use an index by the application's key, so a hit neither encodes the key nor allocates.
+ * Reads use an index by the application's key, so a hit normally neither encodes the key nor allocates.
  */
 final class EntryTable<V> {
 

@@ -10,7 +10,8 @@ import org.jspecify.annotations.Nullable;
  * {@code ConcurrentHashMap}, and its code is small enough to be inlined. An entry can be removed even if the application
  * has modified its key.
  *
- * <p>Colliding keys cannot slow the table down, because it omits an entry that finds no slot nearby.
+ * <p>The table omits an entry that finds no slot nearby, which bounds the cost of colliding keys. The cache then finds that
+ * entry by its encoded key.
  */
 final class KeyIndex<E extends KeyIndex.Keyed> {
 

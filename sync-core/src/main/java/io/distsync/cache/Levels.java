@@ -280,7 +280,7 @@ final class Levels<V> {
         byte[] encoded = encode(value, timeToLive);
         counters.puts.increment();
         memory.loads.remove(address);
-        memory.table.remove(key.id());
+        memory.stripe(address).remove(key.id());
         Exchange exchange = new Exchange(key);
         CompletionStage<Reply> sent = encoded == null
                 ? store.evict(List.of(address), options.settlingTime())

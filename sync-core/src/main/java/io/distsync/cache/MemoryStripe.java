@@ -99,6 +99,11 @@ final class MemoryStripe<V> {
         }
     }
 
+    /** Removes the stored value. A concurrent invalidation must not return while the value is half removed. */
+    synchronized void remove(String id) {
+        table.remove(id);
+    }
+
     /** Removes any value, including those in flight. */
     synchronized void discard(String id) {
         events[counter(id)]++;

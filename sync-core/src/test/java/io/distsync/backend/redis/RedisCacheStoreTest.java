@@ -168,6 +168,19 @@ class RedisCacheStoreTest {
     }
 
     @Test
+    void evictionTakesEffectAfterTheLossOfItsStripe() {
+        SyncCache<String, String> cache = cache(redis(server.port()));
+        cache.put("key", "outdated");
+        String entry = entries(server).get(0);
+        assertThat(server.call("DEL", entry.substring(0, entry.indexOf('}') + 1)))
+                .isEqualTo(1L);
+
+        cache.evict("key");
+
+        assertThat(String.valueOf(server.call("GET", entry))).doesNotContain("outdated");
+    }
+
+    @Test
     void aFillIsNotBroadcast() {
         cache(redis(server.port())).get("key", key -> "value");
 
