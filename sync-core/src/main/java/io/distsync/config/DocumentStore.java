@@ -116,7 +116,8 @@ final class DocumentStore implements AutoCloseable {
                     .entries()
                     .forEach(entry -> documents.add(entry.value().toDocument(profile)));
         }
-        documents.removeIf(document -> document.version() > newest); // a concurrent write has reused the slot
+        // A concurrent write may have reused a slot, and a fail-over may have restored its earlier document.
+        documents.removeIf(document -> document.version() > newest || document.version() < oldest);
         return documents;
     }
 
