@@ -286,6 +286,7 @@ class CommitOrderTest {
 
     /** Returns the commits that were sent after the initial write. */
     private List<Commit> attempts() {
-        return connection.attempts().subList(1, connection.attempts().size());
+        List<Commit> all = connection.attempts();
+        return all.subList(1, all.size());
     }
 }

@@ -164,6 +164,11 @@ class RedisCommonScriptsTest extends RedisTestCase {
             case 0 -> List.of(Mutation.put("other", payload(step)));
             case 1 -> List.of(Mutation.delete(""));
             case 2 -> List.of(Mutation.put("", payload(step), LeaseRule.set("lease", Duration.ofMillis(200))));
+            case 3 ->
+                List.of(Mutation.put(
+                        "",
+                        Payload.ofBytes(
+                                new byte[List.of(0, 255, 256, 65_535, 65_536).get(step % 5)])));
             default ->
                 random.ints(step % 70 == 69 ? 256 : 1 + random.nextInt(9))
                         .<Mutation>mapToObj(value -> Mutation.put("", payload(value)))
