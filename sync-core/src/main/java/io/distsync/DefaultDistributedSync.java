@@ -18,6 +18,7 @@ final class DefaultDistributedSync<T> implements DistributedSync<T>, ListenerHol
 
     private final Topic<T> topic;
     private final Replica<T> replica;
+    private final ViewContents<T> contents;
     private final ServiceContext context;
     private final Consumer<AutoCloseable> onClose;
     private final AtomicReference<Version> reported;
@@ -28,6 +29,7 @@ final class DefaultDistributedSync<T> implements DistributedSync<T>, ListenerHol
             Topic<T> topic, Replica<T> replica, ServiceContext context, Consumer<AutoCloseable> onClose) {
         this.topic = topic;
         this.replica = replica;
+        this.contents = replica.contents();
         this.context = context;
         this.onClose = onClose;
         this.reported = new AtomicReference<>(replica.current().version());
@@ -40,12 +42,12 @@ final class DefaultDistributedSync<T> implements DistributedSync<T>, ListenerHol
 
     @Override
     public T get() {
-        return replica.current().value();
+        return contents.single().value();
     }
 
     @Override
     public Versioned<T> versioned() {
-        return replica.current();
+        return contents.single();
     }
 
     @Override

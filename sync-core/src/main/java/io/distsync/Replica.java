@@ -117,6 +117,11 @@ final class Replica<T> implements ChangeListener {
         return listeners;
     }
 
+    /** A handle keeps the contents, which saves one load in each read. */
+    ViewContents<T> contents() {
+        return contents;
+    }
+
     Versioned<T> current() {
         return contents.single();
     }
