@@ -34,7 +34,9 @@ final class CommitScript implements SharedState {
     /** The prefix of a topic's Pub/Sub channel. The topic name follows in braces. */
     static final String CHANNEL = "watch:";
 
-    private static final String TOPIC = "app_state";
+    /** Differs from the topic of {@link AppState}, so that both contenders can share a server. */
+    private static final String TOPIC = "raw_state";
+
     private static final int KEYS_OF_AN_UPDATE = 4;
 
     private final RedisClient client;

@@ -32,6 +32,8 @@ class AlternatingRoundsTest {
         @Test
         void hotKeyYieldsAllFigures() {
             assertThat(new SideBySide(0, 1, 1).run("hot-key")).hasSize(4);
+            assertThat(new SideBySide(0, 1, 1).run("single")).hasSize(3);
+            assertThat(new SideBySide(0, 1, 1).run("listener")).hasSize(4);
         }
     }
 }
