@@ -3,9 +3,10 @@
 --
 -- Sections are plain statements, because Redis would create functions again for each call. A section reads the locals
 -- that its comment lists, and may use `format`, `match` and `sub` of the string library. In every commit script, ARGV[1]
--- to ARGV[6] are topic, request id, digest, known epoch, known revision and retained changes.
+-- to ARGV[6] are topic, request id, digest, known epoch, known revision and retained changes. Only update.lua has a
+-- receipt in place of the digest.
 
--- all commits: put.lua, queue.lua, and commit.lua with topic.lua -------------------------------------------------------
+-- all commits: the fast scripts, and commit.lua with topic.lua ---------------------------------------------------------
 
 -- Checks whether the request may be older than the request memory.
 -- Reads horizon. Declares tooOld.
@@ -32,7 +33,7 @@ record = operations .. ' ' .. hash .. ' ' .. request .. ' ' .. time .. ' ' .. he
 local receipt = epoch .. ' ' .. first .. ' ' .. effects .. ' ' .. sumList .. ' ' .. ARGV[3]
 -- @end
 
--- fast scripts: put.lua, queue.lua and append.lua ----------------------------------------------------------------------
+-- fast scripts: update.lua, put.lua, queue.lua and append.lua ----------------------------------------------------------
 
 -- Falls back to commit.lua unless the request is certainly new and the request memory has room for it.
 -- Reads head, horizon, generation, young, request. Declares epoch, revision, retained, sumList (empty).
