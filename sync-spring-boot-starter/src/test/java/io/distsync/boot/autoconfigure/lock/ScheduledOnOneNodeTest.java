@@ -18,13 +18,17 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
+import org.springframework.boot.autoconfigure.task.TaskSchedulingAutoConfiguration;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.scheduling.annotation.EnableScheduling;
 import org.springframework.scheduling.annotation.Scheduled;
 
-/** Tests two applications that schedule the same jobs on one store. */
+/**
+ * Tests two applications that schedule the same jobs on one store. They use Spring Boot's scheduler, which waits for a
+ * running job at shutdown. Otherwise the job's lock would stay busy until its lease expires.
+ */
 class ScheduledOnOneNodeTest {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(20);
@@ -32,7 +36,10 @@ class ScheduledOnOneNodeTest {
     private final Runs runs = new Runs();
     private final LocalSyncBackend store = LocalSyncBackend.create();
     private final ApplicationContextRunner contexts = new ApplicationContextRunner()
-            .withConfiguration(AutoConfigurations.of(SyncAutoConfiguration.class, SyncLockAutoConfiguration.class))
+            .withConfiguration(AutoConfigurations.of(
+                    SyncAutoConfiguration.class,
+                    SyncLockAutoConfiguration.class,
+                    TaskSchedulingAutoConfiguration.class))
             .withUserConfiguration(Scheduling.class)
             .withBean(SyncBackend.class, () -> store, definition -> definition.setDestroyMethodName(""))
             .withBean(Runs.class, () -> runs);
