@@ -97,6 +97,19 @@ abstract class EventGroupConformance extends EventTestBase {
     }
 
     @Test
+    void streamsWithLongNamesKeepTheirOwnChunks() {
+        Node node = new Node(gate);
+        List<String> streams = STREAMS.stream().map(name -> name.repeat(101)).toList();
+
+        for (int commit = 0; commit < 5; commit++) {
+            gate.append(node.store, streams, stream -> booked(1));
+        }
+
+        assertThat(entries(node, "g")).isEmpty();
+        assertThat(node.store.version(streams.get(0))).isEqualTo(5);
+    }
+
+    @Test
     @DisplayName("V4: a command on a busy stream sees the events in shared entries")
     void commands() {
         Node owner = busyNode();
