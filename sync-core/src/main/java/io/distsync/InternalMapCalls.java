@@ -2,6 +2,7 @@ package io.distsync;
 
 import io.distsync.backend.Lease;
 import io.distsync.backend.Selection;
+import io.distsync.concurrent.AdaptiveYield;
 import java.util.Collection;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -22,6 +23,11 @@ import org.jspecify.annotations.Nullable;
 public final class InternalMapCalls {
 
     private InternalMapCalls() {}
+
+    /** Returns the yielding for callers that wait for the map's store. */
+    public static AdaptiveYield yielding(SyncMap<?> map) {
+        return map instanceof DefaultSyncMap<?> internal ? internal.context().yielding() : AdaptiveYield.NEVER;
+    }
 
     /** Commits as {@link SyncMap#commitAsync(Consumer)} does, and continues on the executor. */
     public static <V> CompletableFuture<CommitOutcome<V>> commitAsync(

@@ -3,6 +3,7 @@ package io.distsync;
 import io.distsync.backend.BackendInfo;
 import io.distsync.backend.PayloadFormat;
 import io.distsync.backend.TopicOptions;
+import io.distsync.concurrent.AdaptiveYield;
 import io.distsync.time.Scheduler;
 import io.distsync.time.TimeSource;
 import java.util.Map;
@@ -66,6 +67,11 @@ public final class InternalRawMap {
     /** Returns the deadline of an operation that starts now, on the clock of {@link #time()}. */
     public long deadlineNanos() {
         return context.deadlineNanos();
+    }
+
+    /** Returns the yielding for callers that wait for the recipe's own batches. */
+    public AdaptiveYield newYield() {
+        return context.settings().newYield();
     }
 
     public TimeSource time() {

@@ -216,7 +216,8 @@ abstract class Operation<T, R> implements CombiningLock.Request {
     }
 
     private HelpingWaiter newWaiter() {
-        return new HelpingWaiter(pipeline.context().dispatcher());
+        return new HelpingWaiter(
+                pipeline.context().dispatcher(), pipeline.context().yielding());
     }
 
     /** Passes the task to the caller's executor or to the waiting caller. Returns {@code false} if there is neither. */

@@ -4,6 +4,7 @@ import io.distsync.backend.BackendInfo;
 import io.distsync.backend.SyncBackend;
 import io.distsync.backend.TopicOptions;
 import io.distsync.codec.Codec;
+import io.distsync.concurrent.AdaptiveYield;
 import io.distsync.time.Scheduler;
 import io.distsync.time.TimeSource;
 import java.time.Duration;
@@ -12,6 +13,7 @@ import java.time.Duration;
  * The collaborators and settings that all topics of one service share.
  *
  * @param limits the backend's description at startup: whether it serializes values, and its size limit
+ * @param yielding the waits of callers for a remote store
  */
 record ServiceContext(
         SyncBackend backend,
@@ -22,7 +24,8 @@ record ServiceContext(
         TimeSource time,
         Settings settings,
         Scheduler timer,
-        Dispatcher dispatcher) {
+        Dispatcher dispatcher,
+        AdaptiveYield yielding) {
 
     /** The values from {@link SyncService.Builder}. */
     record Settings(
@@ -31,7 +34,16 @@ record ServiceContext(
             int maxConflicts,
             int listenerBuffer,
             TopicOptions.Retention retention,
-            boolean strictTypes) {}
+            boolean strictTypes,
+            boolean yieldBeforeParking) {
+
+        /** With a single processor, which may be a fraction in a container, yielding would delay other work. */
+        AdaptiveYield newYield() {
+            return yieldBeforeParking && Runtime.getRuntime().availableProcessors() > 1
+                    ? new AdaptiveYield(TimeSource.system())
+                    : AdaptiveYield.NEVER;
+        }
+    }
 
     static ServiceContext create(
             String name,
@@ -43,16 +55,18 @@ record ServiceContext(
             Settings settings) {
         Scheduler timer = Scheduler.threaded("distsync-" + name + "-timer");
         Dispatcher dispatcher = new Dispatcher("distsync-" + name + "-dispatch-", timer);
+        BackendInfo limits = backend.info();
         return new ServiceContext(
                 backend,
-                backend.info(),
+                limits,
                 new SharedFormats(codec, settings.strictTypes()),
                 metrics,
                 tracing,
                 time,
                 settings,
                 timer,
-                dispatcher);
+                dispatcher,
+                limits.serializes() ? settings.newYield() : AdaptiveYield.NEVER);
     }
 
     Duration shutdownGrace() {

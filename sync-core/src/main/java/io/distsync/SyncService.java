@@ -340,6 +340,7 @@ public final class SyncService implements AutoCloseable {
         private int listenerBuffer = 1_024;
         private TopicOptions.Retention retention = TopicOptions.defaults().retention();
         private boolean strictTypes;
+        private boolean yieldBeforeParking = true;
 
         private Builder(SyncBackend backend, boolean ownsBackend) {
             this.backend = backend;
@@ -422,6 +423,15 @@ public final class SyncService implements AutoCloseable {
             return this;
         }
 
+        /**
+         * Sets whether blocked callers yield for a moment before they park, which is the default. They do so only at more
+         * than about 2,000 calls per second to a nearby store. Yielding raises the throughput and costs processor time.
+         */
+        public Builder yieldBeforeParking(boolean value) {
+            yieldBeforeParking = value;
+            return this;
+        }
+
         public SyncService build() {
             Codec chosen = codec == null ? Codec.json() : codec;
             return new SyncService(
@@ -433,7 +443,13 @@ public final class SyncService implements AutoCloseable {
                             tracing,
                             time,
                             new ServiceContext.Settings(
-                                    timeout, shutdownGrace, maxConflicts, listenerBuffer, retention, strictTypes)),
+                                    timeout,
+                                    shutdownGrace,
+                                    maxConflicts,
+                                    listenerBuffer,
+                                    retention,
+                                    strictTypes,
+                                    yieldBeforeParking)),
                     chosen,
                     ownsBackend);
         }

@@ -39,7 +39,7 @@ class ReplicaTest {
             SyncMetrics.NONE,
             SyncTracing.NONE,
             TimeSource.system(),
-            new Settings(Duration.ofSeconds(5), Duration.ofSeconds(5), 10, 256, Retention.changes(256), false));
+            new Settings(Duration.ofSeconds(5), Duration.ofSeconds(5), 10, 256, Retention.changes(256), false, false));
     private final TopicFormat<Counter> format = new TopicFormat<>(
             Topic.of("replica", Counter.class).withInitial(() -> Counter.ZERO),
             context.formats().format(Counter.class),

@@ -23,6 +23,7 @@ public final class HelpingWaiter implements Executor, AutoCloseable {
      */
 
     private final Executor fallback;
+    private final AdaptiveYield yielding;
     private final Thread thread = Thread.currentThread();
 
     /** Allocated on first use, because most waiters never receive a task. */
@@ -31,8 +32,9 @@ public final class HelpingWaiter implements Executor, AutoCloseable {
     private boolean closed;
 
     /** Creates a waiter for the current thread. */
-    public HelpingWaiter(Executor fallback) {
+    public HelpingWaiter(Executor fallback, AdaptiveYield yielding) {
         this.fallback = fallback;
+        this.yielding = yielding;
     }
 
     @Override
@@ -89,6 +91,7 @@ public final class HelpingWaiter implements Executor, AutoCloseable {
      */
     public boolean awaitUntil(BooleanSupplier condition, TimeSource time, long deadlineNanos)
             throws InterruptedException {
+        boolean mayYield = true;
         while (!condition.getAsBoolean()) {
             if (Thread.interrupted()) {
                 throw new InterruptedException();
@@ -96,15 +99,31 @@ public final class HelpingWaiter implements Executor, AutoCloseable {
             Runnable task = poll();
             if (task != null) {
                 task.run();
+                mayYield = true;
                 continue;
             }
             long remainingNanos = deadlineNanos - time.nanos();
             if (remainingNanos <= 0) {
                 return false;
             }
-            LockSupport.parkNanos(this, remainingNanos);
+            if (mayYield) {
+                mayYield = false;
+                yielding.until(() -> condition.getAsBoolean() || hasTask());
+            } else {
+                LockSupport.parkNanos(this, remainingNanos);
+            }
         }
         return true;
+    }
+
+    private boolean hasTask() {
+        Queue<Runnable> queue = tasks;
+        if (queue == null) {
+            return false;
+        }
+        synchronized (this) {
+            return !queue.isEmpty();
+        }
     }
 
     private @Nullable Runnable poll() {

@@ -1,6 +1,6 @@
 package io.distsync.event;
 
-import io.distsync.time.TimeSource;
+import io.distsync.concurrent.AdaptiveYield;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
@@ -12,8 +12,12 @@ final class AppendQueue {
 
     private final Queue<PendingAppend> arrivals = new ConcurrentLinkedQueue<>();
     private final Deque<PendingAppend> waiting = new ArrayDeque<>();
-    private final AdaptiveYield yielding = new AdaptiveYield(TimeSource.system());
+    private final AdaptiveYield yielding;
     private int expected;
+
+    AppendQueue(AdaptiveYield yielding) {
+        this.yielding = yielding;
+    }
 
     void add(PendingAppend append) {
         arrivals.add(append);
@@ -30,7 +34,6 @@ final class AppendQueue {
             callers += each.isAwaited() ? 1 : 0;
         }
         expected = collect() + callers;
-        yielding.onServed(callers);
     }
 
     /** Returns the next batch, which is empty if no append waits. The expected callers get a moment to join it. */

@@ -46,7 +46,7 @@ final class Appender {
     private final long maxBytes;
     private final LeaseOptions receiptLease;
     private final Mailbox mailbox;
-    private final AppendQueue queue = new AppendQueue();
+    private final AppendQueue queue;
     private final AtomicBoolean scheduled = new AtomicBoolean();
     private final Tails tails = new Tails();
     private @Nullable Totals totals;
@@ -56,6 +56,7 @@ final class Appender {
         this.topic = topic;
         this.maxBytes = maxBytes;
         this.receiptLease = LeaseOptions.lease("receipt", idempotencyWindow);
+        this.queue = new AppendQueue(topic.newYield());
         this.mailbox = Mailbox.on(threads, Callbacks::logFailure);
     }
 

@@ -2,6 +2,7 @@ package io.distsync.event;
 
 import io.distsync.InternalRawMap;
 import io.distsync.SyncTracing;
+import io.distsync.concurrent.AdaptiveYield;
 import io.distsync.error.NotAppliedException;
 import io.distsync.error.OutcomeUnknownException;
 import java.util.concurrent.CompletableFuture;

@@ -68,7 +68,7 @@ public final class HoldHandle {
 
     /** Releases this handle and waits up to five seconds for the result. */
     public Release release() {
-        try (HelpingWaiter caller = hold.queue().context().blockingCaller()) {
+        try (HelpingWaiter caller = hold.queue().blockingCaller()) {
             CompletableFuture<Release> outcome = releaseOnce(caller);
             return CloseAwaiter.await(outcome, caller::await) ? outcome.join() : Release.RELEASED;
         }

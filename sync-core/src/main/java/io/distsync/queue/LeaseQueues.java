@@ -119,7 +119,7 @@ public final class LeaseQueues implements AutoCloseable {
 
     /** Starts the request and blocks until it has a result. The calling thread processes the replies of the store. */
     public <G> Optional<G> acquire(LockRequest request, Function<HoldHandle, G> grantFactory) {
-        try (HelpingWaiter caller = context.blockingCaller()) {
+        try (HelpingWaiter caller = request.queue().blockingCaller()) {
             request.start(caller);
             caller.await(request.result());
         } catch (InterruptedException e) {

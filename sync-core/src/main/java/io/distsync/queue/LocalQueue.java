@@ -1,7 +1,9 @@
 package io.distsync.queue;
 
+import io.distsync.InternalMapCalls;
 import io.distsync.MapEntry;
 import io.distsync.SyncMap;
+import io.distsync.concurrent.HelpingWaiter;
 import io.distsync.log.LogEvent;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -59,6 +61,11 @@ public final class LocalQueue {
 
     void remove(QueueEntry entry) {
         entriesByKey.remove(entry.leased().key(), entry);
+    }
+
+    /** Returns an executor that lets the current thread process replies while it blocks. */
+    HelpingWaiter blockingCaller() {
+        return new HelpingWaiter(context.callbacks()::run, InternalMapCalls.yielding(map));
     }
 
     String name() {

@@ -1,6 +1,5 @@
 package io.distsync.queue;
 
-import io.distsync.concurrent.HelpingWaiter;
 import io.distsync.lease.Callbacks;
 import io.distsync.lease.LeaseKeeper;
 import io.distsync.log.Text;
@@ -24,11 +23,6 @@ record QueueContext(String kind, TimeSource time, Scheduler scheduler, LeaseKeep
                 scheduler,
                 new LeaseKeeper(settings.time(), scheduler),
                 new Callbacks(threadName + "-callback"));
-    }
-
-    /** Returns an executor that lets the current thread process replies while it blocks. */
-    HelpingWaiter blockingCaller() {
-        return new HelpingWaiter(callbacks::run);
     }
 
     /** Returns the name of a queue as it appears in messages. */

@@ -37,7 +37,12 @@ import org.springframework.context.annotation.Scope;
             "org.springframework.boot.kafka.autoconfigure.KafkaAutoConfiguration"
         })
 @ConditionalOnFlag(value = "sync.enabled", matchIfMissing = true)
-@EnableConfigurationProperties({SyncProperties.class, SyncJsonProperties.class, SyncWarmUpProperties.class})
+@EnableConfigurationProperties({
+    SyncProperties.class,
+    SyncJsonProperties.class,
+    SyncThreadProperties.class,
+    SyncWarmUpProperties.class
+})
 @Import({
     FixedSettings.class,
     JacksonCodecConfiguration.class,
@@ -66,6 +71,7 @@ public final class SyncAutoConfiguration {
     ActiveService syncActiveService(
             SyncProperties properties,
             SyncJsonProperties json,
+            SyncThreadProperties threads,
             SyncBackend backend,
             ObjectProvider<BackendGuard> guard,
             TimeSource time,
@@ -81,7 +87,8 @@ public final class SyncAutoConfiguration {
                 .maxConflicts(properties.maxConflicts())
                 .listenerBuffer(properties.listener().buffer())
                 .defaultRetention(TopicOptions.Retention.changes(properties.retention()))
-                .strictTypes(json.strict());
+                .strictTypes(json.strict())
+                .yieldBeforeParking(threads.yieldBeforeParking());
         codec.ifAvailable(builder::codec);
         metrics.ifAvailable(builder::metrics);
         tracing.ifAvailable(builder::tracing);

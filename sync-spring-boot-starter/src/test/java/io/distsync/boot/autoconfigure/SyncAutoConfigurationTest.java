@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.annotation.JsonProperty;
 import io.distsync.DistributedSync;
+import io.distsync.InternalRawMap;
 import io.distsync.SyncService;
 import io.distsync.Topic;
 import io.distsync.backend.History;
@@ -16,6 +17,7 @@ import io.distsync.boot.SyncListener;
 import io.distsync.boot.SyncListenerRegistry;
 import io.distsync.codec.Codec;
 import io.distsync.codec.JacksonCodec;
+import io.distsync.concurrent.AdaptiveYield;
 import io.distsync.error.ServiceClosedException;
 import io.distsync.time.TimeSource;
 import io.distsync.version.Version;
@@ -87,6 +89,21 @@ class SyncAutoConfigurationTest {
         runner.withUserConfiguration(OwnService.class)
                 .withPropertyValues("sync.mode=kafka")
                 .run(context -> assertThat(context).hasNotFailed().hasSingleBean(SyncService.class));
+    }
+
+    @Test
+    void propertyDisablesTheYielding() {
+        runner.run(context -> assertThat(mayYield(context.getBean(SyncService.class)))
+                .isEqualTo(Runtime.getRuntime().availableProcessors() > 1));
+        runner.withPropertyValues("sync.threads.yield-before-parking=false")
+                .run(context ->
+                        assertThat(mayYield(context.getBean(SyncService.class))).isFalse());
+    }
+
+    private static boolean mayYield(SyncService service) {
+        InternalRawMap map =
+                new InternalRawMap(service, "raw", TopicOptions.defaults().retention());
+        return !map.newYield().equals(AdaptiveYield.NEVER);
     }
 
     @Test

@@ -1,0 +1,136 @@
+package io.distsync.concurrent;
+
+import io.distsync.time.TimeSource;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BooleanSupplier;
+import java.util.function.IntSupplier;
+
+/**
+ * Has blocked callers yield for a moment before they park. With a nearby store, parking and waking the callers takes about
+ * as long as their commit. Yielding costs processor time, so it is active only while waits are frequent and short (ADR 0033).
+ */
+@SuppressWarnings("ThreadPriorityCheck") // without the hint, the threads spin within the same limits
+public final class AdaptiveYield {
+
+    /*
+     * Threads. Any thread waits and counts. The monitor guards the decisions. Counts that race with a decision may end up in
+     * the wrong window, which affects only the speed.
+     */
+
+    /** Never yields. */
+    public static final AdaptiveYield NEVER = new AdaptiveYield(TimeSource.system());
+
+    /** The number of waits between two decisions. */
+    static final int WINDOW = 512;
+
+    /** A window that lasts longer shows that callers are too rare to profit. */
+    static final long MAX_WINDOW_NANOS = 250_000_000;
+
+    static final int MAX_MISSES = WINDOW / 4;
+
+    /** A caller that has lost its processor to other work misses several commits. */
+    static final int MISSES_PER_STALL = 32;
+
+    static final int MAX_PAUSE_WINDOWS = 128;
+
+    /** The time that all concurrent callers share. Each of them may yield {@link #MIN_YIELDS} times in any case. */
+    static final long SHARED_NANOS = 200_000;
+
+    static final int MIN_YIELDS = 24;
+
+    private static final long STALL_NANOS = 2_000_000;
+    private static final long MAX_GATHER_NANOS = 250_000;
+
+    private final TimeSource time;
+    private final AtomicInteger waits = new AtomicInteger();
+    private final AtomicInteger misses = new AtomicInteger();
+    private final AtomicInteger yieldingCallers = new AtomicInteger();
+    private volatile boolean active;
+    private volatile long windowStartNanos;
+    private int remainingPause;
+    private int nextPause;
+
+    public AdaptiveYield(TimeSource time) {
+        this.time = time;
+        this.windowStartNanos = time.nanos();
+    }
+
+    /** Yields until the condition holds or a limit is reached. Returns immediately while yielding is inactive. */
+    public void until(BooleanSupplier condition) {
+        if (this == NEVER) {
+            return;
+        }
+        if (active && isWindowRecent()) {
+            yieldingCallers.incrementAndGet();
+            try {
+                yieldUntil(condition);
+            } finally {
+                yieldingCallers.decrementAndGet();
+            }
+        }
+        if (waits.incrementAndGet() % WINDOW == 0) {
+            endWindow();
+        }
+    }
+
+    private void yieldUntil(BooleanSupplier condition) {
+        long start = time.nanos();
+        for (int yields = 1; !condition.getAsBoolean(); yields++) {
+            Thread.yield();
+            long elapsed = time.nanos() - start;
+            if (elapsed > STALL_NANOS) {
+                countMisses(MISSES_PER_STALL);
+                return;
+            }
+            if (yields >= MIN_YIELDS && elapsed * yieldingCallers.get() >= SHARED_NANOS) {
+                countMisses(1);
+                return;
+            }
+        }
+    }
+
+    /** Yields until no caller is missing from the next batch. Each caller that does not return in time counts as a miss. */
+    public void gather(IntSupplier missingCallers) {
+        long start = time.nanos();
+        for (int missing = missingCallers.getAsInt(); active && missing > 0; missing = missingCallers.getAsInt()) {
+            if (time.nanos() - start > MAX_GATHER_NANOS) {
+                countMisses(missing);
+                return;
+            }
+            Thread.yield();
+        }
+    }
+
+    private boolean isWindowRecent() {
+        return time.nanos() - windowStartNanos <= MAX_WINDOW_NANOS;
+    }
+
+    private void countMisses(int count) {
+        if (misses.addAndGet(count) > MAX_MISSES) {
+            pause();
+        }
+    }
+
+    /** Stops yielding for the rest of this window and for the pause. Each failed trial doubles the next pause. */
+    private synchronized void pause() {
+        if (active) {
+            active = false;
+            remainingPause = nextPause;
+            nextPause = Math.min(Math.max(1, 2 * nextPause), MAX_PAUSE_WINDOWS);
+        }
+    }
+
+    private synchronized void endWindow() {
+        boolean frequent = isWindowRecent();
+        windowStartNanos = time.nanos();
+        misses.set(0);
+        if (active) {
+            nextPause /= 2;
+        }
+        if (remainingPause > 0) {
+            remainingPause--;
+        } else {
+            active = frequent;
+        }
+    }
+}

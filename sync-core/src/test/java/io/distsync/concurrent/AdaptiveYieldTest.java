@@ -1,0 +1,167 @@
+package io.distsync.concurrent;
+
+import static io.distsync.concurrent.AdaptiveYield.MAX_MISSES;
+import static io.distsync.concurrent.AdaptiveYield.MAX_WINDOW_NANOS;
+import static io.distsync.concurrent.AdaptiveYield.MIN_YIELDS;
+import static io.distsync.concurrent.AdaptiveYield.MISSES_PER_STALL;
+import static io.distsync.concurrent.AdaptiveYield.SHARED_NANOS;
+import static io.distsync.concurrent.AdaptiveYield.WINDOW;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.distsync.time.VirtualTime;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Test;
+
+class AdaptiveYieldTest {
+
+    private static final Duration MICROSECOND = Duration.ofNanos(1_000);
+    private static final Duration STALL = Duration.ofMillis(3);
+
+    private final VirtualTime time = new VirtualTime();
+    private final AdaptiveYield yielding = new AdaptiveYield(time);
+
+    @Test
+    void yieldingStartsAfterOneWindowOfFrequentWaits() {
+        assertThat(waitsUntilActive()).isEqualTo(WINDOW);
+    }
+
+    @Test
+    void rareCallersNeverYield() {
+        for (int i = 0; i < 4 * WINDOW; i++) {
+            time.advance(Duration.ofMillis(1));
+            assertThat(isActive(yielding)).isFalse();
+        }
+    }
+
+    @Test
+    void yieldingEndsWhenCallersBecomeRare() {
+        waitsUntilActive();
+
+        time.advance(Duration.ofNanos(MAX_WINDOW_NANOS + 1));
+
+        // The wait that found it active has already started the slow window. One frequent window follows.
+        assertThat(waitsUntilActive()).isEqualTo(2 * WINDOW - 1);
+    }
+
+    @Test
+    void singleCallerYieldsForTheSharedTime() {
+        waitsUntilActive();
+
+        assertThat(yieldsInVain(MICROSECOND)).isEqualTo(SHARED_NANOS / MICROSECOND.toNanos());
+    }
+
+    @Test
+    void concurrentCallersDivideTheSharedTime() {
+        waitsUntilActive();
+        AtomicInteger yields = new AtomicInteger();
+
+        yielding.until(() -> {
+            yields.set(yieldsInVain(MICROSECOND));
+            return true;
+        });
+
+        assertThat((long) yields.get()).isEqualTo(SHARED_NANOS / MICROSECOND.toNanos() / 2);
+    }
+
+    @Test
+    void callerThatSharesItsProcessorYieldsTheMinimum() {
+        waitsUntilActive();
+
+        assertThat(yieldsInVain(MICROSECOND.multipliedBy(30))).isEqualTo(MIN_YIELDS);
+    }
+
+    @Test
+    void distantStoreCausesAPause() {
+        waitsUntilActive();
+        for (int i = 0; i < MAX_MISSES; i++) {
+            yieldsInVain(MICROSECOND.multipliedBy(10));
+        }
+        assertThat(isActive(yielding)).isTrue();
+
+        yieldsInVain(MICROSECOND.multipliedBy(10));
+
+        assertThat(isActive(yielding)).isFalse();
+    }
+
+    @Test
+    void stallsCauseAPauseOnlyIfTheyAreFrequent() {
+        waitsUntilActive();
+        for (int i = 0; i < MAX_MISSES / MISSES_PER_STALL; i++) {
+            assertThat(yieldsInVain(STALL)).isOne();
+        }
+        assertThat(isActive(yielding)).isTrue();
+
+        yieldsInVain(STALL);
+
+        assertThat(isActive(yielding)).isFalse();
+    }
+
+    @Test
+    void eachFailedTrialDoublesThePauseUpToItsLimit() {
+        waitsUntilActive();
+        List<Integer> pauses = new ArrayList<>();
+        for (int trial = 0; trial < 10; trial++) {
+            pauses.add(pauseAfterFailedTrial());
+        }
+
+        assertThat(pauses).containsExactly(0, 1, 2, 4, 8, 16, 32, 64, 128, 128);
+    }
+
+    @Test
+    void eachSuccessfulWindowHalvesTheNextPause() {
+        waitsUntilActive();
+        for (int trial = 0; trial < 5; trial++) {
+            pauseAfterFailedTrial();
+        }
+
+        for (int i = 0; i < 2 * WINDOW; i++) {
+            assertThat(isActive(yielding)).isTrue();
+        }
+
+        assertThat(pauseAfterFailedTrial()).isEqualTo(4);
+    }
+
+    @Test
+    void disabledInstanceNeverYields() {
+        for (int i = 0; i < 2 * WINDOW; i++) {
+            assertThat(isActive(AdaptiveYield.NEVER)).isFalse();
+        }
+    }
+
+    /** Returns the number of whole windows without yielding. */
+    private int pauseAfterFailedTrial() {
+        yielding.gather(() -> {
+            time.advance(Duration.ofNanos(100_000));
+            return MAX_MISSES + 1;
+        });
+        return waitsUntilActive() / WINDOW;
+    }
+
+    private int yieldsInVain(Duration timePerYield) {
+        AtomicInteger probes = new AtomicInteger();
+        yielding.until(() -> {
+            time.advance(timePerYield);
+            probes.incrementAndGet();
+            return false;
+        });
+        return probes.get();
+    }
+
+    private int waitsUntilActive() {
+        int waits = 0;
+        while (!isActive(yielding)) {
+            assertThat(++waits).isLessThan(1_000 * WINDOW);
+        }
+        return waits;
+    }
+
+    /** Performs one wait. Only an active instance evaluates the condition. */
+    private static boolean isActive(AdaptiveYield instance) {
+        AtomicInteger probes = new AtomicInteger();
+        instance.until(() -> probes.incrementAndGet() > 0);
+        return probes.get() > 0;
+    }
+}
