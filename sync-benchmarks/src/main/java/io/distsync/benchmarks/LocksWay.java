@@ -5,6 +5,7 @@ import java.time.Duration;
 /** The distributed lock implementations that the benchmarks compare. */
 public enum LocksWay {
     SYNC_LOCKS("SyncLocks"),
+    SYNC_LOCKS_PARKING("SyncLocks without yielding"),
     LOCK_COMMITS("the two commits alone"),
     REDISSON_LOCK("Redisson RLock"),
     REDISSON_FAIR_LOCK("Redisson RFairLock"),
@@ -29,7 +30,8 @@ public enum LocksWay {
      */
     NamedLocks open(String uri, Duration lease) {
         return switch (this) {
-            case SYNC_LOCKS -> new ServiceLocks(uri, lease);
+            case SYNC_LOCKS -> new ServiceLocks(uri, lease, true);
+            case SYNC_LOCKS_PARKING -> new ServiceLocks(uri, lease, false);
             case LOCK_COMMITS -> new LockCommits(uri, lease);
             case REDISSON_LOCK -> RedissonLocks.plain(uri, lease);
             case REDISSON_FAIR_LOCK -> RedissonLocks.fair(uri, lease);

@@ -24,8 +24,12 @@ final class OptimisticUpdate implements SharedState {
     private @Nullable DistributedSync<AppState> handle;
 
     OptimisticUpdate(SyncBackend backend) {
+        this(backend, true);
+    }
+
+    private OptimisticUpdate(SyncBackend backend, boolean yields) {
         this.backend = backend;
-        this.service = SyncService.using(backend);
+        this.service = SyncService.builder(backend).yieldBeforeParking(yields).build();
     }
 
     static OptimisticUpdate local() {
@@ -35,6 +39,15 @@ final class OptimisticUpdate implements SharedState {
     static OptimisticUpdate on(String uri) {
         return new OptimisticUpdate(
                 RedisSyncBackend.builder(RedisURI.create(uri)).build());
+    }
+
+    /** Returns a contender with its own keys. Its callers do not yield, as at low rates or with a distant Redis. */
+    static OptimisticUpdate parking(String uri) {
+        return new OptimisticUpdate(
+                RedisSyncBackend.builder(RedisURI.create(uri))
+                        .prefix("parking:")
+                        .build(),
+                false);
     }
 
     /** Opens a handle, so that the service knows the state before it updates it. */

@@ -20,9 +20,9 @@ final class ServiceLocks implements NamedLocks {
     private final SyncService service;
     private final SyncLocks locks;
 
-    ServiceLocks(String uri, Duration lease) {
+    ServiceLocks(String uri, Duration lease, boolean yields) {
         backend = RedisSyncBackend.builder(RedisURI.create(uri)).build();
-        service = SyncService.using(backend);
+        service = SyncService.builder(backend).yieldBeforeParking(yields).build();
         locks = SyncLocks.builder(service)
                 .prefix(PREFIX)
                 .defaults(LockOptions.defaults().withLease(lease))

@@ -1,7 +1,9 @@
 package io.distsync.benchmarks;
 
+import com.sun.management.OperatingSystemMXBean;
 import io.distsync.testsupport.kafka.KafkaBroker;
 import io.distsync.testsupport.kafka.KafkaProcess;
+import java.lang.management.ManagementFactory;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -42,13 +44,21 @@ public final class SideBySide {
     List<String> run(String workload) {
         try (Fixture fixture = new Fixture(REDIS_ONLY)) {
             return switch (workload) {
-                case "single" -> updates(fixture, 1, Way.TWO_TRIPS, Way.OPTIMISTIC_UPDATE, Way.COMMIT_SCRIPT);
+                case "single" ->
+                    updates(
+                            fixture,
+                            1,
+                            Way.TWO_TRIPS,
+                            Way.OPTIMISTIC_UPDATE,
+                            Way.OPTIMISTIC_UPDATE_PARKING,
+                            Way.COMMIT_SCRIPT);
                 case "hot-key" ->
                     updates(
                             fixture,
                             HotKey.THREADS,
                             Way.TWO_TRIPS,
                             Way.OPTIMISTIC_UPDATE,
+                            Way.OPTIMISTIC_UPDATE_PARKING,
                             Way.BATCHED_INCREMENT,
                             Way.PARK_AND_WAKE);
                 case "two-processes" -> twoProcesses(fixture);
@@ -96,7 +106,7 @@ public final class SideBySide {
         record Receiver(Way way, boolean handsOff) {}
         List<Receiver> receivers = List.of(
                 new Receiver(Way.ONE_TRIP_PUBLISHED, false),
-                new Receiver(Way.OPTIMISTIC_UPDATE, false),
+                new Receiver(Way.OPTIMISTIC_UPDATE_PARKING, false), // only the unpaced warm-up would start the yielding
                 new Receiver(Way.ONE_TRIP_PUBLISHED, true),
                 new Receiver(Way.COMMIT_SCRIPT, true));
         ExecutorService thread = Executors.newSingleThreadExecutor();
@@ -115,7 +125,9 @@ public final class SideBySide {
     }
 
     private List<String> lock(Fixture fixture) {
-        return compare("holds/s", List.of(LocksWay.REDISSON_LOCK, LocksWay.SYNC_LOCKS, LocksWay.LOCK_COMMITS), way -> {
+        List<LocksWay> ways = List.of(
+                LocksWay.REDISSON_LOCK, LocksWay.SYNC_LOCKS, LocksWay.SYNC_LOCKS_PARKING, LocksWay.LOCK_COMMITS);
+        return compare("holds/s", ways, way -> {
             NamedLocks locks = fixture.open(way, Duration.ofSeconds(30));
             return () -> rate(() -> locks.acquire(way.name()).release());
         });
@@ -155,11 +167,19 @@ public final class SideBySide {
         }
         List<String> lines = AlternatingRounds.compare(
                 rounds,
-                List.of(figure),
+                List.of(figure, "busy processors of this JVM"),
                 contenders,
-                each -> List.of(turns.get(contenders.indexOf(each)).getAsDouble()));
+                each -> withBusyProcessors(turns.get(contenders.indexOf(each))));
         checks.forEach(Runnable::run);
         checks.clear();
         return lines;
+    }
+
+    private static List<Double> withBusyProcessors(DoubleSupplier turn) {
+        OperatingSystemMXBean system = ManagementFactory.getPlatformMXBean(OperatingSystemMXBean.class);
+        long cpuNanos = system.getProcessCpuTime();
+        long start = System.nanoTime();
+        double figure = turn.getAsDouble();
+        return List.of(figure, (double) (system.getProcessCpuTime() - cpuNanos) / (System.nanoTime() - start));
     }
 }

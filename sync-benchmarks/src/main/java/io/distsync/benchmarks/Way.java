@@ -9,6 +9,7 @@ public enum Way {
     LOCAL("optimisticUpdate in local mode, one handle open"),
     ATOMIC_REFERENCE("AtomicReference.updateAndGet"),
     OPTIMISTIC_UPDATE("optimisticUpdate"),
+    OPTIMISTIC_UPDATE_PARKING("optimisticUpdate without yielding"),
     OPTIMISTIC_UPDATE_FOLLOWED("optimisticUpdate, one handle open"),
     OPTIMISTIC_UPDATE_ASYNC("optimisticUpdateAsync, one handle open, " + AsyncUpdates.WINDOW_SIZE + " in flight"),
     TWO_TRIPS("GET, then a script"),
@@ -64,6 +65,7 @@ public enum Way {
             case LOCAL -> OptimisticUpdate.local().following();
             case ATOMIC_REFERENCE -> new AtomicState();
             case OPTIMISTIC_UPDATE -> OptimisticUpdate.on(uri);
+            case OPTIMISTIC_UPDATE_PARKING -> OptimisticUpdate.parking(uri);
             case OPTIMISTIC_UPDATE_FOLLOWED -> OptimisticUpdate.on(uri).following();
             case OPTIMISTIC_UPDATE_ASYNC ->
                 new AsyncUpdates(OptimisticUpdate.on(uri).following());

@@ -31,9 +31,10 @@ class AlternatingRoundsTest {
 
         @Test
         void hotKeyYieldsAllFigures() {
-            assertThat(new SideBySide(0, 1, 1).run("hot-key")).hasSize(4);
-            assertThat(new SideBySide(0, 1, 1).run("single")).hasSize(3);
-            assertThat(new SideBySide(0, 1, 1).run("listener")).hasSize(4);
+            assertThat(new SideBySide(0, 1, 1).run("hot-key")).hasSize(2 * 5);
+            assertThat(new SideBySide(0, 1, 1).run("single")).hasSize(2 * 4);
+            assertThat(new SideBySide(0, 1, 1).run("listener")).hasSize(2 * 4);
+            assertThat(new SideBySide(0, 1, 1).run("lock")).hasSize(2 * 4);
         }
     }
 }
