@@ -47,12 +47,14 @@ public final class AdaptiveYield {
     private final AtomicInteger yieldingCallers = new AtomicInteger();
     private volatile boolean active;
     private volatile long windowStartNanos;
+    private long lastStallEndNanos;
     private int remainingPause;
     private int nextPause;
 
     public AdaptiveYield(TimeSource time) {
         this.time = time;
         this.windowStartNanos = time.nanos();
+        this.lastStallEndNanos = windowStartNanos;
     }
 
     /** Yields until the condition holds or a limit is reached. Returns immediately while yielding is inactive. */
@@ -79,7 +81,7 @@ public final class AdaptiveYield {
             Thread.yield();
             long elapsed = time.nanos() - start;
             if (elapsed > STALL_NANOS) {
-                countMisses(MISSES_PER_STALL);
+                countStall(start, start + elapsed);
                 return;
             }
             if (yields >= MIN_YIELDS && elapsed * yieldingCallers.get() >= SHARED_NANOS) {
@@ -103,6 +105,14 @@ public final class AdaptiveYield {
 
     private boolean isWindowRecent() {
         return time.nanos() - windowStartNanos <= MAX_WINDOW_NANOS;
+    }
+
+    /** Counts a stall only once, because a single pause of the JVM or the store stalls all concurrent callers. */
+    private synchronized void countStall(long startNanos, long endNanos) {
+        if (startNanos - lastStallEndNanos >= 0) {
+            lastStallEndNanos = endNanos;
+            countMisses(MISSES_PER_STALL);
+        }
     }
 
     private void countMisses(int count) {

@@ -100,6 +100,15 @@ class AdaptiveYieldTest {
     }
 
     @Test
+    void stallOfManyCallersCountsOnce() {
+        waitsUntilActive();
+
+        stallTogether(50);
+
+        assertThat(isActive(yielding)).isTrue();
+    }
+
+    @Test
     void eachFailedTrialDoublesThePauseUpToItsLimit() {
         waitsUntilActive();
         List<Integer> pauses = new ArrayList<>();
@@ -138,6 +147,18 @@ class AdaptiveYieldTest {
             return MAX_MISSES + 1;
         });
         return waitsUntilActive() / WINDOW;
+    }
+
+    /** Nests the waits, so that all of them are in progress during one stall. */
+    private void stallTogether(int callers) {
+        yielding.until(() -> {
+            if (callers > 1) {
+                stallTogether(callers - 1);
+            } else {
+                time.advance(STALL);
+            }
+            return false;
+        });
     }
 
     private int yieldsInVain(Duration timePerYield) {
