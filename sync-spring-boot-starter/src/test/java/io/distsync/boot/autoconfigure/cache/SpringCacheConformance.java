@@ -137,11 +137,12 @@ abstract class SpringCacheConformance extends CacheTransactionConformance {
     @Test
     @DisplayName("N12: of two puts in the opposite order to the database, the last to arrive wins until an eviction")
     void putsInOppositeOrderConverge() {
+        assertThat(prices(0).readSettling(key, this::select)).isEqualTo(OLD);
         prices(0).putSettling(key, () -> {
             Price first = update(OLD);
             prices(1).putSettling(key, () -> update(NEW));
-            eventually(
-                    () -> assertThat(prices(1).readSettling(key, this::select)).isEqualTo(NEW));
+            // Without shared values, a late invalidation would also remove the value of the second put.
+            assertAllNodesRead(NEW, prices -> prices.readSettling(key, this::select));
             return first;
         });
 
