@@ -13,6 +13,7 @@ import io.distsync.Together;
 import io.distsync.backend.Selection;
 import io.distsync.error.NotAppliedException;
 import io.distsync.error.RejectedException;
+import io.distsync.error.ServiceClosedException;
 import io.distsync.event.Accounts.Booked;
 import io.distsync.event.Accounts.Event;
 import io.distsync.event.Accounts.Noted;
@@ -23,6 +24,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -168,6 +170,40 @@ abstract class EventAppendConformance extends EventTestBase {
 
         assertThat(amounts(node.all()))
                 .isEqualTo(LongStream.rangeClosed(0, 300).boxed().toList());
+    }
+
+    @Test
+    @DisplayName("V1: closing waits for queued appends, and an append that it overtakes is not applied")
+    void closing() {
+        Pause firstCommit = new Pause();
+        Pause encoding = new Pause();
+        Node node = new Node(firstCommit);
+        AtomicBoolean pausesCallers = new AtomicBoolean();
+        EventStore<Event> store = node.open(
+                Accounts.TYPES,
+                builder -> builder.metadata(() -> {
+                    if (pausesCallers.get()) {
+                        encoding.pass();
+                    }
+                    return Map.of();
+                }));
+        CompletableFuture<AppendResult> sent = store.appendAsync("a", Expected.any(), booked(1));
+        firstCommit.awaitReached();
+        CompletableFuture<AppendResult> queued = store.appendAsync("a", Expected.any(), booked(2));
+        pausesCallers.set(true);
+        CompletableFuture<AppendResult> overtaken = inBackground(() -> store.append("a", Expected.any(), booked(3)));
+        encoding.awaitReached();
+
+        Thread closing = new Thread(store::close);
+        closing.start();
+        eventually().until(() -> closing.getState() == Thread.State.TIMED_WAITING || !closing.isAlive());
+        firstCommit.release();
+        eventually().until(() -> !closing.isAlive());
+        encoding.release();
+
+        assertThat(CompletableFuture.allOf(sent, queued)).succeedsWithin(BOUND);
+        assertThat(overtaken).failsWithin(BOUND).withThrowableThat().withCauseInstanceOf(ServiceClosedException.class);
+        assertThat(amounts(node.all())).containsExactly(1L, 2L);
     }
 
     @Test
