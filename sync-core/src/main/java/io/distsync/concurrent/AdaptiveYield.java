@@ -26,7 +26,10 @@ public final class AdaptiveYield {
     /** A window that lasts longer shows that callers are too rare to profit. */
     static final long MAX_WINDOW_NANOS = 250_000_000;
 
-    static final int MAX_MISSES = WINDOW / 4;
+    static final int MISSES_PER_WINDOW = WINDOW / 4;
+
+    /** Unused misses carry over up to this limit, because a busy host causes them in bursts. */
+    static final int MAX_ALLOWED_MISSES = 16 * MISSES_PER_WINDOW;
 
     /** A caller that has lost its processor to other work misses several commits. */
     static final int MISSES_PER_STALL = 32;
@@ -39,11 +42,13 @@ public final class AdaptiveYield {
     static final int MIN_YIELDS = 24;
 
     private static final long STALL_NANOS = 2_000_000;
-    private static final long MAX_GATHER_NANOS = 250_000;
+    private static final long MIN_GATHER_NANOS = 250_000;
+    private static final long GATHER_NANOS_PER_CALLER = 10_000;
+    private static final long MAX_GATHER_NANOS = 1_000_000;
 
     private final TimeSource time;
     private final AtomicInteger waits = new AtomicInteger();
-    private final AtomicInteger misses = new AtomicInteger();
+    private final AtomicInteger allowedMisses = new AtomicInteger();
     private final AtomicInteger yieldingCallers = new AtomicInteger();
     private volatile boolean active;
     private volatile long windowStartNanos;
@@ -94,8 +99,10 @@ public final class AdaptiveYield {
     /** Yields until no caller is missing from the next batch. Each caller that does not return in time counts as a miss. */
     public void gather(IntSupplier missingCallers) {
         long start = time.nanos();
-        for (int missing = missingCallers.getAsInt(); active && missing > 0; missing = missingCallers.getAsInt()) {
-            if (time.nanos() - start > MAX_GATHER_NANOS) {
+        int missing = missingCallers.getAsInt();
+        long limit = Math.min(MIN_GATHER_NANOS + GATHER_NANOS_PER_CALLER * missing, MAX_GATHER_NANOS);
+        for (; active && missing > 0; missing = missingCallers.getAsInt()) {
+            if (time.nanos() - start > limit) {
                 countMisses(missing);
                 return;
             }
@@ -116,7 +123,7 @@ public final class AdaptiveYield {
     }
 
     private void countMisses(int count) {
-        if (misses.addAndGet(count) > MAX_MISSES) {
+        if (allowedMisses.addAndGet(-count) < 0) {
             pause();
         }
     }
@@ -133,7 +140,8 @@ public final class AdaptiveYield {
     private synchronized void endWindow() {
         boolean frequent = isWindowRecent();
         windowStartNanos = time.nanos();
-        misses.set(0);
+        int saved = active ? allowedMisses.get() : 0;
+        allowedMisses.set(Math.min(saved + MISSES_PER_WINDOW, MAX_ALLOWED_MISSES));
         if (active) {
             nextPause /= 2;
         }

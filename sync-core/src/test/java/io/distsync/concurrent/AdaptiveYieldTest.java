@@ -1,9 +1,10 @@
 package io.distsync.concurrent;
 
-import static io.distsync.concurrent.AdaptiveYield.MAX_MISSES;
+import static io.distsync.concurrent.AdaptiveYield.MAX_ALLOWED_MISSES;
 import static io.distsync.concurrent.AdaptiveYield.MAX_WINDOW_NANOS;
 import static io.distsync.concurrent.AdaptiveYield.MIN_YIELDS;
 import static io.distsync.concurrent.AdaptiveYield.MISSES_PER_STALL;
+import static io.distsync.concurrent.AdaptiveYield.MISSES_PER_WINDOW;
 import static io.distsync.concurrent.AdaptiveYield.SHARED_NANOS;
 import static io.distsync.concurrent.AdaptiveYield.WINDOW;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -14,6 +15,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class AdaptiveYieldTest {
 
@@ -76,7 +79,7 @@ class AdaptiveYieldTest {
     @Test
     void distantStoreCausesAPause() {
         waitsUntilActive();
-        for (int i = 0; i < MAX_MISSES; i++) {
+        for (int i = 0; i < MISSES_PER_WINDOW; i++) {
             yieldsInVain(MICROSECOND.multipliedBy(10));
         }
         assertThat(isActive(yielding)).isTrue();
@@ -89,7 +92,7 @@ class AdaptiveYieldTest {
     @Test
     void stallsCauseAPauseOnlyIfTheyAreFrequent() {
         waitsUntilActive();
-        for (int i = 0; i < MAX_MISSES / MISSES_PER_STALL; i++) {
+        for (int i = 0; i < MISSES_PER_WINDOW / MISSES_PER_STALL; i++) {
             assertThat(yieldsInVain(STALL)).isOne();
         }
         assertThat(isActive(yielding)).isTrue();
@@ -106,6 +109,39 @@ class AdaptiveYieldTest {
         stallTogether(50);
 
         assertThat(isActive(yielding)).isTrue();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"0, 5", "1, 9", "3, 17", "15, 65", "40, 65"})
+    void successfulWindowsAllowALongerBurstOfStalls(int windows, int expectedStalls) {
+        waitsUntilActive();
+        succeed(windows);
+
+        assertThat(stallsUntilPause()).isEqualTo(expectedStalls);
+    }
+
+    @Test
+    void pauseEndsTheAllowanceOfEarlierWindows() {
+        waitsUntilActive();
+        succeed(20);
+        stallsUntilPause();
+        waitsUntilActive();
+
+        assertThat(stallsUntilPause()).isEqualTo(5);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1, 260", "50, 750", "5000, 1000"})
+    void gatheringLastsLongerForMoreCallersUpToItsLimit(int callers, long expectedMicros) {
+        waitsUntilActive();
+        long start = time.nanos();
+
+        yielding.gather(() -> {
+            time.advance(MICROSECOND);
+            return callers;
+        });
+
+        assertThat(Duration.ofNanos(time.nanos() - start)).isEqualTo(MICROSECOND.multipliedBy(expectedMicros + 1));
     }
 
     @Test
@@ -126,9 +162,7 @@ class AdaptiveYieldTest {
             pauseAfterFailedTrial();
         }
 
-        for (int i = 0; i < 2 * WINDOW; i++) {
-            assertThat(isActive(yielding)).isTrue();
-        }
+        succeed(2);
 
         assertThat(pauseAfterFailedTrial()).isEqualTo(4);
     }
@@ -140,11 +174,25 @@ class AdaptiveYieldTest {
         }
     }
 
+    private void succeed(int windows) {
+        for (int i = 0; i < windows * WINDOW; i++) {
+            assertThat(isActive(yielding)).isTrue();
+        }
+    }
+
+    private int stallsUntilPause() {
+        int stalls = 0;
+        while (yieldsInVain(STALL) > 0) {
+            stalls++;
+        }
+        return stalls;
+    }
+
     /** Returns the number of whole windows without yielding. */
     private int pauseAfterFailedTrial() {
         yielding.gather(() -> {
             time.advance(Duration.ofNanos(100_000));
-            return MAX_MISSES + 1;
+            return MAX_ALLOWED_MISSES + 1;
         });
         return waitsUntilActive() / WINDOW;
     }
