@@ -12,6 +12,7 @@ import io.distsync.testsupport.redis.RedisServer;
 import io.lettuce.core.ClientOptions;
 import io.lettuce.core.RedisClient;
 import io.lettuce.core.RedisURI;
+import io.lettuce.core.ScanIterator;
 import io.lettuce.core.api.StatefulRedisConnection;
 import io.lettuce.core.codec.ByteArrayCodec;
 import java.time.Duration;
@@ -197,7 +198,7 @@ public class RedisFixture implements BackendFixture {
     public Runnable remember() {
         IdentityHashMap<byte[], byte[]> dumps = new IdentityHashMap<>();
         try (StatefulRedisConnection<byte[], byte[]> connection = connect()) {
-            for (byte[] key : connection.sync().keys("*")) {
+            for (byte[] key : ScanIterator.scan(connection.sync()).stream().toList()) {
                 byte[] dump = connection.sync().dump(key);
                 if (dump != null) { // a key such as the outbox may have disappeared
                     dumps.put(key, dump);
