@@ -17,11 +17,13 @@ import io.lettuce.core.api.StatefulRedisConnection;
 import io.lettuce.core.codec.ByteArrayCodec;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.EnumMap;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.TreeMap;
 import java.util.function.Function;
 
 /**
@@ -196,7 +198,7 @@ public class RedisFixture implements BackendFixture {
 
     @Override
     public Runnable remember() {
-        IdentityHashMap<byte[], byte[]> dumps = new IdentityHashMap<>();
+        Map<byte[], byte[]> dumps = new TreeMap<>(Arrays::compare); // a scan can return a key twice
         try (StatefulRedisConnection<byte[], byte[]> connection = connect()) {
             for (byte[] key : ScanIterator.scan(connection.sync()).stream().toList()) {
                 byte[] dump = connection.sync().dump(key);
