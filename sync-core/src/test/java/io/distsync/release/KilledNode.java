@@ -4,6 +4,7 @@ import static io.distsync.release.TwoReleases.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.distsync.backend.TopicOptions;
+import io.distsync.backend.faults.Release;
 import io.distsync.election.Leader;
 import io.distsync.lease.FencingToken;
 import io.distsync.registry.InstanceStatus;

@@ -2,6 +2,7 @@ package io.distsync.release;
 
 import io.distsync.backend.faults.Processes;
 import io.distsync.backend.faults.Processes.Report;
+import io.distsync.backend.faults.Release;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;

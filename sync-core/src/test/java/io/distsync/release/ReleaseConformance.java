@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.distsync.backend.TopicOptions;
 import io.distsync.backend.TopicOptions.Retention;
+import io.distsync.backend.faults.Release;
+import io.distsync.backend.faults.Release.Library;
 import io.distsync.backend.faults.Servers.Mode;
 import io.distsync.election.Leader;
 import io.distsync.lease.FencingToken;
@@ -54,11 +56,11 @@ abstract class ReleaseConformance extends TwoReleases {
         assertThat(published.libraries())
                 .singleElement()
                 .asString()
-                .contains(release.library().toString());
+                .contains(release.location(Library.CORE).toString());
         assertThat(current.libraries())
                 .singleElement()
                 .asString()
-                .contains(Release.current().library().toString());
+                .contains(Release.current().location(Library.CORE).toString());
     }
 
     // --- data of killed nodes --------------------------------------------------------------------------------------

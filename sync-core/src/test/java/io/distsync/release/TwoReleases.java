@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.distsync.backend.faults.Processes;
+import io.distsync.backend.faults.Release;
+import io.distsync.backend.faults.Release.Library;
 import io.distsync.backend.faults.Servers;
 import io.distsync.backend.faults.Servers.Mode;
 import io.distsync.testsupport.redis.RedisServer.Durability;
@@ -55,7 +57,7 @@ abstract class TwoReleases {
     }
 
     static List<Release> releases() {
-        return Release.published();
+        return Release.published(Library.CORE);
     }
 
     @BeforeParameterizedClassInvocation

@@ -50,13 +50,16 @@ final class ClusterWorkload implements AutoCloseable {
     private static final int CALL_DELAY_MILLIS = 200;
     private static final int SAMPLE_DELAY_MILLIS = 500;
 
+    /** Releases may hash the same state differently, so only samples of the same release are comparable. */
+    private record Position(Release release, long index) {}
+
     private final ProcessCluster cluster;
     private final String topic = "ledger-" + UUID.randomUUID();
     private final AtomicLong clock = new AtomicLong();
     private final Queue<Call> calls = new ConcurrentLinkedQueue<>();
     private final Queue<String> violations = new ConcurrentLinkedQueue<>();
     private final Set<StateRecorder> recorders = ConcurrentHashMap.newKeySet();
-    private final Map<Long, String> hashesByIndex = new ConcurrentHashMap<>();
+    private final Map<Position, String> hashes = new ConcurrentHashMap<>();
     private final ScheduledExecutorService threads;
     private int clients;
 
@@ -131,8 +134,10 @@ final class ClusterWorkload implements AutoCloseable {
 
     /** Returns the topic's log, after comparing it with the log, the view and the listener of each member. */
     private List<LoggedChange> assertConverged() {
-        assertThat(cluster.names().stream().map(this::sample).distinct())
-                .as("states")
+        assertThat(cluster.names().stream()
+                        .map(member -> sample(member).index())
+                        .distinct())
+                .as("applied indexes")
                 .hasSize(1);
         List<LoggedChange> changes = cluster.on(cluster.names().get(0)).log(topic);
         LoggedChange last = changes.get(changes.size() - 1);
@@ -151,8 +156,9 @@ final class ClusterWorkload implements AutoCloseable {
     }
 
     private StateHash sample(String member) {
-        StateHash state = cluster.on(member).stateHash();
-        String other = hashesByIndex.putIfAbsent(state.index(), state.hash());
+        RemoteMember process = cluster.member(member);
+        StateHash state = process.operations().stateHash();
+        String other = hashes.putIfAbsent(new Position(process.release(), state.index()), state.hash());
         if (other != null && !other.equals(state.hash())) {
             violations.add(member + " has " + state + ", but an earlier sample at this index has " + other);
         }

@@ -22,19 +22,35 @@ final class MemberNetwork implements AutoCloseable {
     private record Link(String from, String to, FaultProxy proxy) {}
 
     private final List<String> names;
+    private final boolean proxied;
     private final Map<String, String> addresses = new TreeMap<>();
     private final List<Link> links = new ArrayList<>();
 
-    MemberNetwork(List<String> names) {
+    private MemberNetwork(List<String> names, boolean proxied) {
         this.names = names;
+        this.proxied = proxied;
         for (String to : names) {
             int port = Ports.free();
             addresses.put(to, host(to) + ":" + port);
             names.stream()
-                    .filter(from -> !from.equals(to))
+                    .filter(from -> hasProxy(from, to))
                     .forEach(from -> links.add(new Link(
                             from, to, FaultProxy.between(new InetSocketAddress(ip(from, to), port), port))));
         }
+    }
+
+    /** Returns a network whose links can fail. It needs several loopback addresses, which only Linux offers by default. */
+    static MemberNetwork withProxies(String... names) {
+        return new MemberNetwork(List.of(names), true);
+    }
+
+    /** Returns a network without proxies and faults, which works on every operating system. */
+    static MemberNetwork direct(String... names) {
+        return new MemberNetwork(List.of(names), false);
+    }
+
+    List<String> names() {
+        return names;
     }
 
     Map<String, String> addresses() {
@@ -77,7 +93,11 @@ final class MemberNetwork implements AutoCloseable {
     }
 
     private String ip(String from, String to) {
-        return "127.0.0." + (from.equals(to) ? 1 : 2 + names.indexOf(from));
+        return "127.0.0." + (hasProxy(from, to) ? 2 + names.indexOf(from) : 1);
+    }
+
+    private boolean hasProxy(String from, String to) {
+        return proxied && !from.equals(to);
     }
 
     private static String host(String member) {

@@ -42,6 +42,25 @@ interface MemberOperations {
     /** Sets the offset of the member's wall clock. */
     void shiftClock(Duration offset);
 
+    /** Moves the member's monotonic clock forward. */
+    void advanceClock(Duration step);
+
+    void addMember(String name, String address);
+
+    /** Makes the commits of a {@link StoredSample} and returns their outcomes. A second call retries them. */
+    List<String> writeSample(String name);
+
+    StoredSample.Contents readSample(String name);
+
+    /** Returns whether the topic of a sample accepts a write with a fencing token of this revision. */
+    boolean writeFenced(String name, long revision);
+
+    /** Renews the lease of an entry of a sample, and returns whether the lease still existed. */
+    boolean renew(String name, String key);
+
+    /** Returns the jar or directory from which the process has loaded a module. */
+    String location(Release.Library library);
+
     RaftStatus status();
 
     StateHash stateHash();

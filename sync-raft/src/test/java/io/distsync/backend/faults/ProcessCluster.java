@@ -17,14 +17,19 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.awaitility.core.ConditionFactory;
 
-/** A Raft cluster with one process for each member. Its faults need Linux, but no privileges. */
+/**
+ * A Raft cluster with one process for each member. Each member can run any {@link Release}. Network faults and disk
+ * faults need Linux, but no privileges.
+ */
 final class ProcessCluster implements AutoCloseable {
 
     /* Threads. Only the test thread injects faults. Workers look up the current process of their member. */
@@ -45,12 +50,18 @@ final class ProcessCluster implements AutoCloseable {
     private final Processes processes = new Processes();
     private final Map<String, RemoteMember> members = new ConcurrentHashMap<>();
 
+    /** Starts founders of the current build on a network whose links can fail. */
     ProcessCluster(Path directory, String... names) {
+        this(directory, MemberNetwork.withProxies(names));
+        startAll(Release.current());
+    }
+
+    /** Creates a cluster whose members are all stopped. Closing it also closes the network. */
+    ProcessCluster(Path directory, MemberNetwork network) {
         ServerAccess.require("Raft members");
         this.directory = directory;
-        this.names = List.of(names);
-        network = new MemberNetwork(this.names);
-        this.names.forEach(this::start);
+        this.names = network.names();
+        this.network = network;
     }
 
     /** Waits for a condition. Typed failures count as "not yet", because any election can cause them. */
@@ -81,10 +92,22 @@ final class ProcessCluster implements AutoCloseable {
         return member(name).operations();
     }
 
+    Path directory(String name) {
+        return directory.resolve(name);
+    }
+
+    /** Returns the members whose process is alive. */
+    List<String> running() {
+        return names.stream()
+                .filter(name ->
+                        members.containsKey(name) && member(name).process().isAlive())
+                .toList();
+    }
+
     String awaitLeader() {
         return eventually("a leader has a majority")
                 .until(
-                        () -> names.stream()
+                        () -> running().stream()
                                 .map(name -> on(name).status())
                                 .filter(status -> status.role() == RaftStatus.Role.LEADER && status.hasMajority())
                                 .max(Comparator.comparingLong(RaftStatus::term)),
@@ -101,19 +124,56 @@ final class ProcessCluster implements AutoCloseable {
         eventually(name + " " + condition).until(() -> on(name).status(), matches);
     }
 
+    /** Starts a member on the release of its last start. Its first start uses the current build. */
     void start(String name) {
+        start(name, members.containsKey(name) ? member(name).release() : Release.current());
+    }
+
+    void startAll(Release release) {
+        names.forEach(name -> start(name, release));
+    }
+
+    void start(String name, Release release) {
+        start(name, release, names);
+    }
+
+    /** Starts a member whose settings list the given voters. Without voters, it is a lone node without an address. */
+    void start(String name, Release release, List<String> voters) {
+        Map<String, String> addresses = new TreeMap<>(network.addresses());
+        addresses.keySet().retainAll(voters);
         try {
             Path hosts = Files.write(directory.resolve(name + ".hosts"), network.hosts(name));
             List<String> options = new ArrayList<>(QUICK_START);
-            options.addAll(
-                    List.of("-Xmx256m", "-Djdk.net.hosts.file=" + hosts, "-cp", System.getProperty("java.class.path")));
+            options.addAll(List.of("-Xmx256m", "-Djdk.net.hosts.file=" + hosts, "-cp", release.classPath()));
             List<String> arguments = List.of(
                     name,
-                    directory.resolve(name).toString(),
-                    RaftMemberProcess.JSON.writeValueAsString(network.addresses()));
-            members.put(name, new RemoteMember(name, processes, options, arguments));
+                    directory(name).toString(),
+                    addresses.entrySet().stream().map(Object::toString).collect(Collectors.joining(",")));
+            members.put(name, new RemoteMember(name, release, processes, options, arguments));
         } catch (IOException e) {
             throw new UncheckedIOException(e);
+        }
+    }
+
+    /** Stops a member gracefully, starts it on a release and waits until it has caught up. */
+    void restart(String name, Release release) {
+        stop(List.of(name));
+        start(name, release);
+        awaitStatus(name, "is ready", RaftStatus::ready);
+    }
+
+    /** Starts the first member as a lone node without an address, and adds the others as the manual describes. */
+    void growFromOneNode(Release release) {
+        String founder = names.get(0);
+        start(founder, release, List.of());
+        awaitStatus(founder, "is ready", RaftStatus::ready);
+        stop(List.of(founder));
+        start(founder, release, List.of(founder));
+        for (String added : except(founder)) {
+            start(added, release, names.subList(0, names.indexOf(added) + 1));
+            String address = Objects.requireNonNull(network.addresses().get(added));
+            eventually(added + " is added").untilAsserted(() -> on(founder).addMember(added, address));
+            awaitStatus(added, "is ready", RaftStatus::ready);
         }
     }
 
@@ -125,7 +185,7 @@ final class ProcessCluster implements AutoCloseable {
 
     /** Sends SIGTERM to all given members before it waits for any of them. */
     void stop(List<String> victims) {
-        victims.forEach(name -> processes.terminate(pid(name)));
+        victims.forEach(name -> member(name).process().toHandle().destroy());
         victims.forEach(this::awaitExit);
     }
 
@@ -137,9 +197,20 @@ final class ProcessCluster implements AutoCloseable {
         processes.resume(pid(name));
     }
 
+    /** Appends to the log until the given members have purged all entries that they have applied so far. */
+    void purgeLogs(List<String> purging) {
+        MemberOperations writer = on(purging.get(0));
+        eventually("a write succeeds").untilAsserted(() -> writer.pad(0));
+        long applied = writer.status().appliedIndex();
+        eventually(purging + " have purged entry " + applied).until(() -> {
+            writer.pad(RaftMemberProcess.SNAPSHOT_THRESHOLD_BYTES);
+            return purging.stream().allMatch(member -> firstLogIndex(member) > applied);
+        });
+    }
+
     /** Returns the lowest index in the names of a member's log segments. */
     long firstLogIndex(String name) {
-        try (Stream<Path> files = Files.walk(directory.resolve(name))) {
+        try (Stream<Path> files = Files.walk(directory(name))) {
             return files.map(file -> SEGMENT.matcher(file.getFileName().toString()))
                     .filter(Matcher::lookingAt)
                     .mapToLong(segment -> Long.parseLong(segment.group(1)))
@@ -152,9 +223,7 @@ final class ProcessCluster implements AutoCloseable {
 
     /** Takes the directory away from a stopped member. */
     void replaceDisk(String name) throws IOException {
-        Files.move(
-                directory.resolve(name),
-                Files.createTempDirectory(directory, "old").resolve(name));
+        Files.move(directory(name), Files.createTempDirectory(directory, "old").resolve(name));
     }
 
     /** Makes the kernel fail each write of the member to a file. The error is EFBIG, because ENOSPC needs a mount. */

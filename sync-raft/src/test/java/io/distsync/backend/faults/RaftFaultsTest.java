@@ -206,11 +206,7 @@ class RaftFaultsTest {
         cluster.network().partition(lagging);
         List<String> others = cluster.except(lagging);
         workload.awaitWrites(others);
-        long missed = cluster.on(others.get(0)).status().appliedIndex();
-        eventually("the others have purged entries that " + lagging + " lacks").until(() -> {
-            cluster.on(others.get(0)).pad(RaftMemberProcess.SNAPSHOT_THRESHOLD_BYTES);
-            return others.stream().allMatch(member -> cluster.firstLogIndex(member) > missed);
-        });
+        cluster.purgeLogs(others);
         cluster.network().proxies().forEach(FaultProxy::cut);
         cluster.network().heal();
         verify();

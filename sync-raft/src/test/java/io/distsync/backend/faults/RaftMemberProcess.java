@@ -28,22 +28,37 @@ import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Executors;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.slf4j.LoggerFactory;
+import tools.jackson.core.json.JsonWriteFeature;
+import tools.jackson.databind.DeserializationFeature;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
-/** A process with one Raft member and its service. It runs the calls that arrive on its input, until the input closes. */
+/**
+ * A process with one Raft member and its service. It runs the calls that arrive on its input, until the input closes.
+ *
+ * <p>This class and the classes that it uses are compiled against the current build but also run on published releases.
+ * An operation fails on a release that lacks its API.
+ */
 public final class RaftMemberProcess implements MemberOperations {
 
     /* Threads. Each call has its own thread. */
 
     static final Duration CALL_TIMEOUT = Duration.ofSeconds(3);
     static final int SNAPSHOT_THRESHOLD_BYTES = 64 << 10;
-    static final JsonMapper JSON = JsonMapper.shared();
+
+    /** Writes ASCII, because a process may use any encoding. The status of an older release may lack fields. */
+    static final JsonMapper JSON = JsonMapper.builder()
+            .enable(JsonWriteFeature.ESCAPE_NON_ASCII)
+            .disable(DeserializationFeature.FAIL_ON_NULL_FOR_PRIMITIVES)
+            .build();
 
     private final ShiftedTime time = new ShiftedTime();
     private final Map<String, DistributedSync<Ledger>> handles = new ConcurrentHashMap<>();
@@ -63,10 +78,13 @@ public final class RaftMemberProcess implements MemberOperations {
         entries = service.map(Topic.of("entries", String.class));
     }
 
-    /** Arguments: the name, the directory, and the addresses of all members as JSON. */
+    /** Arguments: the name, the directory, and the voters as {@code name=host:port}, separated by commas. */
     public static void main(String[] arguments) {
         try {
-            Map<String, String> members = JSON.readerForMapOf(String.class).readValue(arguments[2]);
+            Map<String, String> members = Stream.of(arguments[2].split(",", -1))
+                    .filter(member -> !member.isEmpty())
+                    .map(member -> member.split("=", 2))
+                    .collect(Collectors.toMap(member -> member[0], member -> member[1]));
             new RaftMemberProcess(RaftSyncBackend.builder(Path.of(arguments[1]))
                             .name(arguments[0])
                             .members(members))
@@ -107,6 +125,9 @@ public final class RaftMemberProcess implements MemberOperations {
     }
 
     private static String outcome(Throwable failure) {
+        if (failure instanceof CompletionException && failure.getCause() != null) {
+            return outcome(failure.getCause());
+        }
         if (failure instanceof NotAppliedException) {
             return "NOT_APPLIED";
         }
@@ -177,6 +198,41 @@ public final class RaftMemberProcess implements MemberOperations {
     }
 
     @Override
+    public void advanceClock(Duration step) {
+        time.offsetNanos.addAndGet(step.toNanos());
+    }
+
+    @Override
+    public void addMember(String name, String address) {
+        backend.addMember(name, address).toCompletableFuture().join();
+    }
+
+    @Override
+    public List<String> writeSample(String name) {
+        return new StoredSample(backend, name).write();
+    }
+
+    @Override
+    public StoredSample.Contents readSample(String name) {
+        return new StoredSample(backend, name).read();
+    }
+
+    @Override
+    public boolean writeFenced(String name, long revision) {
+        return new StoredSample(backend, name).writeFenced(revision);
+    }
+
+    @Override
+    public boolean renew(String name, String key) {
+        return new StoredSample(backend, name).renew(key);
+    }
+
+    @Override
+    public String location(Release.Library library) {
+        return library.loadedFrom().orElseThrow().toString();
+    }
+
+    @Override
     public RaftStatus status() {
         return backend.status();
     }
@@ -215,11 +271,12 @@ public final class RaftMemberProcess implements MemberOperations {
     private static final class ShiftedTime implements TimeSource {
 
         private final TimeSource system = TimeSource.system();
+        private final AtomicLong offsetNanos = new AtomicLong();
         private volatile long offsetMillis;
 
         @Override
         public long nanos() {
-            return system.nanos();
+            return system.nanos() + offsetNanos.get();
         }
 
         @Override

@@ -24,15 +24,21 @@ final class RemoteMember {
     /* Threads. Any thread may make calls. The reader of the process's output completes them. */
 
     private final String name;
+    private final Release release;
     private final AtomicLong ids = new AtomicLong();
     private final Map<String, CompletableFuture<Processes.Report>> pending = new ConcurrentHashMap<>();
     private final Map<String, StateRecorder> recorders = new ConcurrentHashMap<>();
     private final Process process;
 
-    RemoteMember(String name, Processes processes, List<String> options, List<String> arguments) {
+    RemoteMember(String name, Release release, Processes processes, List<String> options, List<String> arguments) {
         this.name = name;
+        this.release = release;
         process = processes.launch(RaftMemberProcess.class, options, arguments, this::receive);
         var unused = process.onExit().thenRun(() -> pending.values().forEach(reply -> reply.cancel(false)));
+    }
+
+    Release release() {
+        return release;
     }
 
     Process process() {

@@ -1,0 +1,96 @@
+package io.distsync.backend.faults;
+
+import io.distsync.testsupport.docs.Repository;
+import java.io.File;
+import java.net.URISyntaxException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** A release of the library that a child process can run. The process keeps the dependencies of the current build. */
+public record Release(String name) {
+
+    /** The names of the published releases, oldest first. */
+    private static final List<String> PUBLISHED = List.of("0.1.0", "7b9415ca");
+
+    private static final Release CURRENT = new Release("current");
+
+    /** A module whose jar belongs to a release. */
+    public enum Library {
+        CORE("sync-core", "io.distsync.SyncService"),
+        RAFT("sync-raft", "io.distsync.backend.raft.RaftSyncBackend");
+
+        private final String module;
+        private final String mainType;
+
+        Library(String module, String mainType) {
+            this.module = module;
+            this.mainType = mainType;
+        }
+
+        /** Returns the jar or directory from which this process loads the module, if the class path contains it. */
+        public Optional<Path> loadedFrom() {
+            try {
+                Class<?> type = Class.forName(mainType, false, Release.class.getClassLoader());
+                return Optional.of(Path.of(
+                        type.getProtectionDomain().getCodeSource().getLocation().toURI()));
+            } catch (ClassNotFoundException e) {
+                return Optional.empty();
+            } catch (URISyntaxException e) {
+                throw new IllegalStateException(module + " is not in a file", e);
+            }
+        }
+    }
+
+    /** Returns the build under test. */
+    public static Release current() {
+        return CURRENT;
+    }
+
+    /** Returns the published releases that contain a module, oldest first. */
+    public static List<Release> published(Library library) {
+        return PUBLISHED.stream()
+                .map(Release::new)
+                .filter(release -> Files.exists(release.location(library)))
+                .toList();
+    }
+
+    /** Returns the newest published release. */
+    public static Release previous() {
+        return new Release(PUBLISHED.get(PUBLISHED.size() - 1));
+    }
+
+    /** Returns the folder of the released jars. */
+    public static Path folder() {
+        return Repository.root().resolve("sync-core/src/test/resources/releases");
+    }
+
+    /** Returns the jar or directory that contains a module of this release. */
+    public Path location(Library library) {
+        return equals(CURRENT)
+                ? library.loadedFrom().orElseThrow()
+                : folder().resolve(library.module + "-" + name + ".jar");
+    }
+
+    /** Returns the class path of this process with the current build replaced by this release. */
+    public String classPath() {
+        Map<Path, Path> replacements = new HashMap<>();
+        for (Library library : Library.values()) {
+            library.loadedFrom().ifPresent(current -> replacements.put(current, location(library)));
+        }
+        return Stream.of(System.getProperty("java.class.path").split(File.pathSeparator, -1))
+                .map(Path::of)
+                .map(entry -> replacements.getOrDefault(entry, entry).toString())
+                .collect(Collectors.joining(File.pathSeparator));
+    }
+
+    @Override
+    public String toString() {
+        return name;
+    }
+}

@@ -1,0 +1,158 @@
+package io.distsync.backend.faults;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.distsync.backend.faults.Release.Library;
+import io.distsync.backend.raft.RaftStatus;
+import io.distsync.testsupport.tier.FullBuildTest;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.Parameter;
+import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/**
+ * Upgrades three members from a published release to this build, one at a time and under load. While one member is
+ * down, the other two run the same release. That release therefore leads, and it sends any snapshot.
+ */
+@FullBuildTest
+@ParameterizedClass(name = "release {0}")
+@MethodSource("releases")
+@Timeout(value = 10, unit = TimeUnit.MINUTES)
+class RaftUpgradeTest {
+
+    private static final Release NEW = Release.current();
+
+    @Parameter
+    Release old;
+
+    private ProcessCluster cluster;
+
+    static List<Release> releases() {
+        return Release.published(Library.RAFT);
+    }
+
+    @BeforeEach
+    void createCluster(@TempDir Path directory) {
+        cluster = new ProcessCluster(directory, MemberNetwork.direct("a", "b", "c"));
+    }
+
+    @AfterEach
+    void stopCluster() {
+        cluster.close();
+    }
+
+    @Test
+    void foundersAreUpgradedWhileEachReleaseLeads() {
+        cluster.startAll(old);
+        upgradeWhileEachReleaseLeads();
+    }
+
+    @Test
+    void grownClusterIsUpgradedWhileEachReleaseLeads() {
+        cluster.growFromOneNode(old);
+        upgradeWhileEachReleaseLeads();
+    }
+
+    private void upgradeWhileEachReleaseLeads() {
+        WrittenSample before = WrittenSample.write(cluster.on("a"), "before");
+        try (ClusterWorkload workload = new ClusterWorkload(cluster)) {
+            workload.awaitWrites(cluster.names());
+
+            cluster.restart("a", NEW);
+            awaitWritesLedBy(old, workload);
+            cluster.restart("b", NEW);
+            awaitWritesLedBy(NEW, workload);
+            WrittenSample during = WrittenSample.write(cluster.on("b"), "during");
+            during.assertWholeOn(cluster.on("c"));
+            cluster.restart("c", NEW);
+
+            workload.verify();
+            assertWholeEverywhere(before, during);
+        }
+    }
+
+    @Test
+    void laggingMembersReceiveSnapshotsOfTheOtherRelease() throws IOException {
+        upgradeWithSnapshots(member -> {});
+    }
+
+    @Test
+    void membersWithEmptyDisksJoinTheOtherRelease() throws IOException {
+        upgradeWithSnapshots(cluster::replaceDisk);
+    }
+
+    private void upgradeWithSnapshots(Maintenance maintenance) throws IOException {
+        cluster.startAll(old);
+        try (ClusterWorkload workload = new ClusterWorkload(cluster)) {
+            workload.awaitWrites(cluster.names());
+
+            WrittenSample fromOld = returnThroughSnapshot("a", NEW, maintenance);
+            workload.awaitWrites(cluster.names());
+            cluster.restart("b", NEW);
+            WrittenSample fromNew = returnThroughSnapshot("c", old, maintenance);
+            workload.awaitWrites(cluster.names());
+            cluster.restart("c", NEW);
+
+            workload.verify();
+            assertWholeEverywhere(fromOld, fromNew);
+        }
+    }
+
+    /** Stops a member, and starts it on a release when the others have a new sample in their snapshots only. */
+    private WrittenSample returnThroughSnapshot(String member, Release release, Maintenance maintenance)
+            throws IOException {
+        List<String> others = cluster.except(member);
+        cluster.stop(List.of(member));
+        maintenance.perform(member);
+        WrittenSample missed = WrittenSample.write(cluster.on(others.get(0)), "missed-by-" + member);
+        cluster.purgeLogs(others);
+
+        cluster.start(member, release);
+        cluster.awaitStatus(member, "is ready", RaftStatus::ready);
+        missed.assertWholeOn(cluster.on(member));
+        cluster.awaitStatus(
+                member,
+                "is a voter",
+                status -> status.members().stream().anyMatch(each -> each.name().equals(member) && each.voter()));
+        return missed;
+    }
+
+    /** Waits until all members have acknowledged writes within one term of a leader that runs the release. */
+    private void awaitWritesLedBy(Release release, ClusterWorkload workload) {
+        for (int attempts = 0; ; attempts++) {
+            assertThat(attempts).as("attempts to keep a leader of %s", release).isLessThan(20);
+            String leader = cluster.awaitLeader();
+            RemoteMember process = cluster.member(leader);
+            if (!process.release().equals(release)) {
+                cluster.restart(leader, process.release());
+                continue;
+            }
+            RaftStatus first = process.operations().status();
+            workload.awaitWrites(cluster.names());
+            RaftStatus last = process.operations().status();
+            if (last.role() == RaftStatus.Role.LEADER && last.term() == first.term()) {
+                return;
+            }
+        }
+    }
+
+    private void assertWholeEverywhere(WrittenSample... samples) {
+        for (WrittenSample sample : samples) {
+            cluster.names().forEach(member -> sample.assertWholeOn(cluster.on(member)));
+        }
+    }
+
+    /** Work on a stopped member. */
+    private interface Maintenance {
+
+        void perform(String member) throws IOException;
+    }
+}
