@@ -20,8 +20,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
-import java.util.function.Consumer;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -40,7 +38,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * change that fails here breaks applications during an upgrade or a rollback.
  */
 @TestMethodOrder(OrderAnnotation.class)
-abstract class ReleaseConformance extends TwoReleases {
+abstract class ReleaseConformance extends TwoReleases<KilledNode> {
 
     /** Outlasts the tests. */
     private static final Duration LEASE = Duration.ofMinutes(10);
@@ -48,7 +46,7 @@ abstract class ReleaseConformance extends TwoReleases {
     private static final Pattern FIELD = Pattern.compile("\"\\w+\":");
 
     ReleaseConformance(Mode mode) {
-        super(mode);
+        super(mode, KilledNode::of);
     }
 
     @Test
@@ -168,13 +166,6 @@ abstract class ReleaseConformance extends TwoReleases {
     }
 
     // --- nodes side by side -----------------------------------------------------------------------------------------
-
-    /** Runs an action on both nodes concurrently. */
-    private void onBothNodes(Consumer<Node> action) {
-        CompletableFuture<Void> first = CompletableFuture.runAsync(() -> action.accept(published));
-        action.accept(current);
-        first.join();
-    }
 
     @Test
     void concurrentUpdatesReachBothNodesInOrder() {

@@ -16,6 +16,7 @@ import java.io.StringWriter;
 import java.lang.reflect.InvocationTargetException;
 import java.net.URL;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
 import org.slf4j.LoggerFactory;
@@ -25,7 +26,7 @@ import org.slf4j.LoggerFactory;
  * from standard input and writes a response to each on standard output.
  *
  * <p>This class and the classes that it uses are compiled against the current library but run on older releases. They
- * must use only the API of the oldest release.
+ * must use only the API of the oldest release that has the recipe.
  */
 public final class ReleasedNode implements ProcessCommands {
 
@@ -53,7 +54,14 @@ public final class ReleasedNode implements ProcessCommands {
         ReleasedNode process = new ReleasedNode();
         SyncBackend backend = Backends.open(servers);
         SyncService service = SyncService.using(backend);
-        List<Object> parts = List.of(process, new TopicNode(servers, backend, service), new RecipeNode(owner, service));
+        List<Object> parts = new ArrayList<>(
+                List.of(process, new TopicNode(servers, backend, service), new RecipeNode(owner, service)));
+        if (SyncService.class.getResource("event/EventStore.class") != null) { // 0.1.0 lacks these recipes
+            parts.add(new EventNode(owner, service));
+            parts.add(new ShardNode(owner, service));
+            parts.add(new ConfigNode(owner, service));
+            parts.add(new CacheNode(service));
+        }
         try (BufferedReader commands =
                 new BufferedReader(new InputStreamReader(System.in, StandardCharsets.US_ASCII))) {
             for (String line = commands.readLine(); line != null; line = commands.readLine()) {

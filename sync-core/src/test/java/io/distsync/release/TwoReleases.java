@@ -12,6 +12,9 @@ import io.distsync.testsupport.redis.RedisServer.Durability;
 import io.distsync.testsupport.tier.ServerTest;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BiFunction;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.AfterEach;
@@ -25,17 +28,22 @@ import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** A test base that runs nodes of a published release and of this build on the same servers. */
+/**
+ * A test base that runs nodes of a published release and of this build on the same servers.
+ *
+ * @param <K> the description of the data that a node has stored before it was killed
+ */
 @ServerTest
 @ParameterizedClass(name = "release {0}")
 @MethodSource("releases")
 @TestInstance(Lifecycle.PER_CLASS)
 @Timeout(60)
-abstract class TwoReleases {
+abstract class TwoReleases<K> {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
     private final Mode mode;
+    private final BiFunction<Release, Node, K> storeData;
 
     @Parameter
     Release release;
@@ -49,14 +57,15 @@ abstract class TwoReleases {
     /** A node of this build. */
     Node current;
 
-    private KilledNode killedPublished;
-    private KilledNode killedCurrent;
+    private K killedPublished;
+    private K killedCurrent;
 
-    TwoReleases(Mode mode) {
+    TwoReleases(Mode mode, BiFunction<Release, Node, K> storeData) {
         this.mode = mode;
+        this.storeData = storeData;
     }
 
-    static List<Release> releases() {
+    List<Release> releases() {
         return Release.published(Library.CORE);
     }
 
@@ -68,8 +77,8 @@ abstract class TwoReleases {
         Node writingCurrent = launch(Release.current());
         published = launch(release);
         current = launch(Release.current());
-        killedPublished = KilledNode.of(release, writingPublished);
-        killedCurrent = KilledNode.of(Release.current(), writingCurrent);
+        killedPublished = storeData.apply(release, writingPublished);
+        killedCurrent = storeData.apply(Release.current(), writingCurrent);
         processes.kill(writingPublished.pid());
         processes.kill(writingCurrent.pid());
     }
@@ -93,6 +102,13 @@ abstract class TwoReleases {
 
     static ConditionFactory eventually() {
         return await().atMost(TIMEOUT).pollInterval(Duration.ofMillis(20));
+    }
+
+    /** Runs an action on both nodes concurrently. */
+    void onBothNodes(Consumer<Node> action) {
+        CompletableFuture<Void> first = CompletableFuture.runAsync(() -> action.accept(published));
+        action.accept(current);
+        first.join();
     }
 
     /** Pairs each killed node with a live node of the other release. */
