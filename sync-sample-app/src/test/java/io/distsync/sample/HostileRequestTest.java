@@ -2,14 +2,10 @@ package io.distsync.sample;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.distsync.testsupport.net.RawHttp;
 import io.distsync.testsupport.tier.FullBuildTest;
 import io.distsync.testsupport.tier.ServerTest;
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
-import java.io.InputStream;
-import java.net.InetAddress;
-import java.net.Socket;
-import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Locale;
 import java.util.Random;
@@ -249,29 +245,11 @@ class HostileRequestTest {
         for (String header : headers) {
             request.append(header).append("\r\n");
         }
-        byte[] bytes = body.getBytes(StandardCharsets.ISO_8859_1);
-        request.append("Content-Length: ").append(bytes.length).append("\r\n\r\n");
-        try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), port)) {
-            socket.setSoTimeout(30_000);
-            try {
-                socket.getOutputStream().write(request.toString().getBytes(StandardCharsets.ISO_8859_1));
-                socket.getOutputStream().write(bytes);
-            } catch (IOException e) {
-                // The server rejected the request before reading all of it. The response is still readable.
-            }
-            return Response.of(read(socket.getInputStream()));
-        }
-    }
-
-    /** Reads until the stream ends or the connection is reset. */
-    private static String read(InputStream in) {
-        ByteArrayOutputStream response = new ByteArrayOutputStream();
-        try {
-            in.transferTo(response);
-        } catch (IOException e) {
-            // The server resets the connection if a rejected request has unread bytes.
-        }
-        return response.toString(StandardCharsets.ISO_8859_1);
+        request.append("Content-Length: ")
+                .append(body.length())
+                .append("\r\n\r\n")
+                .append(body);
+        return Response.of(RawHttp.exchange(port, request.toString()));
     }
 
     private record Response(int status, String head, String text) {

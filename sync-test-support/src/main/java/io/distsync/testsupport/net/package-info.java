@@ -1,4 +1,4 @@
-/** Ports, and a proxy that breaks connections on command. */
+/** Ports, raw HTTP requests, and a proxy that breaks connections on command. */
 @NullMarked
 package io.distsync.testsupport.net;
 

@@ -7,10 +7,9 @@ import io.distsync.SyncService;
 import io.distsync.Topic;
 import io.distsync.boot.autoconfigure.AppState;
 import io.distsync.boot.autoconfigure.WholeApplication;
+import io.distsync.testsupport.net.RawHttp;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
-import java.net.Socket;
-import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
@@ -213,20 +212,13 @@ class SyncEndpointInputTest {
         return exchange("GET", target, "*/*");
     }
 
-    /**
-     * Sends a raw request, because HTTP clients normalize or reject malformed input. Asserts that the response contains
-     * no value or stack trace.
-     */
+    /** Sends a request, and asserts that the response contains no value or stack trace. */
     private String exchange(String method, String target, String accepted) throws IOException {
         int port = context.getEnvironment().getRequiredProperty("local.server.port", Integer.class);
         String request = method + " " + target + " HTTP/1.1\r\nHost: localhost\r\nAccept: " + accepted
                 + "\r\nConnection: close\r\n\r\n";
-        try (Socket socket = new Socket("localhost", port)) {
-            socket.setSoTimeout(20_000);
-            socket.getOutputStream().write(request.getBytes(StandardCharsets.ISO_8859_1));
-            String response = new String(socket.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-            assertThat(response).doesNotContain(SECRET, "Exception", "\tat ");
-            return response;
-        }
+        String response = RawHttp.exchange(port, request);
+        assertThat(response).doesNotContain(SECRET, "Exception", "\tat ");
+        return response;
     }
 }
