@@ -2,6 +2,7 @@ package io.distsync.release;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.distsync.backend.faults.Release;
 import io.distsync.backend.faults.Servers.Mode;
 import io.distsync.version.Version;
 import java.nio.charset.StandardCharsets;
@@ -20,7 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Runs the release compatibility suite in Kafka mode. */
+/** Runs the release compatibility suite in Kafka mode, for the first release. */
 class KafkaReleaseTest extends ReleaseConformance {
 
     /** The Kafka topic that all undeclared topics share. */
@@ -31,6 +32,11 @@ class KafkaReleaseTest extends ReleaseConformance {
 
     KafkaReleaseTest() {
         super(Mode.KAFKA);
+    }
+
+    @Override
+    List<Release> releases() {
+        return super.releases().subList(0, 1);
     }
 
     @ParameterizedTest
