@@ -158,7 +158,8 @@ abstract class ApplicationReleaseConformance extends TwoReleases<KilledApplicati
             for (String stream : BUSY_STREAMS) {
                 assertThat(node.streamEvents("shared", stream))
                         .extracting(Event::number)
-                        .isEqualTo(LongStream.rangeClosed(1, 2 * rounds).boxed().toList());
+                        .isEqualTo(
+                                LongStream.rangeClosed(1, 2L * rounds).boxed().toList());
             }
         }
     }
@@ -173,7 +174,7 @@ abstract class ApplicationReleaseConformance extends TwoReleases<KilledApplicati
         });
 
         for (Node node : List.of(published, current)) {
-            assertThat(node.load("commands", "account").sum()).isEqualTo(3 * commands);
+            assertThat(node.load("commands", "account").sum()).isEqualTo(3L * commands);
         }
     }
 
