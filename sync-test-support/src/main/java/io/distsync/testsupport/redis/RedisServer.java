@@ -112,6 +112,11 @@ public final class RedisServer implements AutoCloseable {
         return "redis://127.0.0.1:" + port;
     }
 
+    /** Returns the directory with the server's configuration and data. */
+    public Path directory() {
+        return folder;
+    }
+
     // --- faults -----------------------------------------------------------------------------------------------------
 
     /** Kills the process, like {@code kill -9}. */
@@ -121,13 +126,32 @@ public final class RedisServer implements AutoCloseable {
         paused = false;
     }
 
-    /** Restarts the server after {@link #kill}, with the same port and data directory. */
+    /** Sends a command that ends the server, such as {@code SHUTDOWN}, and waits until the process has ended. */
+    public void stopWith(String... command) {
+        Process running = running();
+        try {
+            throw new IllegalStateException(String.join(" ", command) + " did not end the server: " + call(command));
+        } catch (UncheckedIOException e) {
+            if (e.getCause() instanceof RespClient.RedisError) {
+                throw e;
+            }
+        }
+        running.onExit().orTimeout(1, TimeUnit.MINUTES).join();
+        process = null;
+    }
+
+    /** Restarts the server after {@link #kill} or {@link #stopWith}, with the same port and data directory. */
     public void start() {
+        startWith();
+    }
+
+    /** Restarts the server with further arguments for this start only, such as {@code "--appendonly", "no"}. */
+    public void startWith(String... overrides) {
         if (process != null) {
             throw new IllegalStateException("the server is running already");
         }
         try {
-            process = new ProcessBuilder(command())
+            process = new ProcessBuilder(command(overrides))
                     .directory(folder.toFile())
                     .redirectErrorStream(true)
                     .redirectOutput(ProcessBuilder.Redirect.appendTo(log()))
@@ -161,11 +185,12 @@ public final class RedisServer implements AutoCloseable {
 
     // --- process ----------------------------------------------------------------------------------------------------
 
-    private List<String> command() {
+    private List<String> command(String... overrides) {
         List<String> command = new ArrayList<>();
         command.add(RedisBinary.find().toString());
         command.add(folder.resolve("redis.conf").toString());
         command.addAll(arguments);
+        command.addAll(List.of(overrides));
         return command;
     }
 
@@ -191,11 +216,15 @@ public final class RedisServer implements AutoCloseable {
         }
     }
 
-    private void signal(String signal) {
-        Process running = process;
-        if (running == null) {
+    private Process running() {
+        if (process == null) {
             throw new IllegalStateException("the server is not running");
         }
+        return process;
+    }
+
+    private void signal(String signal) {
+        Process running = running();
         try {
             int status = new ProcessBuilder("kill", signal, Long.toString(running.pid()))
                     .start()
@@ -225,7 +254,7 @@ public final class RedisServer implements AutoCloseable {
     }
 
     /** Repeats the command for up to a minute until the reply contains the text. */
-    void await(String wanted, String... command) {
+    public void await(String wanted, String... command) {
         long end = System.nanoTime() + Duration.ofMinutes(1).toNanos();
         String reply = "";
         while (System.nanoTime() - end < 0) {
