@@ -1,0 +1,149 @@
+package io.distsync.backend.faults;
+
+import io.distsync.testsupport.redis.RedisServer.Durability;
+import io.distsync.testsupport.tier.FullBuildTest;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.awaitility.core.ConditionTimeoutException;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Performs each {@link Procedure} of the manual on real processes under a {@link Load}. No call may fail, no acknowledged
+ * write may be lost or applied twice, reads must be linearizable, listeners must receive every change, a lock must have
+ * one holder, and its tokens must grow. A row that restores a backup declares its loss with {@link
+ * LoadHistory#permitLoss}.
+ *
+ * <p>A new procedure needs a row in {@link #TABLE}. {@code -Dsync.test.operations=<regex>} selects rows by name.
+ */
+@FullBuildTest
+class OperationsTest {
+
+    private static final Logger log = LoggerFactory.getLogger(OperationsTest.class);
+
+    private static final Consumer<RedisDeployment> SERVER = redis -> redis.startServer(Durability.EVERY_SECOND);
+    private static final Consumer<RedisDeployment> NO_PERSISTENCE = redis -> redis.startServer(Durability.NONE);
+    private static final Consumer<RedisDeployment> SENTINEL = RedisDeployment::startSentinels;
+    private static final Consumer<RedisDeployment> CLUSTER = RedisDeployment::startCluster;
+
+    static final List<Row<?>> TABLE = List.of(
+            redis("one server", SERVER, RedisProcedures::restart, "Restarting Redis"),
+            redis("no persistence", NO_PERSISTENCE, RedisProcedures::restart, "Restarting Redis"),
+            redis("Sentinel", SENTINEL, RedisProcedures::failOverSentinel, "Planned Sentinel failover"),
+            redis("Cluster", CLUSTER, RedisProcedures::failOverCluster, "Planned Cluster failover"),
+            redis("Cluster", CLUSTER, (redis, manual) -> RedisProcedures.reshard(redis), "Resharding a Redis Cluster"),
+            redis("Sentinel", SENTINEL, RedisBackups::snapshot, "Backing up a snapshot", "Restoring a Redis backup"),
+            redis("Cluster", CLUSTER, RedisBackups::snapshot, "Backing up a snapshot", "Restoring a Redis backup"),
+            redis(
+                    "one server",
+                    SERVER,
+                    RedisBackups::appendOnlyFiles,
+                    "Backing up the append-only files",
+                    "Restoring a Redis backup"),
+            redis("one server", SERVER, RedisProcedures::changePrefix, "Changing the prefix"),
+            redis("Cluster", CLUSTER, RedisProcedures::changePrefix, "Changing the prefix"),
+            redis("one server", SERVER, RedisProcedures::rotateCredentials, "Rotating credentials", "Rolling update"),
+            redis("one server", SERVER, RedisProcedures::removeStuckLock, "Removing a stuck lock"),
+            redis("one server", SERVER, RedisProcedures::deleteTopic, "Deleting a topic"),
+            redis("from 0.1.0", SERVER, rollingUpdate(new Release("0.1.0")), "Rolling update"),
+            redis("from the last release", SERVER, rollingUpdate(Release.previous()), "Rolling update"),
+            redis(
+                    "one server",
+                    SERVER,
+                    (redis, manual) -> RedisProcedures.upgradeWithJacksonSettings(redis),
+                    "Upgrading from 0.1.0 with Jackson settings"),
+            raft("upgrade", RaftProcedures::upgrade, "Restarting or upgrading the members"),
+            raft("restart", RaftProcedures::restart, "Restarting or upgrading the members"),
+            raft("three voters", RaftProcedures::backUpAndRestore, "Backing up the cluster", "Restoring the cluster"),
+            raft("three voters", RaftProcedures::rotateCertificates, "Rotating certificates"),
+            raft("to three", RaftProcedures::grow, "Growing from one node", "Adding a voter"),
+            raft("the fourth", RaftProcedures::addVoter, "Adding a voter"),
+            raft("a listener", RaftProcedures::addAndRemoveListener, "Adding a listener", "Removing a member"),
+            raft("leader and follower", RaftProcedures::shrink, "Shrinking to one node", "Removing a member"),
+            raft("the leader", RaftProcedures::replaceDisk, "Replacing a disk"),
+            raft("the leader", RaftProcedures::changeAddress, "Changing an address"));
+
+    /** The steps of a row, including the start of its nodes. */
+    interface Steps<D extends Deployment> {
+        void perform(D deployment, ManualCommands manual) throws IOException;
+    }
+
+    /** The steps of a row whose procedures have no {@code redis-cli} commands. */
+    interface RaftSteps {
+        void perform(RaftDeployment cluster) throws IOException;
+    }
+
+    /**
+     * One run of the suite.
+     *
+     * @param procedures the titles of the procedures that the steps perform, in that order
+     * @param variant distinguishes the rows of one procedure
+     */
+    record Row<D extends Deployment>(
+            List<String> procedures, String variant, Function<Path, D> deployment, Steps<D> steps) {
+
+        void run(Path directory) throws IOException {
+            ManualCommands manual = new ManualCommands(
+                    procedures.stream().map(Procedure::titled).toList());
+            try (D application = deployment.apply(directory)) {
+                perform(application, manual);
+                log.info("{}: {}", this, application.history().summary());
+            }
+        }
+
+        private void perform(D application, ManualCommands manual) throws IOException {
+            try {
+                steps.perform(application, manual);
+                manual.assertAllTaken();
+                application.verify();
+            } catch (ConditionTimeoutException e) {
+                log.error("{} is stuck: {}", this, e.getMessage());
+                throw new AssertionError(application.describe(), e);
+            }
+        }
+
+        @Override
+        public String toString() {
+            return String.join(", ", procedures) + " (" + variant + ")";
+        }
+    }
+
+    private static Row<RedisDeployment> redis(
+            String variant, Consumer<RedisDeployment> servers, Steps<RedisDeployment> steps, String... procedures) {
+        return new Row<>(List.of(procedures), "Redis, " + variant, RedisDeployment::new, (redis, manual) -> {
+            servers.accept(redis);
+            steps.perform(redis, manual);
+        });
+    }
+
+    private static Steps<RedisDeployment> rollingUpdate(Release release) {
+        return (redis, manual) -> RedisProcedures.rollingUpdate(redis, release);
+    }
+
+    private static Row<RaftDeployment> raft(String variant, RaftSteps steps, String... procedures) {
+        return new Row<>(
+                List.of(procedures),
+                "Raft, " + variant,
+                RaftDeployment::new,
+                (cluster, manual) -> steps.perform(cluster));
+    }
+
+    static Stream<Row<?>> selectedRows() {
+        Pattern selection = Pattern.compile(System.getProperty("sync.test.operations", ""));
+        return TABLE.stream().filter(row -> selection.matcher(row.toString()).find());
+    }
+
+    @ParameterizedTest(name = "{0}")
+    @MethodSource("selectedRows")
+    void procedureKeepsAllGuarantees(Row<?> row, @TempDir Path directory) throws IOException {
+        row.run(directory);
+    }
+}

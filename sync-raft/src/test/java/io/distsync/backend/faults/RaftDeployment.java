@@ -1,0 +1,142 @@
+package io.distsync.backend.faults;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.distsync.backend.faults.NodeSettings.Key;
+import io.distsync.backend.raft.RaftStatus;
+import io.distsync.error.RejectedException;
+import io.distsync.testsupport.net.Ports;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.BooleanSupplier;
+import java.util.stream.Collectors;
+
+/** Nodes in Raft mode. All of them read the same list of voters when they start. */
+final class RaftDeployment extends Deployment {
+
+    static final List<String> FOUNDERS = List.of("a", "b", "c");
+
+    private final Map<String, String> voters = new TreeMap<>();
+    private final Map<String, NodeSettings> extras = new HashMap<>();
+
+    RaftDeployment(Path directory) {
+        super(directory);
+    }
+
+    /** Lists the founders and starts them. */
+    void form() {
+        FOUNDERS.forEach(this::list);
+        start(FOUNDERS);
+    }
+
+    static String newAddress() {
+        return "127.0.0.1:" + Ports.free();
+    }
+
+    /** Puts a voter into the list, with a new address. */
+    void list(String name) {
+        voters.put(name, newAddress());
+    }
+
+    void unlist(String name) {
+        voters.remove(name);
+    }
+
+    /** Adds a setting for all later starts of one node. */
+    void configure(String name, Key key, Object value) {
+        extras.put(name, extras.getOrDefault(name, NodeSettings.NONE).with(key, value));
+    }
+
+    Path directory(String name) {
+        return path("data").resolve(name);
+    }
+
+    @Override
+    NodeSettings settings(String name) {
+        return extras.getOrDefault(name, NodeSettings.NONE)
+                .with(Key.NAME, name)
+                .with(Key.DIRECTORY, directory(name))
+                .with(Key.MEMBERS, LoadedNodeProcess.JSON.writeValueAsString(voters));
+    }
+
+    String leader() {
+        return eventually("a member leads")
+                .until(
+                        () -> names().stream()
+                                .filter(name -> node(name).status().role() == RaftStatus.Role.LEADER)
+                                .findAny(),
+                        Optional::isPresent)
+                .orElseThrow();
+    }
+
+    String follower() {
+        return other(leader());
+    }
+
+    /** Returns a running node with another name. */
+    String other(String name) {
+        return names().stream().filter(each -> !each.equals(name)).findFirst().orElseThrow();
+    }
+
+    /** Makes the call of the endpoint that adds a listed voter. */
+    void add(String name) {
+        LoadedNode operator = node(other(name));
+        change(operator, "add " + name + " " + Objects.requireNonNull(voters.get(name)), () -> knows(operator, name));
+    }
+
+    /** Makes the call of the endpoint that removes a member. */
+    void remove(String name) {
+        LoadedNode operator = node(other(name));
+        change(operator, "remove " + name, () -> !knows(operator, name));
+    }
+
+    /** Repeats the call as the manual says for the statuses 503 and 504. A first call must not be rejected. */
+    private static void change(LoadedNode operator, String command, BooleanSupplier done) {
+        String failure = operator.change(command);
+        assertThat(failure).as(command).doesNotContain(RejectedException.class.getName());
+        if (!failure.isEmpty()) {
+            eventually(command).until(() -> done.getAsBoolean() ? "" : operator.change(command), String::isEmpty);
+        }
+    }
+
+    private static boolean knows(LoadedNode node, String name) {
+        return node.status().members().stream().anyMatch(member -> member.name().equals(name));
+    }
+
+    @Override
+    String describe() {
+        return names().stream().map(name -> node(name).status().toString()).collect(Collectors.joining("\n"));
+    }
+
+    @Override
+    void verify() {
+        awaitMembers();
+        super.verify();
+    }
+
+    /** Waits until the running nodes are the members, with their configured roles and addresses. */
+    void awaitMembers() {
+        List<String> expected = names().stream()
+                .map(name -> voters.containsKey(name)
+                        ? describe(name, voters.get(name), true)
+                        : describe(name, settings(name).get(Key.LISTENER_ADDRESS), false))
+                .toList();
+        for (String name : names()) {
+            eventually(name + " knows the members " + expected)
+                    .until(
+                            () -> node(name).status().members().stream()
+                                    .map(member -> describe(member.name(), member.address(), member.voter()))
+                                    .toList(),
+                            expected::equals);
+        }
+    }
+
+    private static String describe(String name, String address, boolean voter) {
+        return (voter ? "voter " : "listener ") + name + "=" + address;
+    }
+}
