@@ -1,13 +1,10 @@
 package io.distsync.boot.docs;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import io.distsync.SyncService;
-import io.distsync.Versioned;
 import io.distsync.backend.redis.RedisSyncBackend;
 import io.distsync.lock.LockGrant;
-import io.distsync.lock.LockOptions;
 import io.distsync.lock.SyncLocks;
 import io.distsync.testsupport.docs.Repository;
 import io.distsync.testsupport.redis.RedisServer;
@@ -19,14 +16,15 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
-import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-/** Runs the runbook's commands against a real Redis. */
+/**
+ * Runs the runbook's diagnostic commands against a real Redis. The commands of a procedure are indented below its steps,
+ * and {@code OperationsTest} runs them.
+ */
 @FullBuildTest
 class RunbookCommandsTest {
 
@@ -39,11 +37,10 @@ class RunbookCommandsTest {
     void redisAcceptsEveryCommand() throws Exception {
         try (RedisServer redis = RedisServer.start(Durability.NONE);
                 RespClient cli = new RespClient(redis.port());
-                RedisSyncBackend backend = backend(redis, "shop:");
+                RedisSyncBackend backend = backend(redis);
                 SyncService service = SyncService.using(backend);
                 SyncLocks locks =
                         SyncLocks.builder(service).owner("shop@host:1").build()) {
-            cli.call("ACL", "SETUSER", "shop", "on", ">first");
             List<String> commands = commands();
             assertThat(commands).hasSizeGreaterThan(25);
             List<String> failed = new ArrayList<>();
@@ -82,64 +79,9 @@ class RunbookCommandsTest {
         }
     }
 
-    @Test
-    void waiterAcquiresARemovedLockWithAHigherToken() throws Exception {
-        String command = commands().stream()
-                .filter(it -> it.equals("UNLINK 'shop:kv:{lock:order:42}'"))
-                .findFirst()
-                .orElseThrow();
-        try (RedisServer redis = RedisServer.start(Durability.NONE);
-                RespClient cli = new RespClient(redis.port());
-                RedisSyncBackend backend = backend(redis, "shop:");
-                RedisSyncBackend other = backend(redis, "shop:");
-                SyncService service = SyncService.using(backend);
-                SyncService otherService = SyncService.using(other);
-                SyncLocks locks = SyncLocks.using(service);
-                SyncLocks otherLocks = SyncLocks.using(otherService)) {
-            LockOptions options = LockOptions.defaults().withLease(Duration.ofSeconds(10));
-            LockGrant held = locks.tryLock("order:42", TIMEOUT, options).orElseThrow();
-            CompletableFuture<Optional<LockGrant>> waiting = otherLocks.tryLockAsync("order:42", TIMEOUT, options);
-            await().atMost(TIMEOUT)
-                    .until(() -> ((List<?>) Objects.requireNonNull(
-                                            cli.call("ZRANGE", "shop:keys:{lock:order:42}", "0", "-1")))
-                                    .size()
-                            == 2);
-
-            cli.call(words(command));
-
-            await().atMost(TIMEOUT).until(() -> !held.isValid());
-            try (LockGrant next = waiting.get().orElseThrow()) {
-                assertThat(next.token()).isGreaterThan(held.token());
-            }
-        }
-    }
-
-    @Test
-    void renamingKeysMovesTheStateToANewPrefix() throws Exception {
-        try (RedisServer redis = RedisServer.start(Durability.NONE);
-                RespClient cli = new RespClient(redis.port())) {
-            Versioned<AppState> sent;
-            try (RedisSyncBackend backend = backend(redis, "shop:");
-                    SyncService service = SyncService.using(backend)) {
-                sent = service.send(AppState.class, new AppState(7, "kept"));
-            }
-            for (Object key : (List<?>) Objects.requireNonNull(cli.call("KEYS", "shop:*"))) {
-                cli.call("RENAME", (String) key, ((String) key).replaceFirst("^shop:", "store:"));
-            }
-            try (RedisSyncBackend backend = backend(redis, "store:");
-                    SyncService service = SyncService.using(backend)) {
-                assertThat(service.fetchLatest(AppState.class)).contains(sent);
-                assertThat(service.optimisticUpdate(AppState.class, state -> state.plus(1))
-                                .version()
-                                .revision())
-                        .isEqualTo(sent.version().revision() + 1);
-            }
-        }
-    }
-
-    private static RedisSyncBackend backend(RedisServer redis, String prefix) {
+    private static RedisSyncBackend backend(RedisServer redis) {
         return RedisSyncBackend.builder(RedisURI.create("127.0.0.1", redis.port()))
-                .prefix(prefix)
+                .prefix("shop:")
                 .build();
     }
 
