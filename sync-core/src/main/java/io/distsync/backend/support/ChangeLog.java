@@ -22,13 +22,14 @@ final class ChangeLog {
 
     static final int NOT_FOUND = -1;
 
-    private final long epoch;
+    /** The position before the oldest retained change. */
+    private long baseEpoch;
 
-    /** The revision and link of the position before the oldest retained change. */
     private long baseRevision;
 
     private long baseLink;
     private boolean trimmed;
+    private long newestEpoch;
 
     /**
      * The outcomes of each commit. The length is a power of two, or zero before the first commit to keep idle topics
@@ -46,7 +47,8 @@ final class ChangeLog {
     private int size;
 
     ChangeLog(Version base) {
-        epoch = base.epoch();
+        baseEpoch = base.epoch();
+        newestEpoch = baseEpoch;
         baseRevision = base.revision();
         baseLink = base.link();
         trimmed = baseRevision > 0;
@@ -63,7 +65,7 @@ final class ChangeLog {
 
     /** Returns the position before the oldest retained change. */
     Version base() {
-        return new Version(epoch, baseRevision, baseLink);
+        return new Version(baseEpoch, baseRevision, baseLink);
     }
 
     /** Returns the revision of the oldest retained change, or the next revision if the log is empty. */
@@ -73,7 +75,8 @@ final class ChangeLog {
 
     /** Returns whether changes after the given version have been trimmed. */
     boolean isTrimmedBeyond(Version known) {
-        return trimmed && (known.epoch() < epoch || (known.epoch() == epoch && known.revision() < baseRevision));
+        return trimmed
+                && (known.epoch() < baseEpoch || (known.epoch() == baseEpoch && known.revision() < baseRevision));
     }
 
     /**
@@ -89,6 +92,7 @@ final class ChangeLog {
         }
         int ringIndex = ringIndex(size);
         Version last = last(outcomes).version();
+        newestEpoch = last.epoch();
         ring[ringIndex] = outcomes;
         metadata[ringIndex * WIDTH + REVISION] = last.revision();
         metadata[ringIndex * WIDTH + LINK] = last.link();
@@ -97,14 +101,27 @@ final class ChangeLog {
         size++;
     }
 
-    /** Drops the oldest commits that exceed both the count and the age of the retention. */
-    void trim(Retention retention, long newestRevision, long nowMillis) {
-        while (size > 1) {
-            int offset = oldest * WIDTH;
+    /** Returns how many of the oldest commits exceed both the count and the age of the retention. */
+    int countExpendable(Retention retention, long newestRevision, long nowMillis) {
+        int count = 0;
+        while (count < size - 1) {
+            int offset = ringIndex(count) * WIDTH;
             boolean amongLast = newestRevision - metadata[offset + REVISION] < retention.changes();
             if (amongLast
                     || (retention.ageMillis() > 0 && nowMillis - metadata[offset + MILLIS] < retention.ageMillis())) {
-                return;
+                break;
+            }
+            count++;
+        }
+        return count;
+    }
+
+    /** Drops the oldest commits. */
+    void trim(int commits) {
+        for (int i = 0; i < commits; i++) {
+            int offset = oldest * WIDTH;
+            if (baseEpoch != newestEpoch) {
+                baseEpoch = last(ring[oldest]).version().epoch();
             }
             baseRevision = metadata[offset + REVISION];
             baseLink = metadata[offset + LINK];

@@ -88,9 +88,15 @@ public final class TopicStore {
     private @Nullable Map<String, Version> fences;
 
     // The head as primitives. Storing a new Version in this long-lived object would cost a GC write barrier per commit.
-    private final long epoch;
+    private long epoch;
     private long revision;
     private long link;
+
+    /** The epoch of the next change. */
+    private long nextEpoch;
+
+    /** Created by the first estimate, because measuring encodes each payload. */
+    private @Nullable Footprint footprint;
 
     private final Version horizon;
     private TopicOptions options = TopicOptions.defaults();
@@ -114,6 +120,7 @@ public final class TopicStore {
         this.topic = topic;
         this.feed = feed;
         this.epoch = base.epoch();
+        this.nextEpoch = epoch;
         this.revision = base.revision();
         this.link = base.link();
         this.horizon = horizon;
@@ -138,6 +145,8 @@ public final class TopicStore {
         if (last.cause() != Cause.EXPIRED) {
             requests.remember(requests.find(last.request()), last.request(), revision + 1, log.oldestRevision());
         }
+        epoch = last.version().epoch();
+        nextEpoch = epoch;
         revision = last.version().revision();
         link = last.version().link();
     }
@@ -179,6 +188,47 @@ public final class TopicStore {
     /** Returns the version of the last change, or the start of the epoch. */
     public Version head() {
         return new Version(epoch, revision, link);
+    }
+
+    /**
+     * Gives the next change at least this epoch. The revisions and the links continue, so subscribers need no reset. An
+     * {@link #image} contains the new epoch only after that change.
+     */
+    public void raiseEpoch(long minimum) {
+        nextEpoch = Math.max(nextEpoch, minimum);
+    }
+
+    /**
+     * Returns an estimate of the memory of the entries and the retained changes. The first call visits all of them, and
+     * later calls take constant time.
+     */
+    public long estimateBytes() {
+        return footprint().bytes();
+    }
+
+    /**
+     * Returns how much a commit would raise {@link #estimateBytes} if all its mutations took effect. The result is
+     * negative if the commit frees memory, and 0 for a retry of a logged commit. The call changes nothing.
+     */
+    public long estimateGrowth(Commit commit, long now) {
+        if (log.find(requests.revision(requests.find(commit.request()))) != ChangeLog.NOT_FOUND) {
+            return 0;
+        }
+        long newest = revision + commit.mutations().size();
+        return footprint().growth(commit, log.countExpendable(commit.options().retention(), newest, now));
+    }
+
+    /** Returns an entry as it is stored, even if its lease is due. The call changes nothing. */
+    public @Nullable Entry find(String key) {
+        StoredEntry entry = table.get(key);
+        return entry == null ? null : entry.toEntry();
+    }
+
+    private Footprint footprint() {
+        if (footprint == null) {
+            footprint = new Footprint(table, log);
+        }
+        return footprint;
     }
 
     /** Returns the earliest lease deadline in milliseconds, or {@link Long#MAX_VALUE} if no entry has a lease. */
@@ -420,6 +470,7 @@ public final class TopicStore {
             entry = new StoredEntry(key, change);
             table.add(entry);
         } else {
+            release(entry);
             entry.written = change;
         }
         if (lease instanceof LeaseRule.Set set) {
@@ -433,8 +484,15 @@ public final class TopicStore {
     private Change remove(
             StoredEntry entry, Cause cause, RequestId request, int index, int count, Map<String, String> headers) {
         clearLease(entry);
+        release(entry);
         table.remove(entry);
         return advanceHead(entry.key, entry.version(), null, cause, request, index, count, headers);
+    }
+
+    private void release(StoredEntry entry) {
+        if (footprint != null) {
+            footprint.onReplacing(entry);
+        }
     }
 
     private Change advanceHead(
@@ -447,6 +505,7 @@ public final class TopicStore {
             int count,
             Map<String, String> headers) {
         long previousLink = link;
+        epoch = nextEpoch;
         revision++;
         link = HashChain.next(previousLink, epoch, revision, request);
         Version version = new Version(epoch, revision, link);
@@ -457,7 +516,11 @@ public final class TopicStore {
 
     private void append(List<@Nullable Change> outcomes, long digest) {
         log.append(outcomes, digest, nowMillis);
-        log.trim(options.retention(), revision, nowMillis);
+        int expendable = log.countExpendable(options.retention(), revision, nowMillis);
+        if (footprint != null) {
+            footprint.onAppended(outcomes, expendable);
+        }
+        log.trim(expendable);
         feed.accept(withLoggedPayloads(ChangeLog.effective(outcomes)));
     }
 

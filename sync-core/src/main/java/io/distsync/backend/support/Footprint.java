@@ -1,0 +1,115 @@
+package io.distsync.backend.support;
+
+import io.distsync.backend.Change;
+import io.distsync.backend.Commit;
+import io.distsync.backend.Mutation;
+import io.distsync.backend.Payload;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Estimates the memory of one {@link TopicStore}. Each change counts once, as long as the log retains it or it is the
+ * current value of an entry. Equal stores have equal estimates. Not thread-safe.
+ */
+final class Footprint {
+
+    /** The objects and index slots of one change, in addition to its key, payload and headers. */
+    private static final int CHANGE_BYTES = 300;
+
+    private static final int HEADER_BYTES = 100;
+
+    private final EntryTable table;
+    private final ChangeLog log;
+    private long bytes;
+
+    Footprint(EntryTable table, ChangeLog log) {
+        this.table = table;
+        this.log = log;
+        for (TopicImage.LoggedCommit commit : log.commits()) {
+            bytes += sizeOf(commit.outcomes());
+        }
+        for (StoredEntry entry : table.values()) {
+            bytes += sizeOutsideLog(entry);
+        }
+    }
+
+    long bytes() {
+        return bytes;
+    }
+
+    /** Must be called before a change replaces or removes the value of the entry. */
+    void onReplacing(StoredEntry entry) {
+        bytes -= sizeOutsideLog(entry);
+    }
+
+    /** Must be called after the log has appended the outcomes, and before it trims the given number of commits. */
+    void onAppended(List<@Nullable Change> outcomes, int expendable) {
+        bytes += sizeOf(outcomes) - freedByTrimming(expendable, Set.of());
+    }
+
+    /** Returns the growth that a commit causes if the log then trims the given number of commits. */
+    long growth(Commit commit, int expendable) {
+        Set<String> replaced = new HashSet<>();
+        long growth = 0;
+        for (int i = 0; i < commit.mutations().size(); i++) {
+            Mutation mutation = commit.mutations().get(i);
+            String key = keyOf(mutation);
+            growth += sizeOf(key, mutation.payload(), commit.headers(i));
+            StoredEntry entry = mutation instanceof Mutation.PutSequential ? null : table.get(key);
+            if (entry != null && replaced.add(key)) {
+                growth -= sizeOutsideLog(entry);
+            }
+        }
+        return growth - freedByTrimming(expendable, replaced);
+    }
+
+    private long freedByTrimming(int commits, Set<String> replaced) {
+        long freed = 0;
+        for (int i = 0; i < commits; i++) {
+            for (Change change : ChangeLog.effective(log.outcomes(i))) {
+                StoredEntry entry = table.get(change.key());
+                if (entry == null || !entry.version().equals(change.version()) || replaced.contains(change.key())) {
+                    freed += sizeOf(change);
+                }
+            }
+        }
+        return freed;
+    }
+
+    private long sizeOutsideLog(StoredEntry entry) {
+        return entry.version().revision() < log.oldestRevision() ? sizeOf(entry.written) : 0;
+    }
+
+    private static String keyOf(Mutation mutation) {
+        if (mutation instanceof Mutation.Put put) {
+            return put.key();
+        }
+        if (mutation instanceof Mutation.PutSequential put) {
+            return put.key(0);
+        }
+        return mutation instanceof Mutation.Add add ? add.key() : ((Mutation.Delete) mutation).key();
+    }
+
+    private static long sizeOf(List<@Nullable Change> outcomes) {
+        long size = 0;
+        for (Change change : ChangeLog.effective(outcomes)) {
+            size += sizeOf(change);
+        }
+        return size;
+    }
+
+    private static long sizeOf(Change change) {
+        return sizeOf(change.key(), change.payload(), change.headers());
+    }
+
+    private static long sizeOf(String key, @Nullable Payload payload, Map<String, String> headers) {
+        long size = (long) CHANGE_BYTES + key.length() + (payload == null ? 0 : payload.bytes().length);
+        for (Map.Entry<String, String> header : headers.entrySet()) {
+            size += HEADER_BYTES + header.getKey().length() + header.getValue().length();
+        }
+        return size;
+    }
+}
