@@ -228,6 +228,35 @@ public enum LogEvent {
             "a snapshot could not be written; the Raft log grows until one succeeds"),
     RAFT_SNAPSHOT_INSTALLED(
             "sync.raft.snapshot_installed", Level.INFO, "the member replaced its state with the leader's snapshot"),
+    RAFT_SNAPSHOT_DAMAGED(
+            "sync.raft.snapshot_damaged",
+            Level.WARN,
+            "the leader found its snapshot file damaged while sending it, and writes a new one"),
+    RAFT_TRANSFER_FAILED(
+            "sync.raft.transfer_failed", Level.WARN, "the transfer of a snapshot failed; the leader repeats it"),
+    RAFT_DISK_STALLED(
+            "sync.raft.disk_stalled",
+            Level.ERROR,
+            "a write to the Raft log does not finish; a leader hands its role over"),
+    RAFT_DIRECTORY_DAMAGED(
+            "sync.raft.directory_damaged",
+            Level.WARN,
+            "the member set its damaged files aside and rejoins with an empty directory"),
+    RAFT_LOG_DISCARDED(
+            "sync.raft.log_discarded",
+            Level.WARN,
+            "the member discarded a damaged end of its log, as the operator requested"),
+    RAFT_OFFLINE_READ_INCOMPLETE(
+            "sync.raft.offline_read_incomplete",
+            Level.WARN,
+            "an offline read stopped at a damaged log entry and lacks the later changes"),
+    RAFT_STATE_LARGE("sync.raft.state_large", Level.WARN, "the state has reached 80 % of its quota"),
+    RAFT_STATE_DIFFERS(
+            "sync.raft.state_differs", Level.ERROR, "another member has a different state at the same log index"),
+    RAFT_FORMAT_UPGRADED(
+            "sync.raft.format_upgraded",
+            Level.INFO,
+            "all members support the current format of the log, and the cluster now uses it"),
     RAFT_CALLER_REJECTED(
             "sync.raft.caller_rejected", Level.WARN, "a caller's certificate is trusted but names no member's host"),
     RAFT_COMMAND_FAILED(

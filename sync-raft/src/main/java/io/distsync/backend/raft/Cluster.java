@@ -21,9 +21,14 @@ record Cluster(UUID id, List<Peer> founders) {
         return memberDirectory.resolve(MemberDirectory.RATIS).resolve(id.toString());
     }
 
-    /** Returns the configuration before the first log entry. It is empty for a later member, which thus cannot vote. */
-    RaftGroup initialGroup(Peer self) {
-        List<Peer> peers = founders.stream().anyMatch(founder -> founder.id().equals(self.id())) ? founders : List.of();
+    /**
+     * Returns the configuration that Ratis uses whenever it knows no other. It is empty, so that the member cannot vote,
+     * except for a founder that has not applied any configuration yet. The founders may long have lost their majority.
+     */
+    RaftGroup initialGroup(Peer self, Path memberDirectory) {
+        boolean founding = founders.stream().anyMatch(founder -> founder.id().equals(self.id()))
+                && !new MembershipFile(storage(memberDirectory)).exists();
+        List<Peer> peers = founding ? founders : List.of();
         return RaftGroup.valueOf(
                 RaftGroupId.valueOf(id), peers.stream().map(Peer::toRatis).toList());
     }

@@ -5,6 +5,7 @@ import io.distsync.backend.CommitResult;
 import io.distsync.backend.Lease;
 import io.distsync.backend.Page;
 import io.distsync.backend.Selection;
+import io.distsync.error.RejectedException;
 import java.util.List;
 
 /**
@@ -45,6 +46,33 @@ sealed interface Command<R> {
         @Override
         public Boolean applyTo(Topics topics) {
             return topics.sweep(names);
+        }
+    }
+
+    /** Opens a new epoch for all topics and returns it. The first one upgrades the state to format 2. */
+    record OpenEpoch() implements Command<Long> {
+
+        @Override
+        public Long applyTo(Topics topics) {
+            return topics.openEpoch();
+        }
+    }
+
+    /** Takes the place of a commit that the leader did not admit, and fails it. Requires format 2. */
+    record Reject(String reason) implements Command<CommitResult> {
+
+        @Override
+        public CommitResult applyTo(Topics topics) {
+            throw new RejectedException(reason);
+        }
+    }
+
+    /** Changes nothing. Each member computes the digest of its state at this entry. Requires format 2. */
+    record Digest() implements Command<Digest> {
+
+        @Override
+        public Digest applyTo(Topics topics) {
+            return this;
         }
     }
 }

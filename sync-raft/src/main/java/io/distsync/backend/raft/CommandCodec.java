@@ -28,6 +28,12 @@ final class CommandCodec {
                                 lease -> out.text(lease.topic())
                                         .text(lease.key())
                                         .text(lease.id()));
+            } else if (command instanceof Command.OpenEpoch) {
+                out.number('E');
+            } else if (command instanceof Command.Reject reject) {
+                out.number('X').text(reject.reason());
+            } else if (command instanceof Command.Digest) {
+                out.number('D');
             } else {
                 out.number('S').list(((Command.Sweep) command).names(), out::text);
             }
@@ -42,6 +48,9 @@ final class CommandCodec {
             case 'R' -> new Command.Read(in.text(), readSelection(in));
             case 'L' -> new Command.Renew(in.list(() -> new Lease(in.text(), in.text(), in.text())));
             case 'S' -> new Command.Sweep(in.list(in::text));
+            case 'E' -> new Command.OpenEpoch();
+            case 'X' -> new Command.Reject(in.text());
+            case 'D' -> new Command.Digest();
             default -> throw Decoder.unknown("command", tag);
         };
     }

@@ -38,6 +38,15 @@ final class Decoder {
         }
     }
 
+    /** Returns whether a message continues. An earlier release omits the fields that were appended later. */
+    boolean hasMore() {
+        try {
+            return !in.isAtEnd();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
     long number() {
         try {
             return in.readInt64();

@@ -16,7 +16,7 @@ import org.slf4j.LoggerFactory;
 /** Finds this member's cluster and requests admission to it. */
 final class Discovery {
 
-    /* Threads. Only the supervisor calls poll(), which does not block. Any thread may read the problem. */
+    /* Threads. Only the supervisor calls, and poll() does not block. Any thread may read the problem. */
 
     private static final Logger log = LoggerFactory.getLogger(Discovery.class);
 
@@ -52,6 +52,12 @@ final class Discovery {
                     "the directory " + settings.directory() + " belongs to another cluster than the members "
                             + foreign);
         }
+    }
+
+    /** Returns whether the other voters are a majority that works without this member. Blocks. */
+    boolean isHealthyWithout(Identity own) {
+        return Survey.take(settings, transport).join().countUpToDate(own)
+                > settings.voters().size() / 2;
     }
 
     /** Takes the next step. Returns a cluster if the empty directory of this member must now join it. */

@@ -17,6 +17,11 @@ final class DurableFiles {
 
     private DurableFiles() {}
 
+    /** Replaces the content of a file atomically. */
+    static void write(Path target, byte[] content) throws IOException {
+        publish(Files.write(target.resolveSibling(target.getFileName() + ".tmp"), content), target);
+    }
+
     /** Forces a file to disk and renames it atomically. */
     static void publish(Path temporary, Path target) throws IOException {
         force(temporary);

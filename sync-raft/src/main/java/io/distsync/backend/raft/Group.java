@@ -31,6 +31,7 @@ import org.apache.ratis.protocol.TransferLeadershipRequest;
 import org.apache.ratis.server.DivisionInfo;
 import org.apache.ratis.server.RaftConfiguration;
 import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.thirdparty.com.google.protobuf.UnsafeByteOperations;
 import org.apache.ratis.util.function.CheckedSupplier;
 import org.jspecify.annotations.Nullable;
@@ -42,6 +43,7 @@ final class Group {
     private final DivisionInfo info;
     private final TopicStateMachine machine;
     private final Peer self;
+    private final ConfigurationGuard configuration;
     private final ClientId client = ClientId.randomId();
     private final AtomicLong calls = new AtomicLong();
     private volatile @Nullable Converted converted;
@@ -53,6 +55,7 @@ final class Group {
         this.info = division.getInfo();
         this.machine = (TopicStateMachine) division.getStateMachine();
         this.self = self;
+        this.configuration = new ConfigurationGuard(division);
     }
 
     Peer self() {
@@ -90,6 +93,17 @@ final class Group {
         return division.getRaftLog().getFlushIndex();
     }
 
+    /** Returns whether the log has entries that are not on disk yet. */
+    boolean isFlushing() {
+        return flushIndex() < division.getRaftLog().getNextIndex() - 1;
+    }
+
+    /** Returns whether this member's disk already holds the log or the state up to the position. */
+    boolean holds(TermIndex position) {
+        return position.getIndex() <= commitIndex()
+                || (position.getIndex() <= flushIndex() && division.getRaftLog().contains(position));
+    }
+
     long appliedIndex() {
         return machine.getLastAppliedTermIndex().getIndex();
     }
@@ -98,9 +112,12 @@ final class Group {
         return machine.getStateMachineStorage().latestIndex();
     }
 
-    /** Deletes the files that remain of a snapshot transfer that has ended. */
-    void discardTransfer(String requestId) {
-        machine.getStateMachineStorage().discardTransfer(requestId);
+    TopicStateMachine machine() {
+        return machine;
+    }
+
+    ConfigurationGuard configuration() {
+        return configuration;
     }
 
     Membership membership() {
@@ -142,16 +159,6 @@ final class Group {
 
     boolean isAlive() {
         return info.isAlive();
-    }
-
-    @Nullable
-    Throwable logFailure() {
-        return machine.logFailure();
-    }
-
-    @Nullable
-    String snapshotProblem() {
-        return machine.snapshotProblem();
     }
 
     RaftStatus.Role role() {

@@ -2,8 +2,10 @@ package io.distsync.backend.raft;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
+import io.distsync.backend.RequestId;
 import io.distsync.time.TimeSource;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Deque;
 import java.util.List;
@@ -41,17 +43,19 @@ final class Leadership {
     private final Transport transport;
     private final Executor appender;
     private final TimeSource time;
+    private final Quota quota;
     private final long startMillis;
     private final long startNanos;
     private final Semaphore pendingBytes = new Semaphore(Settings.MAX_PENDING_BYTES);
     private final Deque<Waiter> awaitingApply = new ArrayDeque<>();
 
-    Leadership(Group group, long term, Transport transport, Executor appender, TimeSource time) {
+    Leadership(Group group, long term, Transport transport, Executor appender, Settings settings) {
         this.group = group;
         this.term = term;
         this.transport = transport;
         this.appender = appender;
-        this.time = time;
+        this.time = settings.time();
+        this.quota = new Quota(settings.quotaBytes());
         this.startMillis = group.topics().logMillis();
         this.startNanos = time.nanos();
     }
@@ -84,12 +88,31 @@ final class Leadership {
     }
 
     private CompletionStage<Reply> validateAndAppend(Proposal proposal) {
+        List<Command<?>> commands = new ArrayList<>();
         try {
-            proposal.commands().forEach(CommandCodec::decode); // an unreadable entry would stop every member
+            // An unreadable entry would stop every member.
+            proposal.commands().forEach(command -> commands.add(CommandCodec.decode(command)));
         } catch (RuntimeException e) {
             return completedFuture(new Reply.Unavailable("the leader cannot read the command: " + e.getMessage()));
         }
-        return group.append(new LogRecord(logMillis(), time.epochMillis(), proposal));
+        long now = logMillis();
+        Quota.Reservation reservation = quota.newReservation();
+        List<byte[]> admitted = new ArrayList<>(proposal.commands());
+        for (int i = 0; i < admitted.size(); i++) {
+            String refusal = commands.get(i) instanceof Command.Write write
+                    ? reservation.admit(write.commit(), group.topics(), now)
+                    : null;
+            if (refusal != null) {
+                admitted.set(i, CommandCodec.encode(new Command.Reject(refusal)));
+            }
+        }
+        return group.append(new LogRecord(now, time.epochMillis(), new Proposal(term, proposal.id(), admitted)))
+                .whenComplete((reply, failure) -> reservation.release());
+    }
+
+    /** Appends a command of the leader itself. The reply is {@link Reply.Done} once the leader has applied it. */
+    CompletionStage<Reply> append(Command<?> command) {
+        return append(new Proposal(term, RequestId.NONE, List.of(CommandCodec.encode(command))));
     }
 
     /**
@@ -104,12 +127,10 @@ final class Leadership {
         if (request.term() > term) {
             return completedFuture(NOT_LEADER);
         }
-        return committedEntriesApplied()
-                .thenCombine(
-                        confirm(membership, request.sender()),
-                        (applied, confirmed) -> confirmed && group.leads(term)
-                                ? new Reply.ReadPoint(group.topics().index(), logMillis())
-                                : NOT_LEADER);
+        return committedEntriesApplied().thenCombine(confirm(membership, request.sender()), (applied, confirmed) -> {
+            long index = group.topics().index(); // a deposed leader may replace its state, so read it first
+            return confirmed && group.leads(term) ? new Reply.ReadPoint(index, logMillis()) : NOT_LEADER;
+        });
     }
 
     /** Checks that a majority has not entered a later term. No later leader can then have committed anything. */

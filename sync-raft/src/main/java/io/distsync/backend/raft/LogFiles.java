@@ -2,42 +2,20 @@ package io.distsync.backend.raft;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.ByteBuffer;
-import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
-import java.util.concurrent.atomic.AtomicLong;
+import java.util.Optional;
 import java.util.function.Consumer;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
-import java.util.zip.CRC32C;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
-import org.apache.ratis.thirdparty.com.google.protobuf.CodedInputStream;
+import org.jspecify.annotations.Nullable;
 
-/**
- * The segment files of the Ratis log, while no server uses them. A segment has a header, entries, and zeros up to its
- * preallocated size. Each entry consists of its length, its content and a CRC-32C of both.
- *
- * <p>A power failure can leave the last entry half written. The member never acknowledged that entry, but Ratis would
- * report a corrupt log and refuse to start. This class recognises such a torn entry by the zeros in and after it.
- */
+/** The {@link LogSegment}s of the Ratis log. Reading and repairing require that no server uses them. */
 record LogFiles(Path storage) {
 
-    private static final Pattern SEGMENT = Pattern.compile("log_(?:inprogress_)?(\\d+)(?:-\\d+)?");
     private static final String REQUIRED = "log-required";
-    private static final int HEADER_BYTES = 8;
-
-    private record Segment(Path file, long firstIndex) {
-
-        boolean isOpen() {
-            return file.toFile().getName().contains("inprogress");
-        }
-    }
 
     /** Records whether the log has entries, so that a member does not vote after losing its segments. */
     void setRequired(boolean required) {
@@ -53,113 +31,119 @@ record LogFiles(Path storage) {
         }
     }
 
-    /** Verifies that the log exists, and that no entry lies between a snapshot and the start of the log. */
-    void checkContinues(long snapshotIndex) throws IOException {
-        List<Segment> segments = segments();
+    /** Forces the directory of the log, which also holds the term and the vote. */
+    void forceDirectory() throws IOException {
+        DurableFiles.force(storage.resolve(MemberDirectory.LOG));
+    }
+
+    /** Forces the directory entry of the open segment, and returns its path. */
+    @Nullable
+    Path forceOpenSegment() throws IOException {
+        Optional<Path> open = segments().stream()
+                .filter(LogSegment::isOpen)
+                .map(LogSegment::file)
+                .findAny();
+        forceDirectory();
+        return open.orElse(null);
+    }
+
+    /** Reads the complete entries in order, starting with the segment that continues the snapshot. */
+    void forEach(long snapshotIndex, Consumer<LogEntryProto> consumer) throws IOException {
+        List<LogSegment> segments = segments();
+        read(segments.subList(firstNeeded(segments, snapshotIndex), segments.size()), consumer);
+    }
+
+    /**
+     * Cuts off a torn entry, and deletes the segments that the snapshot replaces if they are in the way.
+     *
+     * @return the configuration entries of the log
+     * @throws DamageException if the log lacks anything after the snapshot
+     */
+    List<LogEntryProto> recover(long snapshotIndex) throws IOException {
+        List<LogSegment> segments = segments();
+        int needed = firstNeeded(segments, snapshotIndex);
+        List<LogEntryProto> configurations = new ArrayList<>();
+        long nextIndex;
+        try {
+            nextIndex = read(segments, entry -> {
+                if (entry.hasConfigurationEntry()) {
+                    configurations.add(entry);
+                }
+            });
+        } catch (DamageException damage) {
+            if (damage.entryIndex() >= segments.get(needed).firstIndex()) {
+                throw damage;
+            }
+            delete(segments.subList(0, needed));
+            return recover(snapshotIndex);
+        }
+        LogSegment last = segments.isEmpty() ? null : segments.get(segments.size() - 1);
+        if (last != null && last.isOpen()) {
+            if (nextIndex > snapshotIndex) {
+                last.truncate(nextIndex);
+            } else if (Files.exists(storage.resolve(REQUIRED))) {
+                throw new DamageException("the Raft log ends before the latest snapshot", nextIndex);
+            } else {
+                delete(segments);
+                return List.of();
+            }
+        }
+        return configurations;
+    }
+
+    /** Removes a damaged entry and all later ones. */
+    void discardFrom(long index) throws IOException {
+        setRequired(false);
+        List<LogSegment> segments = segments();
+        for (int i = segments.size() - 1; i >= 0; i--) {
+            if (segments.get(i).firstIndex() < index) {
+                segments.get(i).truncate(index);
+                break;
+            }
+            Files.delete(segments.get(i).file());
+        }
+        forceDirectory();
+    }
+
+    /** Returns the position of the last segment that starts at or before the first entry after the snapshot. */
+    private int firstNeeded(List<LogSegment> segments, long snapshotIndex) throws IOException {
         if (segments.isEmpty() && Files.exists(storage.resolve(REQUIRED))) {
             throw new IOException("the Raft log is missing; restore it, or empty the directory and restart the member");
         }
-        if (!segments.isEmpty() && segments.get(0).firstIndex() > snapshotIndex + 1) {
-            throw new IOException(
+        int covered = (int) segments.stream()
+                .filter(segment -> segment.firstIndex() <= snapshotIndex + 1)
+                .count();
+        if (covered == 0 && !segments.isEmpty()) {
+            throw new DamageException(
                     "the snapshot before log entry " + segments.get(0).firstIndex() + " is missing");
         }
+        return Math.max(0, covered - 1);
     }
 
-    /** Cuts off a torn entry, and deletes a log that a received snapshot replaces. Any other damage causes an exception. */
-    void repair(long snapshotIndex) throws IOException {
-        for (Segment segment : segments()) {
-            if (segment.isOpen()) {
-                AtomicLong lastIndex = new AtomicLong(segment.firstIndex() - 1);
-                int length = read(segment, entry -> lastIndex.set(entry.getIndex()));
-                if (lastIndex.get() < snapshotIndex) {
-                    deleteSegments();
-                    return;
-                }
-                try (FileChannel channel = FileChannel.open(segment.file(), StandardOpenOption.WRITE)) {
-                    channel.truncate(length).force(true);
-                }
+    /** Returns the index after the last entry. */
+    private static long read(List<LogSegment> segments, Consumer<LogEntryProto> consumer) throws IOException {
+        long next = segments.isEmpty() ? 0 : segments.get(0).firstIndex();
+        for (LogSegment segment : segments) {
+            if (segment.firstIndex() != next) {
+                throw new DamageException(
+                        "the Raft log should continue with entry " + next + ", but has " + segment.file(),
+                        Math.min(next, segment.firstIndex() - 1));
             }
+            next = segment.read(consumer).nextIndex();
         }
+        return next;
     }
 
-    private void deleteSegments() throws IOException {
-        if (Files.exists(storage.resolve(REQUIRED))) {
-            throw new IOException("the Raft log ends before the latest snapshot");
-        }
-        for (Segment segment : segments()) {
+    private static void delete(List<LogSegment> segments) throws IOException {
+        for (LogSegment segment : segments) {
             Files.delete(segment.file());
         }
     }
 
-    /** Reads all complete entries in order. */
-    void forEach(Consumer<LogEntryProto> consumer) throws IOException {
-        for (Segment segment : segments()) {
-            read(segment, consumer);
-        }
-    }
-
-    private List<Segment> segments() throws IOException {
-        List<Segment> segments = new ArrayList<>();
-        for (Path file : DurableFiles.list(storage.resolve(MemberDirectory.LOG))) {
-            Matcher name = SEGMENT.matcher(file.toFile().getName());
-            if (name.matches()) {
-                segments.add(new Segment(file, Long.parseLong(name.group(1))));
-            }
-        }
-        segments.sort(Comparator.comparingLong(Segment::firstIndex));
-        return segments;
-    }
-
-    /** Returns the offset after the last complete entry. */
-    private static int read(Segment segment, Consumer<LogEntryProto> consumer) throws IOException {
-        byte[] bytes = Files.readAllBytes(segment.file());
-        int written = bytes.length;
-        while (written > 0 && bytes[written - 1] == 0) {
-            written--;
-        }
-        int offset = HEADER_BYTES;
-        while (offset < written) {
-            CodedInputStream prefix = CodedInputStream.newInstance(Arrays.copyOfRange(bytes, offset, offset + 5));
-            int length = prefix.readRawVarint32();
-            int content = offset + prefix.getTotalBytesRead();
-            boolean plausible = length >= 0 && length <= Settings.MAX_ENTRY_BYTES;
-            int end = content + length + Integer.BYTES;
-            if (!plausible || end > bytes.length || !matchesChecksum(bytes, offset, content + length)) {
-                if (plausible && segment.isOpen() && written < end && !endsWithEntry(bytes, offset, written)) {
-                    return offset;
-                }
-                throw new IOException(
-                        "the entry at byte " + offset + " of " + segment.file() + " does not match its checksum");
-            }
-            consumer.accept(LogEntryProto.parser().parseFrom(bytes, content, length));
-            offset = end;
-        }
-        return offset;
-    }
-
-    /** Distinguishes a damaged length, which complete entries follow, from a torn entry. */
-    private static boolean endsWithEntry(byte[] bytes, int after, int written) {
-        for (int start = after + 1; start < written; start++) {
-            long length = 0;
-            int content = start;
-            do {
-                length |= (bytes[content] & 0x7FL) << (7 * (content - start));
-            } while (bytes[content++] < 0 && content < Math.min(written, start + 4));
-            long checksum = content + length;
-            long end = checksum + Integer.BYTES;
-            if (checksum <= written
-                    && written <= end
-                    && end <= bytes.length
-                    && matchesChecksum(bytes, start, (int) checksum)) {
-                return true;
-            }
-        }
-        return false;
-    }
-
-    private static boolean matchesChecksum(byte[] bytes, int from, int to) {
-        CRC32C checksum = new CRC32C();
-        checksum.update(bytes, from, to - from);
-        return (int) checksum.getValue() == ByteBuffer.wrap(bytes).getInt(to);
+    private List<LogSegment> segments() throws IOException {
+        return DurableFiles.list(storage.resolve(MemberDirectory.LOG)).stream()
+                .flatMap(file -> LogSegment.of(file).stream())
+                .sorted(Comparator.comparingLong(LogSegment::firstIndex))
+                .toList();
     }
 }

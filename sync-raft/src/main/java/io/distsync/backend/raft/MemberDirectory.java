@@ -8,6 +8,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
 import org.apache.ratis.server.storage.RaftStorageDirectory;
 import org.apache.ratis.util.FileUtils;
 import org.apache.ratis.util.IOUtils;
@@ -115,9 +116,7 @@ final class MemberDirectory implements AutoCloseable {
     }
 
     void save(Identity changed) throws IOException {
-        Path temporary = path.resolve(IDENTITY + ".tmp");
-        Files.write(temporary, Encoder.encode(out -> changed.write(out.number(FORMAT))));
-        DurableFiles.publish(temporary, path.resolve(IDENTITY));
+        DurableFiles.write(path.resolve(IDENTITY), Encoder.encode(out -> changed.write(out.number(FORMAT))));
         identity = changed;
     }
 
@@ -144,6 +143,33 @@ final class MemberDirectory implements AutoCloseable {
         } finally {
             Files.deleteIfExists(probe);
         }
+    }
+
+    /** Copies the files into a new member directory inside this one, and returns that directory. */
+    Path keepCopy() throws IOException {
+        Path copy = createCopyDirectory();
+        try (Stream<Path> files = Files.walk(path.resolve(RATIS))) {
+            for (Path file : files.toList()) {
+                Files.copy(file, copy.resolve(path.relativize(file)));
+            }
+        }
+        DurableFiles.forceAll(copy);
+        DurableFiles.force(path);
+        return copy;
+    }
+
+    /** Moves the files into a new member directory inside this one, and returns it. The member is then new and empty. */
+    Path setAside(Settings settings) throws IOException {
+        Path copy = createCopyDirectory();
+        save(Identity.create(settings)); // comes first, because the old id must never start without its log
+        Files.move(path.resolve(RATIS), copy.resolve(RATIS));
+        return copy;
+    }
+
+    private Path createCopyDirectory() throws IOException {
+        Path copy = Files.createTempDirectory(path, "damaged-");
+        Files.copy(path.resolve(IDENTITY), copy.resolve(IDENTITY));
+        return copy;
     }
 
     @Override

@@ -57,11 +57,16 @@ final class MembershipChanges {
             return rejected(
                     "this member accepts no calls from other nodes; restart it with its address in the members");
         }
+        return exclusively(group, () -> dispatch(group, request));
+    }
+
+    /** Runs an action while the membership is committed and no other change runs. */
+    CompletionStage<Reply> exclusively(Group group, Supplier<CompletionStage<Reply>> action) {
         if (!group.isMembershipCommitted() || !busy.compareAndSet(false, true)) {
             return unavailable("another membership change is in progress");
         }
-        return completedFuture(request)
-                .thenCompose(started -> dispatch(group, started))
+        return completedFuture(action)
+                .thenCompose(Supplier::get)
                 .orTimeout(Settings.CHANGE_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
                 .whenComplete((reply, failure) -> busy.set(false));
     }
@@ -102,6 +107,10 @@ final class MembershipChanges {
             if (!peer.name().equals(name) || !peer.address().equals(address)) {
                 return rejected(
                         "the node at " + address + " is configured as '" + peer.name() + "' at " + peer.address());
+            }
+            if (greeting.format() < group.topics().format()) {
+                return rejected(
+                        "the node at " + address + " runs an earlier release, which cannot read the log; upgrade it");
             }
             if (other.cluster() == null) {
                 return unavailable("the node at " + address + " has not discovered the cluster; check its members");

@@ -1,19 +1,22 @@
 package io.distsync.backend.raft;
 
-import java.io.File;
+import io.distsync.backend.Page;
+import io.distsync.log.LogEvent;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
-import java.util.Comparator;
 import java.util.Deque;
 import java.util.Optional;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
-import org.apache.ratis.statemachine.impl.SimpleStateMachineStorage;
 import org.apache.ratis.util.IOUtils;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Rebuilds the state from a member's files, without a server and without writing. */
 final class OfflineReader {
+
+    private static final Logger log = LoggerFactory.getLogger(OfflineReader.class);
 
     private final Topics topics;
     private final long snapshotIndex;
@@ -21,38 +24,45 @@ final class OfflineReader {
     /** The entries that no later entry has reported as committed yet. */
     private final Deque<LogEntryProto> unconfirmed = new ArrayDeque<>();
 
-    private OfflineReader(Snapshot snapshot) {
-        topics = new Topics(snapshot);
-        snapshotIndex = snapshot.index();
+    private OfflineReader(Snapshot snapshot, long snapshotIndex) {
+        this.topics = new Topics(snapshot);
+        this.snapshotIndex = snapshotIndex;
     }
 
-    static Topics load(Path directory) {
+    /** Returns the entries of a topic. The page has {@code more} if the replay ended at a damaged log entry. */
+    static Page read(Path directory, String topic) {
         try {
             Identity identity = MemberDirectory.readIdentity(directory);
             Cluster cluster = identity == null ? null : identity.cluster();
-            return cluster == null ? new Topics(Snapshot.EMPTY) : replay(cluster.storage(directory));
+            return cluster == null ? Page.NOTHING : replay(cluster.storage(directory), topic);
         } catch (IOException | RuntimeException e) {
             throw new UncheckedIOException(
                     "cannot read the Raft directory " + directory + ": " + e.getMessage(), IOUtils.asIOException(e));
         }
     }
 
-    private static Topics replay(Path storage) throws IOException {
-        OfflineReader reader = new OfflineReader(latestSnapshot(storage));
-        LogFiles log = new LogFiles(storage);
-        log.checkContinues(reader.snapshotIndex);
-        log.forEach(reader::accept);
-        return reader.topics;
-    }
-
-    private static Snapshot latestSnapshot(Path storage) throws IOException {
-        Optional<File> latest = DurableFiles.list(storage.resolve(MemberDirectory.SNAPSHOTS)).stream()
-                .map(Path::toFile)
-                .filter(file -> SimpleStateMachineStorage.SNAPSHOT_REGEX
-                        .matcher(file.getName())
-                        .matches())
-                .max(Comparator.comparing(SimpleStateMachineStorage::getTermIndexFromSnapshotFile));
-        return latest.isPresent() ? SnapshotFiles.read(latest.get().toPath()) : Snapshot.EMPTY;
+    private static Page replay(Path storage, String topic) throws IOException {
+        Optional<Path> file = new SnapshotFiles(storage).findLatest();
+        OfflineReader reader = file.isPresent()
+                ? new OfflineReader(SnapshotFiles.read(file.get()), SnapshotFiles.indexOf(file.get()))
+                : new OfflineReader(Snapshot.EMPTY, -1);
+        try {
+            new LogFiles(storage).forEach(reader.snapshotIndex, reader::accept);
+            return reader.topics.entries(topic);
+        } catch (DamageException damage) {
+            if (damage.entryIndex() < 0) {
+                throw damage;
+            }
+            LogEvent.RAFT_OFFLINE_READ_INCOMPLETE
+                    .on(log)
+                    .log(
+                            "The offline read of topic '{}' lacks all changes from log entry {} on: {}",
+                            topic,
+                            damage.entryIndex(),
+                            damage.getMessage());
+            Page intact = reader.topics.entries(topic);
+            return new Page(intact.head(), intact.entries(), true);
+        }
     }
 
     private void accept(LogEntryProto entry) {

@@ -10,6 +10,7 @@ import java.util.stream.Stream;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
 import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
+import org.apache.ratis.proto.RaftProtos.RequestVoteReplyProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
 import org.apache.ratis.proto.RaftProtos.StartLeaderElectionRequestProto;
 import org.apache.ratis.proto.grpc.RaftServerProtocolServiceGrpc;
@@ -23,7 +24,6 @@ import org.apache.ratis.thirdparty.io.grpc.ServerCall;
 import org.apache.ratis.thirdparty.io.grpc.ServerCallHandler;
 import org.apache.ratis.thirdparty.io.grpc.ServerInterceptor;
 import org.apache.ratis.thirdparty.io.grpc.Status;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -35,8 +35,9 @@ import org.slf4j.LoggerFactory;
  *   <li>With TLS, it requires a certificate for a member's host. One authority may sign for many applications.
  *   <li>It rejects messages for another Raft id. Ratis ignores the addressee, so the successor at an address would
  *       otherwise vote and acknowledge entries for its predecessor.
- *   <li>It discards the files of a snapshot transfer whose call ends early.
  * </ul>
+ *
+ * <p>The remaining Raft messages pass through a {@link RatisReceiver}, and their replies through {@link RatisReplies}.
  */
 final class PortGuard implements ServerInterceptor {
 
@@ -83,7 +84,7 @@ final class PortGuard implements ServerInterceptor {
             return new ServerCall.Listener<>() {};
         }
         return checkingAddressee(
-                call, discardingTransfer(next.startCall(correctingReplies(call, group), headers), group));
+                call, new RatisReceiver<>(call, next.startCall(correctingReplies(call, group), headers), group));
     }
 
     /** Drops further Raft messages and waits for the current ones. A closing server would log each as an error. */
@@ -153,39 +154,6 @@ final class PortGuard implements ServerInterceptor {
         };
     }
 
-    /** Ratis stores each chunk within {@code onMessage}, so it no longer uses the files when the call ends. */
-    private static <Q> ServerCall.Listener<Q> discardingTransfer(ServerCall.Listener<Q> ratis, Group group) {
-        return new SimpleForwardingServerCallListener<>(ratis) {
-            private @Nullable String transfer;
-
-            @Override
-            public void onMessage(Q message) {
-                if (message instanceof InstallSnapshotRequestProto install) {
-                    transfer = install.getSnapshotChunk().getRequestId();
-                }
-                super.onMessage(message);
-            }
-
-            @Override
-            public void onCancel() {
-                discard();
-                super.onCancel();
-            }
-
-            @Override
-            public void onComplete() {
-                discard();
-                super.onComplete();
-            }
-
-            private void discard() {
-                if (transfer != null) {
-                    group.discardTransfer(transfer);
-                }
-            }
-        };
-    }
-
     private static RaftRpcRequestProto header(Object message) {
         if (message instanceof AppendEntriesRequestProto append) {
             return append.getServerRequest();
@@ -206,6 +174,10 @@ final class PortGuard implements ServerInterceptor {
             @Override
             @SuppressWarnings("unchecked") // the correction has the type of the message
             public void sendMessage(R message) {
+                if (message instanceof RequestVoteReplyProto vote
+                        && vote.getServerReply().getSuccess()) {
+                    group.machine().forceVote();
+                }
                 super.sendMessage((R) RatisReplies.correct(message, group.flushIndex()));
             }
         };

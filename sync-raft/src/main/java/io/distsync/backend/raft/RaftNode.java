@@ -39,7 +39,7 @@ final class RaftNode implements AutoCloseable {
         this.transport = transport;
         router = new Router(settings, directory::identity, transport, appender);
         store = new ReplicatedStore(settings, router);
-        supervisor = new Supervisor(settings, directory, transport, router, store);
+        supervisor = new Supervisor(settings, directory, transport, router, store, appender);
     }
 
     static RaftNode start(Settings settings) {

@@ -63,12 +63,15 @@ public final class RaftSyncBackend implements SyncBackend {
      * Reads all entries of a topic from the directory of a stopped member, without changing the directory. The result
      * contains only committed data, but it may lack the latest commits. The call loads the whole state.
      *
+     * <p>If a log entry is damaged, the call logs a warning and returns the state before that entry. {@link Page#more()}
+     * is then true.
+     *
      * @return an empty page with an absent head if the directory or the topic does not exist
-     * @throws java.io.UncheckedIOException if the directory is unreadable or damaged
+     * @throws java.io.UncheckedIOException if the directory is unreadable, or its snapshot is damaged
      */
     public static Page readOffline(Path directory, String topic) {
         Limits.checkTopic(topic);
-        return OfflineReader.load(directory).entries(topic);
+        return OfflineReader.read(directory, topic);
     }
 
     @Override
@@ -104,6 +107,11 @@ public final class RaftSyncBackend implements SyncBackend {
     /** Returns this member's view of the cluster, without I/O. */
     public RaftStatus status() {
         return node.status();
+    }
+
+    /** Returns the measurements of this member, without I/O. */
+    public RaftStatistics statistics() {
+        return node.supervisor().statistics();
     }
 
     /**
@@ -161,6 +169,8 @@ public final class RaftSyncBackend implements SyncBackend {
         private long snapshotThresholdBytes = 8 << 20;
         private int maxPending = 10_000;
         private int maxPayloadBytes = Limits.DEFAULT_MAX_PAYLOAD_BYTES;
+        private long quotaBytes = Runtime.getRuntime().maxMemory() / 2;
+        private long discardLogFrom = -1;
         private TimeSource time = TimeSource.system();
 
         private Builder(Path directory) {
@@ -285,6 +295,30 @@ public final class RaftSyncBackend implements SyncBackend {
             return this;
         }
 
+        /**
+         * Sets the limit on the {@linkplain RaftStatistics#stateBytes() size of the state} while this member leads, at
+         * least 1 MiB. The default is half of the maximum heap. At the limit, a commit that would enlarge the state fails
+         * with a {@link io.distsync.error.RejectedException}. Renewals, releases and deletes always pass, and a larger
+         * state still opens.
+         */
+        public Builder quotaBytes(long value) {
+            checkRange("quotaBytes", value, 1 << 20, Long.MAX_VALUE);
+            quotaBytes = value;
+            return this;
+        }
+
+        /**
+         * Allows this member to discard its log from a damaged entry on, after it has copied its files. The member may
+         * lose acknowledged writes, so use this repair only if no other member can replace the files.
+         *
+         * @param index the index that the report of the damage names; it has no effect on any other damage
+         */
+        public Builder discardLogFrom(long index) {
+            checkRange("discardLogFrom", index, 0, Long.MAX_VALUE);
+            discardLogFrom = index;
+            return this;
+        }
+
         /** Sets the clock that drives leases and epochs while this member leads. The default is the system clock. */
         public Builder time(TimeSource value) {
             time = requireNonNull(value, "time");
@@ -315,6 +349,8 @@ public final class RaftSyncBackend implements SyncBackend {
                     snapshotThresholdBytes,
                     maxPending,
                     maxPayloadBytes,
+                    quotaBytes,
+                    discardLogFrom,
                     time));
         }
 

@@ -2,6 +2,7 @@ package io.distsync.backend.raft;
 
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import org.apache.ratis.RaftConfigKeys;
 import org.apache.ratis.conf.RaftProperties;
 import org.apache.ratis.grpc.GrpcConfigKeys;
 import org.apache.ratis.server.RaftServerConfigKeys;
@@ -18,15 +19,28 @@ final class RatisProperties {
 
     static final int PREALLOCATED_BYTES = 1 << 20;
 
+    private static final TimeDuration NEVER = TimeDuration.valueOf(365, TimeUnit.DAYS);
+
     private RatisProperties() {}
 
     static RaftProperties of(Settings settings) {
         RaftProperties properties = new RaftProperties();
         GrpcConfigKeys.Server.setHost(properties, settings.bind().host());
         GrpcConfigKeys.Server.setPort(properties, settings.bind().port());
+        RaftConfigKeys.Rpc.setType(properties, new RatisRpc());
         configureTimeouts(properties, settings);
         configureLog(properties, settings);
         return properties;
+    }
+
+    /**
+     * Changes a property that has two meanings. The server has read it as the process pause that deposes a leader. The
+     * group reads it as the time for which a deposed leader does not stand for election, although it may have the only
+     * complete log.
+     */
+    static void prepareForGroup(RaftProperties properties, Settings settings) {
+        LeaderElection.setLeaderStepDownWaitTime(
+                properties, millis(settings.electionTimeout().toMillis() * 2));
     }
 
     private static void configureTimeouts(RaftProperties properties, Settings settings) {
@@ -40,10 +54,9 @@ final class RatisProperties {
         Rpc.setFirstElectionTimeoutMax(properties, millis(first * 2));
         Rpc.setRequestTimeout(properties, millis(request));
         RaftServerConfigKeys.setStagingTimeout(properties, millis(election * 3 + request * 5));
-        // A deposed leader may have the only complete log. By default, it would not stand for election for 10 seconds.
-        LeaderElection.setLeaderStepDownWaitTime(properties, millis(election * 2));
-        // By default, Ratis closes after a process pause of one minute.
-        RaftServerConfigKeys.setCloseThreshold(properties, TimeDuration.valueOf(365, TimeUnit.DAYS));
+        // By default, a leader steps down after a process pause of 10 seconds, and Ratis closes after one of a minute.
+        LeaderElection.setLeaderStepDownWaitTime(properties, NEVER);
+        RaftServerConfigKeys.setCloseThreshold(properties, NEVER);
         // The request memory of each topic detects retries, so this cache only costs memory.
         RetryCache.setExpiryTime(properties, TimeDuration.ONE_SECOND);
         // By default, the leader contacts a returning member only every 5 seconds.
@@ -65,7 +78,7 @@ final class RatisProperties {
         Log.setAppendEntriesComposeEnabled(properties, false);
         Log.setPurgeGap(properties, 1);
         Log.Appender.setBufferByteLimit(properties, SizeInBytes.valueOf(Settings.MAX_ENTRY_BYTES));
-        Log.Appender.setSnapshotChunkSizeMax(properties, SizeInBytes.ONE_MB);
+        Log.StateMachineData.setSync(properties, false); // see LogFlushes
         Log.setWriteBufferSize(properties, SizeInBytes.valueOf(Settings.MAX_ENTRY_BYTES + 8));
         // The limits of this module apply first, because they can report "not applied". Ratis rounds up to 1 MiB each.
         Write.setByteLimit(properties, SizeInBytes.valueOf("8GB"));

@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import org.apache.ratis.conf.Parameters;
+import org.apache.ratis.conf.RaftProperties;
 import org.apache.ratis.grpc.GrpcConfigKeys;
 import org.apache.ratis.protocol.ClientId;
 import org.apache.ratis.protocol.GroupManagementRequest;
@@ -47,11 +48,14 @@ final class RatisServer implements AutoCloseable {
             Identity identity,
             StateMachine.Registry machines,
             ServerServiceDefinition service,
+            SnapshotSender snapshots,
             PortGuard guard)
             throws IOException {
         Parameters parameters = new Parameters();
         GrpcConfigKeys.Server.setServicesCustomizer(
                 parameters, (builder, types) -> builder.addService(service).intercept(guard));
+        RatisRpc.setSender(parameters, snapshots);
+        RaftProperties properties = RatisProperties.of(settings);
         Tls tls = settings.tls();
         if (tls != null) {
             GrpcConfigKeys.TLS.setConf(parameters, tls.toRatis());
@@ -59,10 +63,13 @@ final class RatisServer implements AutoCloseable {
         Cluster cluster = identity.cluster();
         RaftServer server = RaftServer.newBuilder()
                 .setServerId(RaftPeerId.valueOf(identity.self().id()))
-                .setGroup(cluster == null ? null : cluster.initialGroup(identity.self()))
+                .setGroup(cluster == null ? null : cluster.initialGroup(identity.self(), settings.directory()))
                 .setOption(RaftStorage.StartupOption.RECOVER)
-                .setStateMachineRegistry(machines)
-                .setProperties(RatisProperties.of(settings))
+                .setStateMachineRegistry(group -> {
+                    RatisProperties.prepareForGroup(properties, settings);
+                    return machines.apply(group);
+                })
+                .setProperties(properties)
                 .setParameters(parameters)
                 .build();
         try {
@@ -105,7 +112,7 @@ final class RatisServer implements AutoCloseable {
 
     /** Returns the group of the cluster, and starts it if the server started without one. */
     Group group(Cluster cluster, Settings settings) throws IOException {
-        RaftGroup group = cluster.initialGroup(self);
+        RaftGroup group = cluster.initialGroup(self, settings.directory());
         if (!server.getGroupIds().iterator().hasNext()) {
             server.getServerRpc().addRaftPeers(cluster.loneFounderAt(settings.voters()));
             server.groupManagement(GroupManagementRequest.newAdd(ClientId.randomId(), server.getId(), 0, group, false));

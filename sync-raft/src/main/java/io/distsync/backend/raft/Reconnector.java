@@ -11,7 +11,8 @@ import java.util.concurrent.Executor;
 
 /**
  * Replaces the connections of Ratis to a member that has returned. These connections have no keep-alive and back off
- * for up to two minutes. They could otherwise delay replication or the next election long after the outage.
+ * for up to two minutes. They could otherwise delay replication or the next election long after the outage. The
+ * probes also return the digests of the members, for the {@link StateWatch}.
  */
 final class Reconnector {
 
@@ -21,13 +22,15 @@ final class Reconnector {
 
     private final Transport transport;
     private final Executor executor;
+    private final StateWatch states;
     private final Map<Peer, CompletableFuture<Reply>> probes = new HashMap<>();
     private final Set<Peer> absent = ConcurrentHashMap.newKeySet();
     private long probedNanos;
 
-    Reconnector(Transport transport, Executor executor, long nowNanos) {
+    Reconnector(Transport transport, Executor executor, StateWatch states, long nowNanos) {
         this.transport = transport;
         this.executor = executor;
+        this.states = states;
         this.probedNanos = nowNanos;
     }
 
@@ -52,9 +55,12 @@ final class Reconnector {
     }
 
     private void onReply(Group group, Peer peer, Reply reply) {
-        if (!(reply instanceof Reply.Term)) {
+        if (!(reply instanceof Reply.Term term)) {
             absent.add(peer);
-        } else if (absent.remove(peer)) {
+            return;
+        }
+        states.compare(group.machine().digest(), peer, term.digest());
+        if (absent.remove(peer)) {
             executor.execute(() -> group.reconnectUnlessReplicating(peer));
         }
     }

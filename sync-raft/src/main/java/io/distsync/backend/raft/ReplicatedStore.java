@@ -191,6 +191,7 @@ final class ReplicatedStore implements Store, TopicStateMachine.Observer, AutoCl
 
     private void tick() {
         long now = clock.nanos();
+        router.tick(liveness, now);
         proposer.tick(now);
         barrier.tick(now);
         liveness.tick(now);

@@ -1,6 +1,7 @@
 package io.distsync.backend.raft;
 
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** The reply to a {@link Request}. Failures are replies too. */
 sealed interface Reply {
@@ -8,11 +9,16 @@ sealed interface Reply {
     /** The request succeeded. */
     record Done() implements Reply {}
 
-    /** A node's identity and the sorted names of its configured voters. */
-    record Greeting(Identity identity, List<String> voters) implements Reply {}
+    /**
+     * A node's identity and the sorted names of its configured voters.
+     *
+     * @param format the newest {@link Format} that the node can read
+     * @param hasMajority whether a majority has recently confirmed the node's state; a node of format 1 reports false
+     */
+    record Greeting(Identity identity, List<String> voters, int format, boolean hasMajority) implements Reply {}
 
-    /** A voter's current term. */
-    record Term(long term) implements Reply {}
+    /** A member's current term, and the latest digest of its state. */
+    record Term(long term, @Nullable StateDigest digest) implements Reply {}
 
     /** A log index that covers every write completed before the request, and the leader's log time. */
     record ReadPoint(long index, long logMillis) implements Reply {}
@@ -37,10 +43,10 @@ sealed interface Reply {
         } else if (this instanceof ReadPoint point) {
             out.number('P').number(point.index()).number(point.logMillis());
         } else if (this instanceof Term term) {
-            out.number('T').number(term.term());
+            out.number('T').number(term.term()).optional(term.digest(), digest -> digest.write(out));
         } else if (this instanceof Greeting greeting) {
             greeting.identity().write(out.number('G'));
-            out.list(greeting.voters(), out::text);
+            out.list(greeting.voters(), out::text).number(greeting.format()).flag(greeting.hasMajority());
         } else if (this instanceof Unknown) {
             out.number('?').text(reason());
         } else {
@@ -53,8 +59,13 @@ sealed interface Reply {
         return switch (tag) {
             case 'D' -> new Done();
             case 'P' -> new ReadPoint(in.number(), in.number());
-            case 'T' -> new Term(in.number());
-            case 'G' -> new Greeting(Identity.read(in), in.list(in::text));
+            case 'T' -> new Term(in.number(), in.hasMore() ? in.optional(() -> StateDigest.read(in)) : null);
+            case 'G' ->
+                new Greeting(
+                        Identity.read(in),
+                        in.list(in::text),
+                        in.hasMore() ? in.integer() : Format.FIRST,
+                        in.hasMore() && in.flag());
             case '?' -> new Unknown(in.text());
             case 'R' -> new Rejected(in.text());
             case 'U' -> new Unavailable(in.text());

@@ -1,5 +1,6 @@
 package io.distsync.backend.raft;
 
+import static java.util.Objects.requireNonNull;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import java.util.Optional;
@@ -21,6 +22,8 @@ final class Router implements LeaderLink {
     private final MembershipChanges changes;
     private volatile @Nullable Group group;
     private volatile @Nullable Leadership leadership;
+    private @Nullable LeaderDuties duties;
+    private volatile boolean hasMajority;
 
     Router(Settings settings, Supplier<Identity> identity, Transport transport, Executor appender) {
         this.settings = settings;
@@ -38,6 +41,7 @@ final class Router implements LeaderLink {
     synchronized void setGroup(@Nullable Group started) {
         group = started;
         leadership = null;
+        duties = null;
     }
 
     /** Returns the leadership of this member, if it leads. */
@@ -49,9 +53,24 @@ final class Router implements LeaderLink {
         }
         Leadership known = leadership;
         if (known == null || known.term() != term) {
-            leadership = new Leadership(current, term, transport, appender, settings.time());
+            Leadership started = new Leadership(current, term, transport, appender, settings);
+            duties = new LeaderDuties(settings, current, started, transport, changes);
+            leadership = started;
         }
         return Optional.ofNullable(leadership);
+    }
+
+    /** Records whether this member is up to date, and performs the due work of a leader. */
+    synchronized void tick(Liveness liveness, long nowNanos) {
+        hasMajority = liveness.isConnected();
+        if (leadership().isPresent()) {
+            requireNonNull(duties).tick(liveness.ready().isDone(), nowNanos);
+        }
+    }
+
+    /** Returns the leadership once it may serve requests. */
+    private synchronized Optional<Leadership> servingLeadership() {
+        return leadership().filter(current -> requireNonNull(duties).mayServe());
     }
 
     void onApplied() {
@@ -92,7 +111,8 @@ final class Router implements LeaderLink {
             return completedFuture(new Reply.Unavailable("member " + envelope.addressee() + " is not running"));
         }
         if (request instanceof Request.Term) {
-            return completedFuture(new Reply.Term(current.term()));
+            return completedFuture(
+                    new Reply.Term(current.term(), current.machine().digest()));
         }
         // A joining node does not know the leader, which may even be missing from its settings.
         return request instanceof Request.Join ? send(request) : serveAsLeader(request);
@@ -100,7 +120,7 @@ final class Router implements LeaderLink {
 
     private CompletionStage<Reply> serveAsLeader(Request request) {
         Group current = group;
-        Optional<Leadership> active = leadership();
+        Optional<Leadership> active = servingLeadership();
         if (current == null || active.isEmpty()) {
             return completedFuture(Leadership.NOT_LEADER);
         }
@@ -114,7 +134,7 @@ final class Router implements LeaderLink {
 
     Reply.Greeting greeting() {
         return new Reply.Greeting(
-                identity.get(), settings.voters().keySet().stream().sorted().toList());
+                identity.get(), settings.voters().keySet().stream().sorted().toList(), Format.CURRENT, hasMajority);
     }
 
     /** Returns the addresses of the configured, the current and the invited members. */

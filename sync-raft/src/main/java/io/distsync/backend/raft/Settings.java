@@ -10,6 +10,7 @@ import org.jspecify.annotations.Nullable;
  * The validated settings of a member. {@link RaftSyncBackend.Builder} documents them.
  *
  * @param address the address at which the other members reach this member
+ * @param discardLogFrom the index of the damaged entry from which the member may discard its log, or -1
  */
 record Settings(
         Path directory,
@@ -26,6 +27,8 @@ record Settings(
         long snapshotThresholdBytes,
         int maxPending,
         int maxPayloadBytes,
+        long quotaBytes,
+        long discardLogFrom,
         TimeSource time) {
 
     static final int MAX_PAYLOAD_BYTES = 8 << 20;
@@ -43,6 +46,11 @@ record Settings(
 
     boolean isStandalone() {
         return voters.isEmpty();
+    }
+
+    /** Returns whether no other voter is configured. */
+    boolean isAlone() {
+        return isVoter() && voters.size() <= 1;
     }
 
     boolean isVoter() {

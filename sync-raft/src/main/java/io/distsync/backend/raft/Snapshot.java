@@ -24,12 +24,18 @@ import org.jspecify.annotations.Nullable;
  * An unchanging copy of the {@link Topics}, and its stored form. Equal states have equal bytes.
  *
  * @param index the last log entry with a proposal
+ * @param epoch the lowest epoch of any later change, or 0 in a state of format 1
  */
-record Snapshot(long index, long logMillis, long droppedEpoch, Map<String, Long> idleSince, List<TopicImage> topics) {
+record Snapshot(
+        long index,
+        long logMillis,
+        long droppedEpoch,
+        long epoch,
+        Map<String, Long> idleSince,
+        List<TopicImage> topics) {
 
-    static final Snapshot EMPTY = new Snapshot(-1, 0, 0, Map.of(), List.of());
+    static final Snapshot EMPTY = new Snapshot(-1, 0, 0, 0, Map.of(), List.of());
 
-    private static final int FORMAT = 1;
     private static final int BUFFER_BYTES = 1 << 16;
     private static final List<Change.Cause> CAUSES =
             List.of(Change.Cause.WRITE, Change.Cause.DELETE, Change.Cause.EXPIRED);
@@ -40,7 +46,10 @@ record Snapshot(long index, long logMillis, long droppedEpoch, Map<String, Long>
         List<TopicImage> sorted =
                 topics.stream().sorted(Comparator.comparing(TopicImage::topic)).toList();
         Encoder.write(new DigestOutputStream(target, checksum), BUFFER_BYTES, out -> {
-            out.number(FORMAT).number(index).number(logMillis).number(droppedEpoch);
+            out.number(Format.of(epoch)).number(index).number(logMillis).number(droppedEpoch);
+            if (epoch != 0) {
+                out.number(epoch);
+            }
             out.map(idleSince, out::number);
             out.list(sorted, topic -> writeTopic(out, topic));
         });
@@ -49,8 +58,17 @@ record Snapshot(long index, long logMillis, long droppedEpoch, Map<String, Long>
 
     static Snapshot readFrom(InputStream source) {
         Decoder in = new Decoder(CodedInputStream.newInstance(source, BUFFER_BYTES));
-        in.expectFormat("snapshot", FORMAT);
-        return new Snapshot(in.number(), in.number(), in.number(), in.map(in::number), in.list(() -> readTopic(in)));
+        int format = in.integer();
+        if (format != Format.FIRST && format != Format.CURRENT) {
+            throw Decoder.unknown("snapshot format", format);
+        }
+        return new Snapshot(
+                in.number(),
+                in.number(),
+                in.number(),
+                format == Format.FIRST ? 0 : in.number(),
+                in.map(in::number),
+                in.list(() -> readTopic(in)));
     }
 
     StateDigest digest() {

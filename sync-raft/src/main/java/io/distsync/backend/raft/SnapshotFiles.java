@@ -1,11 +1,16 @@
 package io.distsync.backend.raft;
 
+import static java.util.Objects.requireNonNull;
+
 import java.io.File;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
 import org.apache.ratis.io.MD5Hash;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.storage.FileInfo;
@@ -27,10 +32,11 @@ final class SnapshotFiles extends SimpleStateMachineStorage {
      */
 
     private static final Logger log = LoggerFactory.getLogger(SnapshotFiles.class);
-    private static final SnapshotRetentionPolicy KEEP_TWO = new SnapshotRetentionPolicy() {
+    /** An older snapshot is useless, because the log behind it is purged. */
+    private static final SnapshotRetentionPolicy KEEP_ONE = new SnapshotRetentionPolicy() {
         @Override
         public int getNumSnapshotsRetained() {
-            return 2;
+            return 1;
         }
     };
 
@@ -47,7 +53,7 @@ final class SnapshotFiles extends SimpleStateMachineStorage {
     /** Reads a snapshot file after verifying its checksum. */
     static Snapshot read(Path file) throws IOException {
         if (!MD5FileUtil.computeMd5ForFile(file.toFile()).equals(MD5FileUtil.readStoredMd5ForFile(file.toFile()))) {
-            throw new IOException("snapshot " + file + " does not match its checksum");
+            throw new DamageException("snapshot " + file + " does not match its checksum");
         }
         try (InputStream in = Files.newInputStream(file)) {
             return Snapshot.readFrom(in);
@@ -60,17 +66,74 @@ final class SnapshotFiles extends SimpleStateMachineStorage {
         Files.deleteIfExists(root.resolve(TEMPORARY));
     }
 
+    /**
+     * Returns the latest snapshot file, while no server runs. Ratis installs a snapshot by renaming the old directory and
+     * then the new one. After a crash between the two, the renamed directory still matches the log.
+     */
+    Optional<Path> findLatest() throws IOException {
+        Optional<Path> current = latestIn(root.resolve(MemberDirectory.SNAPSHOTS));
+        for (Path renamed : renamedDirectories()) {
+            current = current.isPresent() ? current : latestIn(renamed);
+        }
+        return current;
+    }
+
+    /** Reverts an interrupted installation. Returns the index of the latest snapshot, or -1. */
+    long recover() throws IOException {
+        Path snapshots = root.resolve(MemberDirectory.SNAPSHOTS);
+        Optional<Path> file = findLatest();
+        if (file.isPresent() && !file.get().startsWith(snapshots)) {
+            FileUtils.deleteFully(snapshots);
+            Files.move(requireNonNull(file.get().getParent()), snapshots);
+            DurableFiles.force(root);
+        }
+        for (Path renamed : renamedDirectories()) {
+            FileUtils.deleteFully(renamed);
+        }
+        return file.map(SnapshotFiles::indexOf).orElse(-1L);
+    }
+
+    static long indexOf(Path file) {
+        return getTermIndexFromSnapshotFile(file.toFile()).getIndex();
+    }
+
+    private static Optional<Path> latestIn(Path directory) throws IOException {
+        return DurableFiles.list(directory).stream()
+                .filter(file -> SNAPSHOT_REGEX.matcher(file.toFile().getName()).matches())
+                .max(Comparator.comparingLong(SnapshotFiles::indexOf));
+    }
+
+    /** Returns the directories that installations have renamed, newest first. */
+    private List<Path> renamedDirectories() throws IOException {
+        return DurableFiles.list(root).stream()
+                .filter(child -> child.toFile().getName().startsWith(MemberDirectory.SNAPSHOTS + ".tmp"))
+                .sorted(Comparator.reverseOrder())
+                .toList();
+    }
+
+    /** Forces the part of a snapshot that a transfer has delivered so far. */
+    void forceTransfer(String requestId) throws IOException {
+        for (Path transfer : directoriesOf(requestId)) {
+            DurableFiles.forceAll(transfer);
+        }
+    }
+
     /** Deletes the remains of one transfer. Ratis uses a new directory for each attempt and keeps those that fail. */
     synchronized void discardTransfer(String requestId) {
         try {
-            for (Path transfer : DurableFiles.list(getTmpDir().toPath())) {
-                if (transfer.toFile().getName().equals("snapshot-" + requestId)) {
-                    FileUtils.deleteFully(transfer);
-                }
+            for (Path transfer : directoriesOf(requestId)) {
+                FileUtils.deleteFully(transfer);
             }
         } catch (IOException e) {
             log.debug("The files of a snapshot transfer remain until the next start", e);
         }
+    }
+
+    /** Compares names instead of resolving one, because the id comes from the network. */
+    private List<Path> directoriesOf(String requestId) throws IOException {
+        return DurableFiles.list(getTmpDir().toPath()).stream()
+                .filter(transfer -> transfer.toFile().getName().equals("snapshot-" + requestId))
+                .toList();
     }
 
     @Override
@@ -110,7 +173,7 @@ final class SnapshotFiles extends SimpleStateMachineStorage {
         installing = true;
     }
 
-    /** Stores a snapshot, unless the leader has sent a newer one in the meantime. */
+    /** Stores a snapshot, even in place of one with the same index, unless the leader has sent a newer one in the meantime. */
     void write(Snapshot snapshot, TermIndex position) throws IOException {
         Path temporary = root.resolve(TEMPORARY);
         try {
@@ -126,12 +189,12 @@ final class SnapshotFiles extends SimpleStateMachineStorage {
     }
 
     private synchronized void publish(Path temporary, MD5Hash checksum, TermIndex position) throws IOException {
-        if (!installing && position.getIndex() > latestIndex()) {
+        if (!installing && position.getIndex() >= latestIndex()) {
             File file = getSnapshotFile(position.getTerm(), position.getIndex());
             MD5FileUtil.saveMD5File(file, checksum);
             DurableFiles.publish(temporary, file.toPath());
             latest = new SingleFileSnapshotInfo(new FileInfo(file.toPath(), checksum), position);
-            cleanupOldSnapshots(KEEP_TWO);
+            cleanupOldSnapshots(KEEP_ONE);
         }
     }
 }

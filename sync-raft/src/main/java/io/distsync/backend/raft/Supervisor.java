@@ -10,7 +10,10 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.Executor;
+import java.util.stream.Stream;
 import org.apache.ratis.thirdparty.com.google.common.base.Throwables;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -19,6 +22,9 @@ import org.slf4j.LoggerFactory;
 /**
  * Keeps the Ratis server of a member running. Ratis does not recover from a failed write to its log, and a leader in
  * that state keeps its role. The supervisor closes such a server and starts a new one when the disk accepts writes.
+ *
+ * <p>A member with damaged files may have lost entries that it acknowledged, so it must not vote. It waits until the
+ * other voters work without it, sets the files aside and joins like a member with an empty disk.
  */
 final class Supervisor implements AutoCloseable {
 
@@ -26,6 +32,10 @@ final class Supervisor implements AutoCloseable {
 
     private static final Logger log = LoggerFactory.getLogger(Supervisor.class);
     private static final Duration INTERVAL = Duration.ofMillis(100);
+
+    /** Ratis can miss an installed snapshot. It then acknowledges entries but applies none, until it restarts. */
+    private static final int MAX_POLLS_AWAITING_LOADING = 100;
+
     private static final Backoff RESTART = new Backoff(Duration.ofMillis(500), Duration.ofSeconds(5));
 
     private final Settings settings;
@@ -35,32 +45,59 @@ final class Supervisor implements AutoCloseable {
     private final ReplicatedStore store;
     private final Discovery discovery;
     private final Reconnector reconnector;
+    private final DiskWatch disk;
+    private final StateWatch state;
+    private final Counters counters = new Counters();
     private final EventLoop loop = EventLoop.start("distsync-raft-supervisor");
     private final EventLoop background = EventLoop.start("distsync-raft-background");
     private final TimeSource clock = TimeSource.system();
     private @Nullable RatisServer server;
     private volatile @Nullable String failure;
+    private @Nullable DamageException damage;
     private int failures;
+    private int pollsAwaitingLoading;
     private long restartNanos;
     private long reportedTerm;
     private boolean closed;
 
     Supervisor(
-            Settings settings, MemberDirectory directory, Transport transport, Router router, ReplicatedStore store) {
+            Settings settings,
+            MemberDirectory directory,
+            Transport transport,
+            Router router,
+            ReplicatedStore store,
+            Executor appender) {
         this.settings = settings;
         this.directory = directory;
         this.transport = transport;
         this.router = router;
         this.store = store;
         this.discovery = new Discovery(settings, router, transport, store.liveness());
-        this.reconnector = new Reconnector(transport, background, clock.nanos());
+        this.disk = new DiskWatch(settings, router, appender, INTERVAL);
+        this.state = new StateWatch(settings);
+        this.reconnector = new Reconnector(transport, background, state, clock.nanos());
     }
 
     synchronized void start() throws IOException {
         discovery.checkCluster(directory.identity());
-        startServer();
-        keepIdIfAlone();
-        discover();
+        try {
+            startServer();
+            keepIdIfAlone();
+            discover();
+        } catch (IOException | RuntimeException e) {
+            DamageException found = DamageException.among(e).orElse(null);
+            if (found == null) {
+                throw e;
+            }
+            if (settings.isAlone()) {
+                throw new RaftStartupException(
+                        Reason.DIRECTORY_UNUSABLE,
+                        "cannot use the directory " + settings.directory() + ": " + found.getMessage() + "; "
+                                + found.remedy(),
+                        e);
+            }
+            onFailure(e);
+        }
         loop.repeat(INTERVAL, this::check);
     }
 
@@ -70,10 +107,24 @@ final class Supervisor implements AutoCloseable {
 
     @Nullable
     String problem() {
-        String failed = failure;
-        return failed != null
-                ? failed
-                : router.group().map(Group::snapshotProblem).orElse(discovery.problem());
+        Liveness.Outage outage = store.liveness().outage();
+        return Stream.of(
+                        failure,
+                        disk.problem(),
+                        discovery.problem(),
+                        outage == null ? null : "this member reaches no majority: " + outage.reason(),
+                        router.group()
+                                .map(group -> group.machine().compaction().problem())
+                                .orElse(null),
+                        state.problem())
+                .filter(Objects::nonNull)
+                .findFirst()
+                .orElse(null);
+    }
+
+    RaftStatistics statistics() {
+        return counters.toStatistics(
+                router.group().map(group -> group.topics().bytes()).orElse(0L), settings.quotaBytes());
     }
 
     synchronized void restart() throws IOException {
@@ -113,10 +164,15 @@ final class Supervisor implements AutoCloseable {
         try {
             transport.discardFailedChannels();
             Optional<Group> group = router.group();
+            if (damage != null && !setAsideIfReplaceable(damage)) {
+                return;
+            }
             if (server == null) {
                 startServer();
             } else if (group.isPresent()) {
                 reconnector.poll(group.get(), clock.nanos());
+                disk.poll(group.get());
+                state.poll(group.get());
                 inspect(group.get());
             }
             discover();
@@ -125,16 +181,37 @@ final class Supervisor implements AutoCloseable {
         }
     }
 
+    private boolean setAsideIfReplaceable(DamageException found) throws IOException {
+        if (!discovery.isHealthyWithout(directory.identity())) {
+            restartNanos = clock.nanos() + RESTART.initial().toNanos();
+            return false;
+        }
+        Path copy = directory.setAside(settings);
+        damage = null;
+        LogEvent.RAFT_DIRECTORY_DAMAGED
+                .on(log)
+                .log(
+                        "Raft member '{}' moved its files to {} and receives the state from the other members: {}",
+                        settings.name(),
+                        copy,
+                        found.getMessage());
+        return true;
+    }
+
     private void inspect(Group group) throws IOException {
-        Throwable logFailure = group.logFailure();
-        if (logFailure != null) {
-            throw new IOException(logFailure);
+        Throwable cause = group.machine().failure();
+        if (cause != null) {
+            throw new IOException(cause);
         }
         boolean removed = !group.membership().peers().stream()
                 .map(Peer::id)
                 .toList()
                 .contains(group.self().id());
-        if (group.awaitsListenerRole() || (removed && group.isMember() && !group.isAlive())) {
+        pollsAwaitingLoading = group.machine().awaitsLoading() ? pollsAwaitingLoading + 1 : 0;
+        // Ratis closes a member that stands for election outside of its configuration.
+        if (pollsAwaitingLoading > MAX_POLLS_AWAITING_LOADING
+                || group.awaitsListenerRole()
+                || (removed && !group.isAlive())) {
             restart();
         } else if (!group.isAlive()) {
             throw new IOException("Ratis closed the server; its log output has the cause");
@@ -164,7 +241,12 @@ final class Supervisor implements AutoCloseable {
     }
 
     private void onFailure(Exception cause) {
-        failure = "the Raft server in " + settings.directory() + " failed: " + Throwables.getRootCause(cause);
+        damage = DamageException.among(cause).orElse(null);
+        failure = damage == null
+                ? "the Raft server in " + settings.directory() + " failed: " + Throwables.getRootCause(cause)
+                : damage.getMessage()
+                        + "; this member rejoins when the other voters have a majority without it; otherwise "
+                        + damage.remedy();
         stopServer();
         restartNanos = clock.nanos() + RESTART.delay(failures++).toNanos();
         if (LogEvent.shouldLogOccurrence(failures)) {
@@ -178,17 +260,21 @@ final class Supervisor implements AutoCloseable {
     private void startServer() throws IOException {
         directory.verify();
         Identity identity = directory.identity();
+        Cluster cluster = identity.cluster();
+        if (cluster != null) {
+            Recovery.run(directory, cluster.storage(settings.directory()), settings);
+        }
+        SnapshotSender snapshots = new SnapshotSender(settings, transport, counters);
         PortGuard guard = new PortGuard(settings, identity.self().id(), router::memberAddresses, router::group);
         server = RatisServer.start(
-                settings, identity, group -> newStateMachine(), Transport.service(router::serve), guard);
-        Cluster cluster = identity.cluster();
+                settings, identity, group -> newStateMachine(), Transport.service(router::serve), snapshots, guard);
         router.setGroup(cluster == null ? null : server.group(cluster, settings));
         failure = null;
     }
 
     private TopicStateMachine newStateMachine() {
         Path storage = requireNonNull(directory.identity().cluster()).storage(settings.directory());
-        return new TopicStateMachine(settings, storage, background, store);
+        return new TopicStateMachine(settings, storage, background, counters, store);
     }
 
     private void stopServer() {

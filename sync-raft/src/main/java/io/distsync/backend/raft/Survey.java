@@ -45,6 +45,13 @@ record Survey(Map<String, Reply.Greeting> greetings, Map<String, String> failure
                 .toList();
     }
 
+    /** Returns how many of the other voters are up to date in the same cluster. */
+    long countUpToDate(Identity own) {
+        return greetings.values().stream()
+                .filter(greeting -> greeting.hasMajority() && !own.isForeign(greeting.identity()))
+                .count();
+    }
+
     /** Returns the voters that belong to the same cluster. */
     List<Peer> peersOf(Identity own) {
         return greetings.values().stream()

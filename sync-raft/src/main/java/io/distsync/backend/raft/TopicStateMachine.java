@@ -9,10 +9,12 @@ import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import java.util.concurrent.ThreadLocalRandom;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
+import org.apache.ratis.proto.RaftProtos.RaftConfigurationProto;
 import org.apache.ratis.protocol.Message;
 import org.apache.ratis.protocol.RaftGroupId;
+import org.apache.ratis.protocol.RaftGroupMemberId;
+import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.storage.RaftStorage;
@@ -20,25 +22,23 @@ import org.apache.ratis.statemachine.SnapshotInfo;
 import org.apache.ratis.statemachine.TransactionContext;
 import org.apache.ratis.statemachine.impl.BaseStateMachine;
 import org.apache.ratis.util.LifeCycle;
+import org.apache.ratis.util.function.CheckedRunnable;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Applies the committed entries of one Ratis server to the {@link Topics}, and compacts the log with snapshots. */
+/** Applies the committed entries of one Ratis server to the {@link Topics}, and reports their effects. */
 final class TopicStateMachine extends BaseStateMachine {
 
     /*
      * Threads. Ratis applies entries and reloads snapshots on one thread. That thread only collects the references for a
-     * snapshot; the snapshot executor writes it. Ratis calls pause() on an RPC thread.
+     * snapshot or a digest; the executor does the rest. Ratis calls pause() on an RPC thread.
      */
 
     private static final Logger log = LoggerFactory.getLogger(TopicStateMachine.class);
 
     /** The cost of an entry beyond its content, including the entry in which Ratis records its commit. */
     private static final int ENTRY_OVERHEAD_BYTES = 200;
-
-    /** The entries before a snapshot that stay in the log, so that a slightly slower member needs no snapshot. */
-    private static final int RETAINED_ENTRIES = 32;
 
     /** Receives events in log order. The methods must not block. */
     interface Observer {
@@ -52,28 +52,37 @@ final class TopicStateMachine extends BaseStateMachine {
     private final Settings settings;
     private final SnapshotFiles files;
     private final LogFiles logFiles;
-    private final Executor snapshotExecutor;
+    private final MembershipFile membership;
+    private final LogFlushes flushes;
+    private final Compaction compaction;
+    private final Executor executor;
+    private final Counters counters;
     private final Observer observer;
 
     /** Guards {@code logRequired} and its file. */
     private final Object markerLock = new Object();
 
-    /** Keeps the members from writing their snapshots at the same time. */
-    private final double thresholdFactor = ThreadLocalRandom.current().nextDouble(1, 1.25);
+    /** Keeps the state and its {@code position} together for a snapshot on another thread. */
+    private final Object stateLock = new Object();
 
     private volatile Topics topics = new Topics(Snapshot.EMPTY);
-    private volatile CompletableFuture<Void> writing = completedFuture(null);
-    private volatile @Nullable Throwable logFailure;
-    private volatile @Nullable String snapshotProblem;
+    private TermIndex position = TermIndex.INITIAL_VALUE;
+    private volatile CompletableFuture<Void> hashing = completedFuture(null);
+    private volatile @Nullable StateDigest digest;
+    private volatile @Nullable Throwable failure;
     private volatile boolean paused;
+    private volatile boolean awaitsLoading;
     private boolean logRequired;
-    private long bytesSinceSnapshot;
 
-    TopicStateMachine(Settings settings, Path root, Executor snapshotExecutor, Observer observer) {
+    TopicStateMachine(Settings settings, Path root, Executor executor, Counters counters, Observer observer) {
         this.settings = settings;
         this.files = new SnapshotFiles(root);
         this.logFiles = new LogFiles(root);
-        this.snapshotExecutor = snapshotExecutor;
+        this.membership = new MembershipFile(root);
+        this.flushes = new LogFlushes(logFiles, counters);
+        this.compaction = new Compaction(settings, files, executor, this::capture, this::purge);
+        this.executor = executor;
+        this.counters = counters;
         this.observer = observer;
     }
 
@@ -81,15 +90,35 @@ final class TopicStateMachine extends BaseStateMachine {
         return topics;
     }
 
-    /** Returns the failure of a write to the log. Ratis accepts no further entries until it restarts. */
-    @Nullable
-    Throwable logFailure() {
-        return logFailure;
+    Compaction compaction() {
+        return compaction;
     }
 
+    /** Returns the digest of the state at the latest {@link Command.Digest}. */
     @Nullable
-    String snapshotProblem() {
-        return snapshotProblem;
+    StateDigest digest() {
+        return digest;
+    }
+
+    /** Returns the first failure to write the log or to update the state. Ratis does not recover from either. */
+    @Nullable
+    Throwable failure() {
+        return failure;
+    }
+
+    /** Returns whether Ratis is installing or loading a received snapshot. */
+    boolean isPaused() {
+        return paused;
+    }
+
+    /** Returns whether Ratis has begun to install a snapshot, but not to load it. */
+    boolean awaitsLoading() {
+        return awaitsLoading;
+    }
+
+    /** Forces the term and the vote to disk. Ratis renames their file without forcing the directory. */
+    void forceVote() {
+        run(logFiles::forceDirectory);
     }
 
     @Override
@@ -97,9 +126,11 @@ final class TopicStateMachine extends BaseStateMachine {
         super.initialize(server, group, storage);
         files.init(storage);
         restore();
-        // Ratis opens its log after this call.
-        logFiles.checkContinues(files.latestIndex());
-        logFiles.repair(files.latestIndex());
+    }
+
+    @Override
+    public DataApi data() {
+        return flushes;
     }
 
     @Override
@@ -109,7 +140,7 @@ final class TopicStateMachine extends BaseStateMachine {
 
     @Override
     public LifeCycle.State getLifeCycleState() {
-        return paused ? LifeCycle.State.PAUSED : LifeCycle.State.RUNNING;
+        return isPaused() ? LifeCycle.State.PAUSED : LifeCycle.State.RUNNING;
     }
 
     @Override
@@ -118,6 +149,7 @@ final class TopicStateMachine extends BaseStateMachine {
             files.beginInstallation();
             synchronized (markerLock) {
                 paused = true;
+                awaitsLoading = true;
                 logRequired = false;
                 logFiles.setRequired(false); // Ratis deletes the log after the installation
             }
@@ -127,53 +159,108 @@ final class TopicStateMachine extends BaseStateMachine {
     }
 
     @Override
-    public void reinitialize() throws IOException {
-        restore();
+    public void reinitialize() {
+        awaitsLoading = false;
+        run(this::restore);
         paused = false;
+        counters.snapshotsReceived.increment();
         LogEvent.RAFT_SNAPSHOT_INSTALLED
                 .on(log)
                 .log("Raft member '{}' installed the snapshot at index {}", settings.name(), files.latestIndex());
     }
 
+    /** Releases the old state before it loads the new one, so that the heap needs room for only one of them. */
     private void restore() throws IOException {
-        topics = new Topics(files.load());
+        replaceState(Snapshot.EMPTY, TermIndex.INITIAL_VALUE);
+        awaitBackgroundWork();
+        Snapshot loaded = files.load();
         SnapshotInfo latest = files.getLatestSnapshot();
         if (latest != null) {
+            replaceState(loaded, latest.getTermIndex());
             setLastAppliedTermIndex(latest.getTermIndex());
         }
-        bytesSinceSnapshot = 0;
         observer.onRestored();
+    }
+
+    private void replaceState(Snapshot snapshot, TermIndex at) {
+        synchronized (stateLock) {
+            topics = new Topics(snapshot);
+            position = at;
+        }
     }
 
     @Override
     public CompletableFuture<Message> applyTransaction(TransactionContext transaction) {
-        LogEntryProto entry = transaction.getLogEntry();
-        Topics.Effects effects = topics.apply(entry.getTerm(), entry.getIndex(), LogRecord.of(entry));
+        run(() -> apply(transaction.getLogEntry()));
+        return completedFuture(Message.EMPTY); // the proposer takes the results from its own state
+    }
+
+    private void apply(LogEntryProto entry) {
+        Topics.Effects effects;
+        synchronized (stateLock) {
+            effects = topics.apply(entry.getTerm(), entry.getIndex(), LogRecord.of(entry));
+            position = TermIndex.valueOf(entry);
+        }
         updateLastAppliedTermIndex(entry.getTerm(), entry.getIndex());
         observer.onApplied(entry.getTerm(), effects);
-        bytesSinceSnapshot += entry.getSerializedSize() + ENTRY_OVERHEAD_BYTES;
-        startSnapshotIfDue(TermIndex.valueOf(entry));
-        return completedFuture(Message.EMPTY); // the proposer takes the results from its own state
+        compaction.onApplied(entry.getSerializedSize() + ENTRY_OVERHEAD_BYTES);
+        if (effects.results().contains(new Command.Digest()) && hashing.isDone()) {
+            Snapshot snapshot = topics.snapshot();
+            hashing = CompletableFuture.runAsync(() -> digest = snapshot.digest(), executor);
+        }
+    }
+
+    @Override
+    public void notifyConfigurationChanged(long term, long index, RaftConfigurationProto configuration) {
+        run(() -> membership.store(LogEntryProto.newBuilder()
+                .setTerm(term)
+                .setIndex(index)
+                .setConfigurationEntry(configuration)
+                .build()));
+    }
+
+    /** Ratis calls this method before a new leader sends its first entry, and before a follower accepts it. */
+    @Override
+    public void notifyLeaderChanged(RaftGroupMemberId member, RaftPeerId leader) {
+        forceVote();
     }
 
     @Override
     public void notifyTermIndexUpdated(long term, long index) {
-        requireLog();
+        run(this::requireLog);
         super.notifyTermIndexUpdated(term, index);
         observer.onApplied(term, Topics.Effects.empty(RequestId.NONE));
     }
 
     @Override
     public void notifyLogFailed(Throwable cause, @Nullable LogEntryProto entry) {
-        if (logFailure == null) {
-            logFailure = cause;
+        if (failure == null) {
+            failure = cause;
         }
     }
 
     /** Waits for a running snapshot, because the next server may use the same directory. */
     @Override
     public void close() {
-        writing.join();
+        awaitBackgroundWork();
+    }
+
+    private void awaitBackgroundWork() {
+        compaction.awaitIdle();
+        hashing.join();
+    }
+
+    /** Runs a step whose failure must restart the server, and records the failure for the supervisor. */
+    private void run(CheckedRunnable<IOException> step) {
+        try {
+            step.run();
+        } catch (IOException e) {
+            notifyLogFailed(e, null);
+            throw new UncheckedIOException(e);
+        } catch (RuntimeException | OutOfMemoryError e) {
+            notifyLogFailed(e, null);
+            throw e;
+        }
     }
 
     private void requireLog() {
@@ -185,30 +272,21 @@ final class TopicStateMachine extends BaseStateMachine {
         }
     }
 
-    private void startSnapshotIfDue(TermIndex position) {
-        long threshold = Math.max(settings.snapshotThresholdBytes(), files.latestBytes() / 2);
-        if (bytesSinceSnapshot >= threshold * thresholdFactor && writing.isDone()) {
-            bytesSinceSnapshot = 0;
-            Snapshot snapshot = topics.snapshot();
-            writing = CompletableFuture.runAsync(() -> compact(snapshot, position), snapshotExecutor);
+    private Compaction.Capture capture() {
+        synchronized (stateLock) {
+            return new Compaction.Capture(topics.snapshot(), position);
         }
     }
 
     @SuppressWarnings("FutureReturnValueIgnored") // Ratis logs a failed purge, and the next snapshot purges again
-    private void compact(Snapshot snapshot, TermIndex position) {
+    private void purge(long index) {
+        RaftServer server = getServer().join();
         try {
-            files.write(snapshot, position);
-            snapshotProblem = null;
-            RaftServer server = getServer().join();
             if (!server.getLifeCycleState().isClosingOrClosed()) {
-                server.getDivision(getGroupId()).getRaftLog().purge(files.latestIndex() - RETAINED_ENTRIES);
+                server.getDivision(getGroupId()).getRaftLog().purge(index);
             }
-        } catch (IOException | RuntimeException e) {
-            snapshotProblem = "the log grows because the latest snapshot failed: " + e;
-            LogEvent.RAFT_SNAPSHOT_FAILED
-                    .on(log)
-                    .setCause(e)
-                    .log("Raft member '{}' cannot write a snapshot to {}", settings.name(), settings.directory());
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
         }
     }
 }

@@ -52,6 +52,9 @@ final class Topics {
     private static final Page ABSENT = new Page(Version.ABSENT, List.of(), false);
     private static final int MAX_TOPICS_PER_SWEEP = 1_000;
 
+    /** The estimated memory of a topic without entries. */
+    private static final int TOPIC_BYTES = 500;
+
     // A new leader continues from the last logged time. These intervals bound the time that a leader change loses.
     private static final long LEASE_TICK_MILLIS = 1_000;
     private static final long IDLE_TICK_MILLIS = 30_000;
@@ -83,6 +86,12 @@ final class Topics {
     /** The highest epoch of any dropped topic, or 0. */
     private long droppedEpoch;
 
+    /** The lowest epoch of any later change, or 0 before the first {@link Command.OpenEpoch}. */
+    private volatile long epoch;
+
+    /** The estimated memory of all topics. */
+    private long bytes;
+
     // These two fields belong to the entry that is being applied.
     private long wallMillis;
     private Effects effects = Effects.empty(RequestId.NONE);
@@ -91,11 +100,13 @@ final class Topics {
         index = snapshot.index();
         logMillis = snapshot.logMillis();
         droppedEpoch = snapshot.droppedEpoch();
+        epoch = snapshot.epoch();
         idleSince = new HashMap<>(snapshot.idleSince());
         for (TopicImage image : snapshot.topics()) {
             TopicStore store = TopicStore.restore(image, feed(image.topic()));
+            store.raiseEpoch(epoch);
             stores.put(image.topic(), store);
-            updateTimed(image.topic(), store);
+            account(image.topic(), store, -TOPIC_BYTES);
         }
     }
 
@@ -136,12 +147,14 @@ final class Topics {
     // --- commands ---------------------------------------------------------------------------------------------------
 
     CommitResult commit(Commit commit) {
-        TopicStore store = stores.computeIfAbsent(commit.topic(), this::create);
+        TopicStore existing = stores.get(commit.topic());
+        TopicStore store = existing != null ? existing : create(commit.topic());
+        long before = existing != null ? store.estimateBytes() : -TOPIC_BYTES;
         idleSince.remove(commit.topic());
         try {
             return store.commit(commit, logMillis);
         } finally {
-            updateTimed(commit.topic(), store);
+            account(commit.topic(), store, before);
         }
     }
 
@@ -164,9 +177,10 @@ final class Topics {
         for (String name : names) {
             TopicStore store = stores.get(name);
             if (store != null) {
+                long before = store.estimateBytes();
                 store.sweep(logMillis, TopicStore.MAX_SWEEP);
                 more |= store.nextDueMillis() <= logMillis;
-                updateTimed(name, store);
+                account(name, store, before);
                 if (needsIdleSweep(name, store, logMillis)) {
                     markOrDrop(name, store);
                 }
@@ -175,12 +189,24 @@ final class Topics {
         return more;
     }
 
+    /** Returns an epoch above all stored ones. The wall clock also raises it above those of a lost history. */
+    long openEpoch() {
+        long stored = stores.values().stream()
+                .mapToLong(store -> store.head().epoch())
+                .max()
+                .orElse(0);
+        epoch = Math.max(wallMillis, Math.max(stored, Math.max(epoch, droppedEpoch)) + 1);
+        stores.values().forEach(store -> store.raiseEpoch(epoch));
+        return epoch;
+    }
+
     private void markOrDrop(String name, TopicStore store) {
         if (idleSince.remove(name) == null) {
             idleSince.put(name, logMillis);
             return;
         }
         droppedEpoch = Math.max(droppedEpoch, store.head().epoch());
+        bytes -= TOPIC_BYTES + store.estimateBytes();
         stores.remove(name);
         timed.remove(name);
         effects.dropped().add(name);
@@ -199,22 +225,28 @@ final class Topics {
         if (store == null) {
             return ifAbsent;
         }
+        long before = store.estimateBytes();
         R result = operation.apply(store);
         idleSince.remove(topic);
-        updateTimed(topic, store);
+        account(topic, store, before);
         return result;
     }
 
     private TopicStore create(String topic) {
-        long epoch = Math.max(wallMillis, droppedEpoch + 1);
-        return new TopicStore(topic, epoch, droppedEpoch == 0 ? Version.ABSENT : new Version(epoch, 0, 0), feed(topic));
+        long first = Math.max(wallMillis, Math.max(epoch, droppedEpoch + 1));
+        TopicStore store = new TopicStore(
+                topic, first, droppedEpoch == 0 ? Version.ABSENT : new Version(first, 0, 0), feed(topic));
+        stores.put(topic, store);
+        return store;
     }
 
     private Consumer<List<Change>> feed(String topic) {
         return changes -> effects.published().add(new Published(topic, changes));
     }
 
-    private void updateTimed(String topic, TopicStore store) {
+    /** Updates the size and the index of timed topics after an operation on a store. */
+    private void account(String topic, TopicStore store, long bytesBefore) {
+        bytes += store.estimateBytes() - bytesBefore;
         if (store.isTimed() || store.nextDueMillis() != Long.MAX_VALUE) {
             timed.put(topic, store);
         } else {
@@ -231,6 +263,21 @@ final class Topics {
 
     long logMillis() {
         return logMillis;
+    }
+
+    int format() {
+        return Format.of(epoch);
+    }
+
+    /** Returns the estimated memory of the state. */
+    synchronized long bytes() {
+        return bytes;
+    }
+
+    /** Evaluates a function that does not change the store. An absent topic is an empty store. */
+    synchronized <R> R inspect(String topic, Function<TopicStore, R> function) {
+        TopicStore store = stores.get(topic);
+        return function.apply(store != null ? store : new TopicStore(topic, 1, Version.ABSENT, changes -> {}));
     }
 
     int size() {
@@ -302,6 +349,6 @@ final class Topics {
     synchronized Snapshot snapshot() {
         List<TopicImage> images =
                 stores.values().stream().map(TopicStore::image).toList();
-        return new Snapshot(index, logMillis, droppedEpoch, new HashMap<>(idleSince), images);
+        return new Snapshot(index, logMillis, droppedEpoch, epoch, new HashMap<>(idleSince), images);
     }
 }

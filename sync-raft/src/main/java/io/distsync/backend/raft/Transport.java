@@ -138,8 +138,9 @@ final class Transport implements AutoCloseable {
         return channels.computeIfAbsent(address, this::connect);
     }
 
+    /** Opens a channel. The caller shuts it down. */
     @SuppressWarnings("NullAway") // null means no proxy, as for the channels of Ratis
-    private ManagedChannel connect(String address) {
+    ManagedChannel connect(String address) {
         // Without gRPC's retries, a failure to connect proves that the request was never sent.
         NettyChannelBuilder builder = NettyChannelBuilder.forTarget(
                         "dns:///" + address.replace("[", "%5B").replace("]", "%5D"))

@@ -5,12 +5,14 @@
  * <p>The implementation has four parts:
  *
  * <ul>
- *   <li>State: {@code TopicStateMachine} applies each {@code Command} to the {@code Topics} and stores a {@code
- *       Snapshot}.
+ *   <li>State: {@code TopicStateMachine} applies each {@code Command} to the {@code Topics}. {@code Compaction}
+ *       stores a {@code Snapshot}, and {@code SnapshotSender} transfers it.
  *   <li>Calls: {@code StoreClient} validates them and {@code ReplicatedStore} admits them. {@code Proposer} and {@code
- *       ReadBarrier} send them through the {@code Router} to the leader's {@code Leadership}.
+ *       ReadBarrier} send them through the {@code Router} to the leader's {@code Leadership}, which checks
+ *       the {@code Quota}. {@code LeaderDuties} adds the leader's own commands.
  *   <li>Membership: {@code Discovery} follows the {@code BootstrapRule}, and the leader runs {@code MembershipChanges}.
  *   <li>Server: {@code Supervisor} runs a {@code RatisServer} in a {@code MemberDirectory}, behind a {@code PortGuard}.
+ *       {@code Recovery} checks the files first. {@code DiskWatch} and {@code StateWatch} report problems.
  * </ul>
  */
 @NullMarked

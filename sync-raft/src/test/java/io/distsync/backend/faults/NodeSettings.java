@@ -36,6 +36,8 @@ record NodeSettings(Map<Key, String> values) {
         /** The addresses of the voters by name, as JSON. */
         MEMBERS,
         LISTENER_ADDRESS,
+        QUOTA_BYTES,
+        DISCARD_LOG_FROM,
         /** The directory of the member's {@link PemBundle}. */
         TLS
     }
@@ -90,6 +92,12 @@ record NodeSettings(Map<Key, String> values) {
                 .snapshotThresholdBytes(SNAPSHOT_THRESHOLD_BYTES);
         if (values.containsKey(Key.LISTENER_ADDRESS)) {
             builder.listener(get(Key.LISTENER_ADDRESS));
+        }
+        if (values.containsKey(Key.QUOTA_BYTES)) {
+            builder.quotaBytes(Long.parseLong(get(Key.QUOTA_BYTES)));
+        }
+        if (values.containsKey(Key.DISCARD_LOG_FROM)) {
+            builder.discardLogFrom(Long.parseLong(get(Key.DISCARD_LOG_FROM)));
         }
         if (values.containsKey(Key.TLS)) {
             PemBundle bundle = new PemBundle(Path.of(get(Key.TLS)));

@@ -69,6 +69,8 @@ class OperationsTest {
             raft("a listener", RaftProcedures::addAndRemoveListener, "Adding a listener", "Removing a member"),
             raft("leader and follower", RaftProcedures::shrink, "Shrinking to one node", "Removing a member"),
             raft("the leader", RaftProcedures::replaceDisk, "Replacing a disk"),
+            raft("one node", RaftProcedures::repairLog, "Repairing a damaged log"),
+            raft("three voters", RaftProcedures::raiseQuota, "Raising the quota"),
             raft("the leader", RaftProcedures::changeAddress, "Changing an address"));
 
     /** The steps of a row, including the start of its nodes. */

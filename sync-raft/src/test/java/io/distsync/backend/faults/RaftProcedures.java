@@ -2,17 +2,29 @@ package io.distsync.backend.faults;
 
 import static io.distsync.backend.faults.Deployment.eventually;
 import static io.distsync.backend.faults.RaftDeployment.FOUNDERS;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.distsync.backend.faults.NodeSettings.Key;
 import io.distsync.testsupport.net.Certificate;
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.Arrays;
 import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /** The steps of the procedures in {@code docs/raft.md}. The method of each row starts its own cluster. */
 final class RaftProcedures {
 
     /** Enough values for a snapshot of several chunks. */
     private static final int LARGE_VALUES = 12;
+
+    private static final int PAGE_BYTES = 4_096;
 
     private RaftProcedures() {}
 
@@ -97,6 +109,43 @@ final class RaftProcedures {
         cluster.discard(cluster.directory(name));
         cluster.start(List.of(name));
         cluster.restart(cluster.other(name));
+    }
+
+    /** The power fails during a write, and only the second page of that write reaches the disk. */
+    static void repairLog(RaftDeployment cluster) throws IOException {
+        cluster.list("a");
+        cluster.start(List.of("a"));
+        cluster.stopAll();
+        byte[] torn = new byte[2 * PAGE_BYTES];
+        Arrays.fill(torn, PAGE_BYTES, torn.length, (byte) 'x');
+        try (Stream<Path> files = Files.walk(cluster.directory("a"))) {
+            Path segment = files.filter(file -> file.toString().contains("log_inprogress_"))
+                    .findAny()
+                    .orElseThrow();
+            Files.write(segment, torn, StandardOpenOption.APPEND);
+        }
+
+        Throwable refusal =
+                catchThrowable(() -> cluster.settings("a").openBackend().close());
+        Matcher remedy = Pattern.compile("sync.raft.discard-log-from=(\\d+)").matcher(String.valueOf(refusal));
+        assertThat(remedy.find()).as("the remedy in %s", refusal).isTrue();
+        cluster.configure("a", Key.DISCARD_LOG_FROM, remedy.group(1));
+        cluster.start(List.of("a"));
+    }
+
+    static void raiseQuota(RaftDeployment cluster) {
+        int valueBytes = 900_000;
+        FOUNDERS.forEach(name -> cluster.configure(name, Key.QUOTA_BYTES, 24 * valueBytes));
+        cluster.form();
+        IntStream.range(0, 20).forEach(i -> cluster.node("a").store("first:" + i, valueBytes));
+        eventually("a warns")
+                .until(() ->
+                        String.valueOf(cluster.node("a").status().problem()).contains("quota"));
+
+        FOUNDERS.forEach(name -> cluster.configure(name, Key.QUOTA_BYTES, 48 * valueBytes));
+        restartLeaderFirst(cluster);
+        IntStream.range(0, 5).forEach(i -> cluster.node("a").store("second:" + i, valueBytes));
+        eventually("a has no problem").until(() -> cluster.node("a").status().problem() == null);
     }
 
     static void changeAddress(RaftDeployment cluster) {

@@ -2,6 +2,7 @@ package io.distsync.backend.raft;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -9,6 +10,7 @@ import java.util.UUID;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 class BootstrapRuleTest {
 
@@ -36,15 +38,24 @@ class BootstrapRuleTest {
     void contradictoryRepliesPreventAnyStart() {
         assertWaits(
                 decide("a", in(existing, "b"), in(new Cluster(new UUID(2, 2), List.of()), "c")), "different clusters");
-        assertWaits(decide("a", empty("b"), new Reply.Greeting(empty("c").identity(), List.of("c", "d"))), "[c, d]");
         assertWaits(
-                decide("a", new Reply.Greeting(new Identity("other", peer("b"), existing), VOTERS)), "cluster 'other'");
+                decide(
+                        "a",
+                        empty("b"),
+                        new Reply.Greeting(empty("c").identity(), List.of("c", "d"), Format.CURRENT, false)),
+                "[c, d]");
+        assertWaits(
+                decide(
+                        "a",
+                        new Reply.Greeting(new Identity("other", peer("b"), existing), VOTERS, Format.CURRENT, false)),
+                "cluster 'other'");
     }
 
     @Test
-    void onlyAFoundingDirectoryStartsAsAVoter() {
-        assertThat(existing.initialGroup(peer("b")).getPeers()).hasSize(3);
-        assertThat(existing.initialGroup(new Peer("b~2", "b:1", true)).getPeers())
+    void onlyAFoundingDirectoryStartsAsAVoter(@TempDir Path directory) {
+        assertThat(existing.initialGroup(peer("b"), directory).getPeers()).hasSize(3);
+        assertThat(existing.initialGroup(new Peer("b~2", "b:1", true), directory)
+                        .getPeers())
                 .isEmpty();
     }
 
@@ -67,7 +78,7 @@ class BootstrapRuleTest {
     }
 
     private static Reply.Greeting in(@Nullable Cluster cluster, String name) {
-        return new Reply.Greeting(new Identity("cluster", peer(name), cluster), VOTERS);
+        return new Reply.Greeting(new Identity("cluster", peer(name), cluster), VOTERS, Format.CURRENT, false);
     }
 
     private static Peer peer(String name) {

@@ -6,6 +6,7 @@ import static io.distsync.backend.raft.TestCluster.commit;
 import static io.distsync.backend.raft.TestCluster.eventually;
 import static io.distsync.backend.raft.TestCluster.put;
 import static io.distsync.backend.raft.TestCluster.value;
+import static io.distsync.backend.raft.TestCluster.writeUntilSnapshot;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -16,6 +17,7 @@ import io.distsync.backend.Page;
 import io.distsync.backend.Payload;
 import io.distsync.backend.Selection;
 import io.distsync.backend.TopicOptions;
+import io.distsync.backend.support.TopicImage;
 import io.distsync.error.OutcomeUnknownException;
 import io.distsync.testsupport.tier.FullBuildTest;
 import io.distsync.version.Version;
@@ -27,9 +29,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.Collections;
-import java.util.HashSet;
 import java.util.List;
-import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.DisplayName;
@@ -50,12 +50,12 @@ class RaftSnapshotTest {
             Version original = apply(before, commit);
             writeUntilSnapshot(before);
             Version head = put(before, "tail", "only in the log");
-            StateDigest digest = before.digest();
+            List<TopicImage> topics = topics(before);
             cluster.stop("a");
 
             RaftSyncBackend after = cluster.start("a");
 
-            assertThat(after.digest()).isEqualTo(digest);
+            assertThat(topics(after)).isEqualTo(topics);
             assertThat(apply(after, commit)).isEqualTo(original);
             Page page = answer(after.read(TestCluster.TOPIC, Selection.first("", 10)));
             assertThat(page.head()).isEqualTo(head);
@@ -89,7 +89,7 @@ class RaftSnapshotTest {
                                 .mapToLong(File::length)
                                 .sum())
                         .isLessThan(600_000);
-                assertThat(cluster.files(name, "snapshot\\.\\d+_\\d+")).hasSize(2);
+                assertThat(cluster.files(name, "snapshot\\.\\d+_\\d+")).hasSize(1);
             });
             assertThat(leader.status().members())
                     .anyMatch(member -> member.name().equals(away) && member.lag() >= 150);
@@ -111,11 +111,7 @@ class RaftSnapshotTest {
             writeUntilSnapshot(cluster.start("a"));
             cluster.stop("a");
             List<File> snapshots = cluster.files("a", "snapshot\\.\\d+_\\d+");
-            for (File snapshot : snapshots) {
-                byte[] bytes = Files.readAllBytes(snapshot.toPath());
-                bytes[bytes.length / 2] ^= 1;
-                Files.write(snapshot.toPath(), bytes);
-            }
+            cluster.damage("a", TestCluster.SNAPSHOT);
 
             assertThatThrownBy(() -> cluster.start("a"))
                     .isInstanceOf(RaftStartupException.class)
@@ -208,17 +204,11 @@ class RaftSnapshotTest {
         }
     }
 
-    private static TestCluster cluster(String... names) {
-        return new TestCluster(names).with(builder -> builder.snapshotThresholdBytes(16 << 10));
+    private static List<TopicImage> topics(RaftSyncBackend member) {
+        return member.node().router().group().orElseThrow().topics().snapshot().topics();
     }
 
-    /** Waits for a second snapshot, which implies that the first one has purged the start of the log. */
-    private static void writeUntilSnapshot(RaftSyncBackend member) {
-        Set<Long> snapshots = new HashSet<>(Set.of(-1L));
-        eventually().until(() -> {
-            IntStream.range(0, 5).forEach(i -> put(member, "filler", "x".repeat(100)));
-            snapshots.add(member.status().snapshotIndex());
-            return snapshots.size() > 2;
-        });
+    private static TestCluster cluster(String... names) {
+        return new TestCluster(names).with(builder -> builder.snapshotThresholdBytes(16 << 10));
     }
 }

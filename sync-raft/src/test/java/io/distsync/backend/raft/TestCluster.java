@@ -28,9 +28,11 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -39,6 +41,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.ratis.util.FileUtils;
 import org.awaitility.core.ConditionFactory;
@@ -48,6 +51,7 @@ import org.jspecify.annotations.Nullable;
 final class TestCluster implements AutoCloseable {
 
     static final String TOPIC = "topic";
+    static final String SNAPSHOT = "snapshot\\.\\d+_\\d+";
 
     private static final Duration BOUND = Duration.ofSeconds(60);
     private static final AtomicLong REQUESTS = new AtomicLong();
@@ -214,6 +218,34 @@ final class TestCluster implements AutoCloseable {
         delete(directory(name));
     }
 
+    /** Flips one bit in the middle of each matching file. */
+    void damage(String name, String pattern) throws IOException {
+        assertThat(files(name, pattern)).isNotEmpty();
+        for (File file : files(name, pattern)) {
+            byte[] bytes = Files.readAllBytes(file.toPath());
+            bytes[bytes.length / 2] ^= 1;
+            Files.write(file.toPath(), bytes);
+        }
+    }
+
+    /** Starts a lone member "a" and then adds the other voters, as the manual describes. */
+    TestCluster grow(String... added) {
+        assignAddress("a");
+        RaftSyncBackend founder = start("a");
+        for (String name : added) {
+            assignAddress(name);
+            start(name);
+            retrying(() -> founder.addMember(name, address(name)));
+        }
+        return awaitCurrent();
+    }
+
+    Group group(String name) {
+        return eventually()
+                .until(() -> member(name).node().router().group(), Optional::isPresent)
+                .orElseThrow();
+    }
+
     RaftSyncBackend member(String name) {
         return requireNonNull(running.get(name));
     }
@@ -329,6 +361,16 @@ final class TestCluster implements AutoCloseable {
 
     static Version put(SyncBackend member, String key, String text) {
         return apply(member, commit(member, Mutation.put(key, Payload.ofBytes(text.getBytes(StandardCharsets.UTF_8)))));
+    }
+
+    /** Waits for a second snapshot, which implies that the first one has purged the start of the log. */
+    static void writeUntilSnapshot(RaftSyncBackend member) {
+        Set<Long> snapshots = new HashSet<>(Set.of(-1L));
+        eventually().until(() -> {
+            IntStream.range(0, 5).forEach(i -> put(member, "filler", "x".repeat(100)));
+            snapshots.add(member.status().snapshotIndex());
+            return snapshots.size() > 2;
+        });
     }
 
     static @Nullable String value(SyncBackend member, String key) {

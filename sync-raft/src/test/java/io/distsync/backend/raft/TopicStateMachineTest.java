@@ -22,7 +22,8 @@ class TopicStateMachineTest implements TopicStateMachine.Observer {
     @Test
     void entriesAreAppliedWhileASnapshotIsUnfinished(@TempDir Path directory) {
         List<Runnable> unfinished = new ArrayList<>();
-        var machine = new TopicStateMachine(snapshotAfterEachEntry(directory), directory, unfinished::add, this);
+        var machine = new TopicStateMachine(
+                snapshotAfterEachEntry(directory), directory, unfinished::add, new Counters(), this);
 
         for (int index = 0; index < 3; index++) {
             assertThat(machine.applyTransaction(machine.startTransaction(entry(index), RaftPeerRole.FOLLOWER)))
@@ -57,6 +58,8 @@ class TopicStateMachineTest implements TopicStateMachine.Observer {
                 1,
                 1,
                 1,
+                1,
+                -1,
                 TimeSource.system());
     }
 

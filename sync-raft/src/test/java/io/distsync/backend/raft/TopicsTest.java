@@ -23,6 +23,7 @@ import java.util.Collections;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
@@ -57,6 +58,7 @@ class TopicsTest {
                 Topics.Effects actual = restored.apply(1, index, entry(now, command));
 
                 assertThat(comparableResult(actual)).isEqualTo(comparableResult(expected));
+                assertThat(restored.bytes()).isEqualTo(plain.bytes());
                 assertThat(actual.published()).isEqualTo(expected.published());
                 restored.peek(pick(random, NAMES), Selection.first("", 10), now + 500);
                 if (random.between(0, 9) == 0) {
@@ -89,7 +91,7 @@ class TopicsTest {
 
     @Test
     void readOfAMarkedTopicGoesThroughTheLog() {
-        Topics topics = new Topics(new Snapshot(1, 0, 0, Map.of("first", 0L), List.of()));
+        Topics topics = new Topics(new Snapshot(1, 0, 0, 0, Map.of("first", 0L), List.of()));
 
         assertThat(topics.peek("first", Selection.none(), 0)).isEmpty();
         assertThat(topics.peek("second", Selection.none(), 0)).isPresent();
@@ -110,6 +112,31 @@ class TopicsTest {
                         "5b1bfb8b6d1f9928604ad8816f232030");
     }
 
+    @Test
+    void secondFormatDoesNotChange() {
+        Topics topics = new Topics(Snapshot.EMPTY);
+        topics.apply(1, 1, entry(7, LEASED));
+        topics.apply(1, 2, entry(7, new Command.OpenEpoch()));
+
+        assertThat(Stream.of(new Command.OpenEpoch(), new Command.Reject("x"), new Command.Digest())
+                        .map(command -> HexFormat.of().formatHex(CommandCodec.encode(command))))
+                .containsExactly("45", "580178", "44");
+        assertThat(HexFormat.of().formatHex(bytes(topics))).startsWith("02020700e907");
+    }
+
+    @Test
+    void newEpochExceedsAllStoredOnesEvenIfTheWallClockStandsStill() {
+        Topics topics = new Topics(Snapshot.EMPTY);
+        topics.apply(1, 1, entry(0, LEASED));
+
+        assertThat(topics.apply(1, 2, entry(0, new Command.OpenEpoch())).results())
+                .containsExactly(1_001L);
+        assertThat(topics.apply(1, 3, entry(0, new Command.OpenEpoch())).results())
+                .containsExactly(1_002L);
+        topics.apply(1, 4, entry(5_000, new Command.Sweep(NAMES)));
+        assertThat(topics.entries("first").head().epoch()).isEqualTo(1_002);
+    }
+
     private static Object comparableResult(Topics.Effects effects) {
         Object result = effects.results().get(0);
         return result instanceof RejectedException ? result.toString() : result;
@@ -125,7 +152,10 @@ class TopicsTest {
                         random,
                         List.<Command<?>>of(
                                 new Command.Renew(List.of(new Lease(topic, key, "id"))),
-                                new Command.Read(topic, Selection.last("", 2))));
+                                new Command.Read(topic, Selection.last("", 2)),
+                                new Command.OpenEpoch(),
+                                new Command.Reject("full"),
+                                new Command.Digest()));
             default -> {
                 List<Mutation> mutations =
                         new ArrayList<>(Collections.nCopies(pick(random, List.of(1, 1, 100)), mutation(random)));

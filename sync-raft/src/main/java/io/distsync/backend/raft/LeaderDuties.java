@@ -1,0 +1,126 @@
+package io.distsync.backend.raft;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import io.distsync.log.LogEvent;
+import io.distsync.time.TimeSource;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The commands that a leader appends on its own during one term.
+ *
+ * <p><b>Epochs.</b> A member cannot tell a directory that was restored from a backup from its latest one. A leader that
+ * has not been up to date since its start therefore opens a new epoch before it serves any request. Versions and fencing
+ * tokens then exceed those of a lost history.
+ *
+ * <p><b>Upgrade.</b> Epochs need {@link Format} 2, so the first epoch waits until every member has reported that format.
+ * The leader serves requests in the meantime if a member runs an earlier release or stays silent.
+ *
+ * <p><b>Digests.</b> After each of its snapshots, the leader makes all members compute a digest at the same index.
+ */
+final class LeaderDuties {
+
+    /* Threads. The caller serialises the ticks. Only one command or survey is in progress at a time. */
+
+    private static final Logger log = LoggerFactory.getLogger(LeaderDuties.class);
+
+    private static final long SURVEY_INTERVAL_NANOS = Duration.ofMillis(500).toNanos();
+    private static final int REQUEST_TIMEOUTS_OF_SILENCE = 5;
+
+    private final Group group;
+    private final Leadership leadership;
+    private final Transport transport;
+    private final MembershipChanges changes;
+    private final long silenceEndNanos;
+
+    private volatile boolean mayServe;
+    private CompletableFuture<?> running = completedFuture(null);
+    private long nextSurveyNanos;
+    private long digestedSnapshot;
+
+    LeaderDuties(
+            Settings settings, Group group, Leadership leadership, Transport transport, MembershipChanges changes) {
+        this.group = group;
+        this.leadership = leadership;
+        this.transport = transport;
+        this.changes = changes;
+        this.nextSurveyNanos = TimeSource.system().nanos();
+        this.silenceEndNanos = nextSurveyNanos + settings.requestTimeout().toNanos() * REQUEST_TIMEOUTS_OF_SILENCE;
+        this.digestedSnapshot = group.snapshotIndex();
+    }
+
+    boolean mayServe() {
+        return mayServe;
+    }
+
+    /**
+     * Starts the next duty, if one is due.
+     *
+     * @param hasBeenUpToDate whether a majority has confirmed this member's state since the member started
+     */
+    void tick(boolean hasBeenUpToDate, long nowNanos) {
+        boolean upgraded = group.topics().format() == Format.CURRENT;
+        if (hasBeenUpToDate || (!upgraded && nowNanos - silenceEndNanos >= 0)) {
+            mayServe = true;
+        }
+        if (!running.isDone()) {
+            return;
+        }
+        if (!upgraded) {
+            if (nowNanos - nextSurveyNanos >= 0) {
+                nextSurveyNanos = nowNanos + SURVEY_INTERVAL_NANOS;
+                running = upgradeIfSupported(group.membership());
+            }
+        } else if (!mayServe) {
+            running = openEpoch().toCompletableFuture();
+        } else if (group.snapshotIndex() > digestedSnapshot) {
+            digestedSnapshot = group.snapshotIndex();
+            running = leadership.append(new Command.Digest()).toCompletableFuture();
+        }
+    }
+
+    private CompletableFuture<?> upgradeIfSupported(Membership surveyed) {
+        CompletableFuture<Boolean> supported = completedFuture(true);
+        for (Peer peer : surveyed.without(group.self().name()).peers()) {
+            supported = supported.thenCombine(
+                    transport.greet(peer.address()).thenApply(this::supportsCurrentFormat), Boolean::logicalAnd);
+        }
+        return supported.thenCompose(all -> all ? upgrade(surveyed) : completedFuture(null));
+    }
+
+    private boolean supportsCurrentFormat(Reply reply) {
+        if (!(reply instanceof Reply.Greeting greeting)) {
+            return false;
+        }
+        if (greeting.format() < Format.CURRENT) {
+            mayServe = true;
+        }
+        return greeting.format() >= Format.CURRENT;
+    }
+
+    /** Excludes membership changes, which could add a member of an earlier release after the survey. */
+    private CompletionStage<Reply> upgrade(Membership surveyed) {
+        return changes.exclusively(
+                        group,
+                        () -> group.membership().equals(surveyed)
+                                ? openEpoch()
+                                : completedFuture(new Reply.Unavailable("the members have changed")))
+                .whenComplete((reply, failure) -> {
+                    if (reply instanceof Reply.Done) {
+                        LogEvent.RAFT_FORMAT_UPGRADED.on(log).log("The Raft log now has format {}", Format.CURRENT);
+                    }
+                });
+    }
+
+    private CompletionStage<Reply> openEpoch() {
+        return leadership.append(new Command.OpenEpoch()).whenComplete((reply, failure) -> {
+            if (reply instanceof Reply.Done) {
+                mayServe = true;
+            }
+        });
+    }
+}

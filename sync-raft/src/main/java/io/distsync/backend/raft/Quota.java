@@ -1,0 +1,80 @@
+package io.distsync.backend.raft;
+
+import io.distsync.backend.Commit;
+import io.distsync.backend.Entry;
+import io.distsync.backend.Mutation;
+import io.distsync.backend.support.TopicStore;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The leader's limit on the size of the state. The leader decides before it appends a commit, so applying an entry never
+ * depends on a member's heap or settings. Thread-safe.
+ */
+final class Quota {
+
+    /** The payloads that may accompany a release or a delete, such as the request of the next holder. */
+    private static final int SMALL_COMMIT_BYTES = 64 << 10;
+
+    private final long limitBytes;
+
+    /** The growth of the commits that the leader has admitted but not applied. */
+    private final AtomicLong reservedBytes = new AtomicLong();
+
+    Quota(long limitBytes) {
+        this.limitBytes = limitBytes;
+    }
+
+    /** Returns whether a commit must pass even in a full store, because it only deletes or it ends a lease. */
+    static boolean isExempt(Commit commit, TopicStore store) {
+        List<Mutation> mutations = commit.mutations();
+        return mutations.stream().allMatch(Mutation.Delete.class::isInstance)
+                || (commit.payloadBytes() <= SMALL_COMMIT_BYTES
+                        && mutations.stream().anyMatch(mutation -> deletesOrReplacesLease(mutation, store)));
+    }
+
+    private static boolean deletesOrReplacesLease(Mutation mutation, TopicStore store) {
+        if (mutation instanceof Mutation.Delete delete) {
+            return store.find(delete.key()) != null;
+        }
+        Entry replaced = mutation instanceof Mutation.Put put ? store.find(put.key()) : null;
+        return replaced != null && replaced.leaseId() != null;
+    }
+
+    Reservation newReservation() {
+        return new Reservation();
+    }
+
+    /** The part of the quota that the commits of one proposal occupy until the leader has applied them. */
+    final class Reservation {
+
+        private long bytes;
+
+        /** Returns {@code null} if the leader may append the commit, and otherwise the reason. */
+        @Nullable
+        String admit(Commit commit, Topics topics, long nowMillis) {
+            if (topics.format() < Format.CURRENT) {
+                return null; // a member could not read the rejection
+            }
+            long reserved = reservedBytes.get(); // before the size, so that no applied commit is missing from both
+            long used = reserved + topics.bytes();
+            long growth = topics.inspect(commit.topic(), store -> store.estimateGrowth(commit, nowMillis));
+            if (growth <= 0) {
+                return null;
+            }
+            if (used + growth > limitBytes && !topics.inspect(commit.topic(), store -> isExempt(commit, store))) {
+                return "the commit to topic '" + commit.topic() + "' would raise the Raft state to " + (used + growth)
+                        + " bytes, above its quota of " + limitBytes + " bytes; raise the quota, delete data or retain"
+                        + " fewer changes";
+            }
+            bytes += growth;
+            reservedBytes.addAndGet(growth);
+            return null;
+        }
+
+        void release() {
+            reservedBytes.addAndGet(-bytes);
+        }
+    }
+}

@@ -1,0 +1,140 @@
+package io.distsync.backend.raft;
+
+import static io.distsync.backend.raft.TestCluster.answer;
+import static io.distsync.backend.raft.TestCluster.apply;
+import static io.distsync.backend.raft.TestCluster.commit;
+import static io.distsync.backend.raft.TestCluster.eventually;
+import static io.distsync.backend.raft.TestCluster.put;
+import static io.distsync.backend.raft.TestCluster.value;
+import static io.distsync.backend.raft.TestCluster.writeUntilSnapshot;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.distsync.backend.Commit;
+import io.distsync.backend.Lease;
+import io.distsync.backend.LeaseRule;
+import io.distsync.backend.Mutation;
+import io.distsync.backend.Payload;
+import io.distsync.backend.RequestId;
+import io.distsync.backend.TopicOptions;
+import io.distsync.error.RejectedException;
+import io.distsync.testsupport.tier.FullBuildTest;
+import io.distsync.version.Version;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
+import java.util.concurrent.CompletionStage;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Test;
+
+/** The quota of the state, and the comparison of its digests. */
+@FullBuildTest
+class RaftStateTest {
+
+    private static final int QUOTA = 1 << 20;
+    private static final Payload LARGE = Payload.ofBytes(new byte[100_000]);
+    private static final TopicOptions SHORT_LOG =
+            TopicOptions.defaults().withRetention(TopicOptions.Retention.changes(256));
+
+    @Test
+    @DisplayName(
+            "A14: at the quota, commits that enlarge the state are rejected, but renewals, releases and deletes pass")
+    void fullStateRejectsOnlyGrowth() {
+        try (TestCluster cluster = new TestCluster("a", "b", "c")
+                .with(builder -> builder.quotaBytes(QUOTA))
+                .startAll()) {
+            RaftSyncBackend member =
+                    cluster.member(cluster.others(cluster.leader()).get(0));
+            LeaseRule lease = LeaseRule.set("id", Duration.ofHours(1));
+            Commit early = commit(member, Mutation.put("held", LARGE, lease));
+            Version held = apply(member, early);
+            fill(member);
+
+            cluster.awaitProblem(member.status().name(), "fail at the quota of " + QUOTA);
+            assertThat(member.statistics().stateBytes()).isBetween(QUOTA - 400L, (long) QUOTA);
+            assertThat(apply(member, early)).as("a retry").isEqualTo(held);
+            assertThat(answer(member.keepAlive(List.of(new Lease(TestCluster.TOPIC, "held", "id")))))
+                    .isEmpty();
+            apply(member, commit(member, Mutation.put("held", Payload.ofInteger(1), lease)));
+            apply(member, commit(member, Mutation.delete("held"), Mutation.put("next", Payload.ofInteger(1), lease)));
+            apply(member, commit(member, Mutation.delete("next"), Mutation.delete("absent")));
+            assertThatThrownBy(() -> apply(member, commit(member, Mutation.delete("absent"), Mutation.add("new", 1))))
+                    .isInstanceOf(RejectedException.class);
+            assertThat(value(member, "new")).isNull();
+            cluster.awaitConvergence();
+        }
+    }
+
+    @Test
+    @DisplayName("A14: a state above the quota opens, and accepts commits that do not enlarge it")
+    void largerStateOpensAndCanShrink() {
+        try (TestCluster cluster = new TestCluster()) {
+            RaftSyncBackend unlimited = cluster.start("a");
+            IntStream.range(0, 30).forEach(i -> apply(unlimited, commit(unlimited, Mutation.put("key", LARGE))));
+            apply(
+                    unlimited,
+                    commit(
+                            unlimited,
+                            Collections.nCopies(256, Mutation.add("count", 1)).toArray(Mutation[]::new)));
+            cluster.stop("a");
+
+            RaftSyncBackend member = cluster.start(cluster.builder("a").quotaBytes(QUOTA));
+            assertThat(value(member, "count")).isEqualTo("256");
+            assertThatThrownBy(() -> put(member, "key", "1")).isInstanceOf(RejectedException.class);
+            apply(member, commit(member, SHORT_LOG, Mutation.put("key", LARGE)));
+            put(member, "key", "1");
+            eventually().until(() -> member.status().problem() == null);
+        }
+    }
+
+    @Test
+    void concurrentCommitsShareTheQuota() {
+        try (TestCluster cluster = new TestCluster().with(builder -> builder.quotaBytes(QUOTA))) {
+            RaftSyncBackend member = cluster.start("a");
+            List<Commit> commits = IntStream.range(0, 50)
+                    .mapToObj(i -> commit(member, Mutation.put("key" + i, LARGE)))
+                    .toList();
+
+            List<CompletionStage<Boolean>> applied = commits.stream()
+                    .map(commit -> member.commit(commit).handle((result, failure) -> failure == null))
+                    .toList();
+
+            assertThat(applied.stream().filter(TestCluster::answer).count()).isBetween(1L, 10L);
+            assertThat(member.statistics().stateBytes()).isLessThanOrEqualTo(QUOTA);
+        }
+    }
+
+    @Test
+    @DisplayName("A4: members report a different state after the next snapshot")
+    void differentStateIsReported() {
+        try (TestCluster cluster = new TestCluster("a", "b", "c")) {
+            RaftSyncBackend a = cluster.with(builder -> builder.snapshotThresholdBytes(16 << 10))
+                    .startAll()
+                    .member("a");
+            writeUntilSnapshot(a);
+            eventually().until(() -> cluster.group("c").machine().digest() != null);
+            cluster.awaitConvergence();
+            assertThat(cluster.members()).allMatch(member -> member.status().problem() == null);
+
+            Topics corrupted = cluster.group("c").topics();
+            synchronized (corrupted) {
+                corrupted.commit(Commit.of("stray", new RequestId(2, 1), Version.ABSENT, List.of(), List.of()));
+            }
+            writeUntilSnapshot(a);
+
+            cluster.awaitProblem("a", "differs from the state of [c]");
+            cluster.awaitProblem("c", "differs from the state of [a, b]");
+        }
+    }
+
+    /** Writes ever smaller values until not even an empty one fits. */
+    private static void fill(RaftSyncBackend member) {
+        for (int bytes : new int[] {100_000, 5_000, 0}) {
+            Mutation put = Mutation.putSequential("", Payload.ofBytes(new byte[bytes]), LeaseRule.none());
+            assertThatThrownBy(() -> IntStream.range(0, 30).forEach(i -> apply(member, commit(member, put))))
+                    .isInstanceOf(RejectedException.class)
+                    .hasMessageContainingAll("'topic'", "quota of " + QUOTA);
+        }
+    }
+}
