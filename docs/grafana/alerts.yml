@@ -211,6 +211,14 @@ groups:
         annotations:
           summary: "A Raft member of {{ $labels.application }} is down or lags"
           runbook: docs/runbook.md#a-raft-member-is-down
+      - alert: SyncRaftStateLarge
+        expr: sync_raft_state_size_bytes / sync_raft_state_quota_bytes > 0.8
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: "The Raft state of {{ $labels.application }} is near its quota"
+          runbook: docs/runbook.md#the-raft-state-is-near-its-quota
       - alert: SyncRaftElections
         expr: max by (application) (changes(sync_raft_term[15m])) > 5
         for: 1m

@@ -3,12 +3,14 @@ package io.distsync.boot.autoconfigure;
 import io.distsync.backend.Commit;
 import io.distsync.backend.Entry;
 import io.distsync.backend.Mutation;
+import io.distsync.backend.Page;
 import io.distsync.backend.RequestId;
 import io.distsync.backend.SyncBackend;
 import io.distsync.backend.local.LocalSyncBackend;
 import io.distsync.backend.raft.RaftSyncBackend;
 import io.distsync.time.TimeSource;
 import io.distsync.version.Version;
+import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.List;
@@ -71,7 +73,7 @@ public final class StartupBackend {
 
         /** Passes an in-memory copy to the reader. Its entries have new versions, in the original order. */
         static <R> R read(Path directory, String topic, Function<SyncBackend, R> reader) {
-            List<Entry> entries = RaftSyncBackend.readOffline(directory, topic).entries().stream()
+            List<Entry> entries = readEntries(directory, topic).stream()
                     .sorted(Comparator.comparing(Entry::version))
                     .toList();
             try (SyncBackend copy = LocalSyncBackend.create()) {
@@ -86,6 +88,19 @@ public final class StartupBackend {
                     head = copy.commit(commit).toCompletableFuture().join().head();
                 }
                 return reader.apply(copy);
+            }
+        }
+
+        /**
+         * Treats a damaged directory like an empty one, so that the import reads from the cluster. The member then
+         * replaces the directory, or fails the start with the cause and its remedy.
+         */
+        private static List<Entry> readEntries(Path directory, String topic) {
+            try {
+                Page page = RaftSyncBackend.readOffline(directory, topic);
+                return page.more() ? List.of() : page.entries();
+            } catch (UncheckedIOException unusable) {
+                return List.of();
             }
         }
     }

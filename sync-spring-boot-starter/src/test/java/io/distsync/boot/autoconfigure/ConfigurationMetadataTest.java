@@ -99,6 +99,8 @@ class ConfigurationMetadataTest {
             Map.entry("sync.raft.election-timeout", "400ms"),
             Map.entry("sync.raft.listener-address", "none"),
             Map.entry("sync.raft.max-pending", "10000"),
+            Map.entry("sync.raft.quota", "none"),
+            Map.entry("sync.raft.discard-log-from", "none"),
             Map.entry("sync.raft.members", "none"),
             Map.entry("sync.raft.name", "default"),
             Map.entry("sync.raft.request-timeout", "none"),

@@ -64,6 +64,8 @@ class RaftBackendConfiguration {
         set("sync.raft.request-timeout", raft.determineRequestTimeout(), builder::requestTimeout);
         set("sync.raft.snapshot-threshold", raft.snapshotThreshold().toBytes(), builder::snapshotThresholdBytes);
         set("sync.raft.max-pending", raft.maxPending(), builder::maxPending);
+        set("sync.raft.quota", raft.quota(), quota -> builder.quotaBytes(quota.toBytes()));
+        set("sync.raft.discard-log-from", raft.discardLogFrom(), builder::discardLogFrom);
         set("sync.max-payload-size", Math.toIntExact(sync.maxPayloadSize().toBytes()), builder::maxPayloadBytes);
         return builder.allowPlaintext(raft.allowPlaintext()).sweep(sync.lease().sweep());
     }
@@ -101,8 +103,8 @@ class RaftBackendConfiguration {
                 "Give each member its own sync.raft.directory, or stop the other process. Tests can use"
                         + " @AutoConfigureSync instead of Raft mode.";
             case DIRECTORY_UNUSABLE ->
-                "Make sync.raft.directory writable. If its content is damaged and a majority of the members is"
-                        + " running, move the directory away: this member then receives the state from them.";
+                "Make sync.raft.directory writable, or apply the repair that the description names. If a majority of the other members is"
+                        + " running, you can also move the directory away: this member then receives the state from them.";
             case OTHER_CLUSTER ->
                 "Correct sync.raft.cluster and sync.raft.members, or set sync.raft.directory to an empty directory.";
             case OTHER_MEMBER -> "Correct sync.raft.name, or set sync.raft.directory to the directory of this member.";

@@ -19,6 +19,7 @@ class RaftMetricsConfiguration {
             for (RaftMeter meter : RaftMeter.values()) {
                 meter.gauge(backend, member -> meter.read(member.status())).register(registry);
             }
+            RaftStorageMeter.register(backend, registry);
         };
     }
 }

@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.ConfigurationProperties;
+import org.springframework.boot.context.properties.bind.ConstructorBinding;
 import org.springframework.boot.context.properties.bind.DefaultValue;
 import org.springframework.util.unit.DataSize;
 
@@ -30,6 +31,10 @@ import org.springframework.util.unit.DataSize;
  *     10m. Defaults to five election timeouts.
  * @param snapshotThreshold Growth of the Raft log that triggers a snapshot. From 16KB to 16GB.
  * @param maxPending Maximum number of this member's writes that await their result. From 1 to 1000000.
+ * @param quota Size of the state at which this member, as the leader, rejects commits that enlarge the state. At least
+ *     1MB. Defaults to half of the maximum heap.
+ * @param discardLogFrom Index of a damaged log entry, as the report of the damage names it. The member keeps a copy of
+ *     its files and discards the log from that entry on, which may lose acknowledged writes.
  */
 @ConfigurationProperties(prefix = "sync.raft", ignoreUnknownFields = false)
 public record SyncRaftProperties(
@@ -44,15 +49,49 @@ public record SyncRaftProperties(
         @Nullable Duration requestTimeout,
         @DefaultValue("8MB") DataSize snapshotThreshold,
         @DefaultValue("10000") int maxPending,
-        @DefaultValue Ssl ssl) {
+        @DefaultValue Ssl ssl,
+        @Nullable DataSize quota,
+        @Nullable Long discardLogFrom) {
 
     private static final int ELECTION_TIMEOUTS_PER_REQUEST = 5;
 
+    @ConstructorBinding
     public SyncRaftProperties {
         members = List.copyOf(members);
         if (directory != null && directory.isBlank()) {
             throw new InvalidSyncPropertyException("sync.raft.directory", directory, "must not be empty");
         }
+    }
+
+    /** Creates properties with the default quota that do not discard a damaged log. */
+    public SyncRaftProperties(
+            List<String> members,
+            String name,
+            String cluster,
+            @Nullable String directory,
+            @Nullable String listenerAddress,
+            @Nullable String bindAddress,
+            boolean allowPlaintext,
+            Duration electionTimeout,
+            @Nullable Duration requestTimeout,
+            DataSize snapshotThreshold,
+            int maxPending,
+            Ssl ssl) {
+        this(
+                members,
+                name,
+                cluster,
+                directory,
+                listenerAddress,
+                bindAddress,
+                allowPlaintext,
+                electionTimeout,
+                requestTimeout,
+                snapshotThreshold,
+                maxPending,
+                ssl,
+                null,
+                null);
     }
 
     /**

@@ -11,6 +11,7 @@ import io.distsync.backend.raft.RaftSyncBackend;
 import io.distsync.boot.autoconfigure.SyncAutoConfiguration;
 import io.distsync.boot.autoconfigure.health.SyncHealthAutoConfiguration;
 import io.distsync.boot.autoconfigure.lock.SyncLockAutoConfiguration;
+import io.distsync.boot.autoconfigure.metrics.DocumentedMeter;
 import io.distsync.boot.autoconfigure.metrics.DocumentedMeters;
 import io.distsync.testsupport.net.Certificate;
 import io.distsync.testsupport.net.Ports;
@@ -25,6 +26,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Arrays;
 import java.util.Objects;
+import java.util.stream.Stream;
 import net.javacrumbs.shedlock.core.LockConfiguration;
 import net.javacrumbs.shedlock.core.LockProvider;
 import net.javacrumbs.shedlock.core.SimpleLock;
@@ -62,11 +64,22 @@ class RaftModeTest {
         });
         assertRefused(node("a", "sync.raft.cluster=other"), "Correct sync.raft.cluster");
         assertRefused(node("a", "sync.raft.name=other"), "Correct sync.raft.name");
-        node("a").run(context -> {
+        assertRefused(node("a", "sync.raft.quota=1KB"), "Change sync.raft.quota");
+        assertRefused(node("a", "sync.raft.discard-log-from=-1"), "Change sync.raft.discard-log-from");
+        node("a", "sync.raft.quota=3MB").run(context -> {
             assertThat(greeting(context)).isEqualTo("hello");
             MeterRegistry registry = new SimpleMeterRegistry();
             context.getBean("syncRaftMeters", MeterBinder.class).bindTo(registry);
-            DocumentedMeters.assertRegistered(registry, RaftMeter.values());
+            DocumentedMeters.assertRegistered(
+                    registry,
+                    Stream.concat(Stream.of(RaftMeter.values()), Stream.of(RaftStorageMeter.values()))
+                            .toArray(DocumentedMeter[]::new));
+            assertThat(registry.get("sync.raft.fsyncs").functionCounter().count())
+                    .isPositive();
+            assertThat(registry.get("sync.raft.fsync.time").functionCounter().count())
+                    .isPositive();
+            assertThat(registry.get("sync.raft.state.size").gauge().value()).isBetween(1.0, 100_000.0);
+            assertThat(registry.get("sync.raft.state.quota").gauge().value()).isEqualTo(3 << 20);
         });
     }
 
