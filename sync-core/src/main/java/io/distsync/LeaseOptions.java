@@ -2,7 +2,6 @@ package io.distsync;
 
 import io.distsync.backend.LeaseRule;
 import java.time.Duration;
-import java.util.UUID;
 
 /** Specifies how a write affects the lease of its entry. */
 public final class LeaseOptions {
@@ -26,14 +25,19 @@ public final class LeaseOptions {
         return NONE;
     }
 
-    /** Expires the entry after the time to live, unless the entry is written again. */
+    /**
+     * Expires the entry after the time to live, unless the entry is written again. A restart or failover of Redis does
+     * not extend this time.
+     */
     public static LeaseOptions ttl(Duration ttl) {
-        return lease(UUID.randomUUID().toString(), ttl);
+        return new LeaseOptions(LeaseRule.fixed(ttl));
     }
 
     /**
-     * Expires the entry after the time to live, unless {@link SyncMap#keepAlive} renews the lease with this id.
+     * Expires the entry after the time to live, unless {@link SyncMap#keepAlive} renews the lease with this id. After
+     * a restart or failover of Redis, the holder has the whole time to live to renew it.
      *
+     * @param id any text that does not start with {@code sync.fixed:}, which marks the leases of {@link #ttl}
      * @throws IllegalArgumentException if the id is empty or too long, or if the time to live is out of range
      */
     public static LeaseOptions lease(String id, Duration ttl) {

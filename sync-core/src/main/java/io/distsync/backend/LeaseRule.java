@@ -2,6 +2,7 @@ package io.distsync.backend;
 
 import io.distsync.version.Limits;
 import java.time.Duration;
+import java.util.UUID;
 
 /** The effect of a write on the lease of its entry. */
 public sealed interface LeaseRule {
@@ -18,12 +19,21 @@ public sealed interface LeaseRule {
 
     /** Replaces any current lease with this lease, which starts with its full time to live. */
     record Set(String id, long ttlMillis) implements LeaseRule {
+
+        /** Part of the stored format. The Redis scripts contain the same text. */
+        private static final String FIXED_PREFIX = "sync.fixed:";
+
         public Set {
             if (id.isEmpty() || id.length() > Limits.MAX_KEY_LENGTH) {
                 throw new IllegalArgumentException(
                         "lease id must have 1 to " + Limits.MAX_KEY_LENGTH + " characters, but has " + id.length());
             }
             Limits.checkLease(Duration.ofMillis(ttlMillis));
+        }
+
+        /** Returns whether this lease is a {@linkplain LeaseRule#fixed fixed period}. */
+        public boolean isFixed() {
+            return id.startsWith(FIXED_PREFIX);
         }
     }
 
@@ -37,5 +47,13 @@ public sealed interface LeaseRule {
 
     static LeaseRule set(String id, Duration ttl) {
         return new Set(id, Limits.checkLease(ttl));
+    }
+
+    /**
+     * Returns a lease for a fixed period, with a new id. It has no holder that needs time to renew, so a store that
+     * suspends expiry after a restart must still end it on time.
+     */
+    static LeaseRule fixed(Duration period) {
+        return set(Set.FIXED_PREFIX + UUID.randomUUID(), period);
     }
 }

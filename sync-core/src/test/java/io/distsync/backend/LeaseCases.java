@@ -1,5 +1,6 @@
 package io.distsync.backend;
 
+import static io.distsync.backend.Capability.RESTART;
 import static io.distsync.backend.Capability.TIME;
 import static io.distsync.backend.TopicUnderTest.leased;
 import static io.distsync.backend.TopicUnderTest.payload;
@@ -14,6 +15,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
@@ -364,6 +366,41 @@ abstract class LeaseCases {
             store.advancePast(TTL);
             assertThat(topic.entry(KEY)).isNull();
             assertThat(subscriber.resets()).isEmpty();
+        }
+    }
+
+    @Test
+    @Needs({TIME, RESTART})
+    @DisplayName("S11: a fixed lease keeps its end across a restart")
+    void fixedLeaseKeepsItsEnd(StoreUnderTest store, TopicUnderTest topic) {
+        topic.put("held", "1", "lease", Duration.ofDays(2));
+        topic.apply(Mutation.put(KEY, payload("1"), LeaseRule.fixed(Duration.ofHours(23))));
+        store.advance(Duration.ofHours(22));
+
+        store.fixture().restart();
+
+        store.advance(LONG.minus(SHORT));
+        assertThat(topic.text(KEY)).isEqualTo("1");
+        store.advance(SHORT);
+        assertThat(topic.entry(KEY)).isNull();
+    }
+
+    @Test
+    @Needs(RESTART)
+    @DisplayName("S11: a long lease does not delay the expiry of other leases after a restart")
+    void longLeaseDelaysNoOtherExpiry(StoreUnderTest store, TopicUnderTest topic) {
+        Duration ttl = Duration.ofSeconds(2);
+        topic.put("long", "1", "lease", LONG);
+        topic.apply(leased("held", "1", "lease", ttl), Mutation.put("fixed", payload("1"), LeaseRule.fixed(ttl)));
+
+        store.fixture().restart();
+
+        try (RecordingSubscriber subscriber = topic.followEntries()) {
+            subscriber.awaitState(FeedState.CURRENT);
+            if (!store.fixture().lacking().containsKey(TIME)) {
+                store.advancePast(ttl);
+            }
+            subscriber.await("two expiries", () -> subscriber.texts().keySet().equals(Set.of("long")));
         }
     }
 

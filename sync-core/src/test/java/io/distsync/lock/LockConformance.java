@@ -19,6 +19,7 @@ import io.distsync.lease.LossReason;
 import io.distsync.lease.Release;
 import io.distsync.log.Text;
 import io.distsync.queue.Contender;
+import io.distsync.queue.MinimumHoldMarkers;
 import io.distsync.queue.QueueEntry;
 import java.io.IOException;
 import java.time.Duration;
@@ -642,6 +643,31 @@ public abstract class LockConformance extends RecipeConformance {
         assertThat(called).containsExactly("x");
         assertThat(a.locks().callWithLock("x", LONG, options(), LockGrant::name))
                 .isEqualTo("x");
+    }
+
+    // --- minimum hold -----------------------------------------------------------------------------------------------
+
+    @Test
+    @DisplayName("L20: a minimum hold lasts for its period, also for a node whose clock is ahead")
+    void minimumHold() {
+        nodes.require(Capability.STORE_TIME);
+        Node a = new Node(nodes);
+        Node ahead = new Node(nodes);
+        ahead.wakeAfter(Duration.ofSeconds(25));
+        MinimumHoldMarkers markers = new MinimumHoldMarkers(ahead.service(), ahead.time());
+        String lock = nodes.unique("x");
+        assertThat(new MinimumHoldMarkers(a.service(), a.time()).begin(lock, Duration.ofMinutes(5)))
+                .isTrue();
+
+        nodes.advance(Duration.ofMinutes(4));
+        ahead.wakeAfter(Duration.ofMinutes(4).plusSeconds(36));
+        assertThat(markers.begin(lock, Duration.ZERO)).isFalse();
+        assertThat(markers.begin(lock, LONG)).isFalse();
+
+        nodes.advance(Duration.ofMinutes(1));
+        assertThat(markers.begin(lock, Duration.ZERO)).isTrue();
+        assertThat(markers.begin(lock, LONG)).isTrue();
+        assertThat(markers.begin(lock, LONG)).isFalse();
     }
 
     // --- names ------------------------------------------------------------------------------------------------------

@@ -20,7 +20,7 @@ local stored = redis.pcall('HMGET', kv, 'head', 'info')
 if not stored[1] or not stored[2] then
   return {'G'}
 end
-local grace, graceIncarnation, longestTtl, idle = match(stored[2], '^1 %S+ %S+ %d+ (%d+) (%S+) (%d+) (%d+) %d$')
+local graceIncarnation, longestTtl, idle = match(stored[2], '^1 %S+ %S+ %d+ %d+ (%S+) (%d+) (%d+) %d$')
 if not longestTtl or graceIncarnation ~= '@incarnation@' and (longestTtl ~= '0' or idle ~= '0') then
   return {'G'} -- the new incarnation needs a grace period first
 end
@@ -83,7 +83,7 @@ for i = 1, count do
   end
 end
 if idle ~= '0' then
-  local due = leased and math.max(leased, grace) or now + idle
+  local due = tonumber(leased or now + idle)
   if type(redis.pcall('ZADD', KEYS[4], format('%.0f', due), ARGV[1])) ~= 'number' then
     return {'G'}
   end

@@ -39,8 +39,8 @@ else
   stored = redis.pcall('HMGET', kv, 'head', 'info', unpack(fields))
 end
 local head = stored[1]
-local horizon, generation, grace, longestTtl, idle =
-  match(stored[2] or '', '^1 @pattern@ (%S+) (%d+) (%d+) @pattern@ (%d+) (%d+) %d$')
+local horizon, generation, longestTtl, idle =
+  match(stored[2] or '', '^1 @pattern@ (%S+) (%d+) %d+ @pattern@ (%d+) (%d+) %d$')
 if not head or idle ~= ARGV[7] then
   return {'G'} -- the topic is missing, or has another incarnation or another idle time
 end
@@ -69,7 +69,7 @@ local plainLock = idle ~= '0' and not headers
 
 -- A request enters the empty queue of a lock. This case and the next one need no tables. In MessagePack, \146 starts an
 -- array of two elements and \160 is the empty string.
-if plainLock and operations == 'W' and empty and ARGV[10] == longestTtl and (grace == '0' or grace + 0 < now) then
+if plainLock and operations == 'W' and empty and ARGV[10] == longestTtl then
   local key, ends = ARGV[12] .. format('%019d', lastRevision), now + longestTtl
   local due = format('%d%09d', ends / 1e9, ends % 1e9)
   local replaced, body1, body2, body3 = '0-0-0000000000000000', '\146', cmsgpack.pack(key, ARGV[9]), ''
@@ -120,7 +120,8 @@ local prefix, due, bytes = ARGV[restAt], nil, 0
 for i = 1, puts do
   local at, position = putsAt + 3 * i - 3, deletions + i
   local ttl = ARGV[at + 1] + 0
-  if ARGV[at + 1] ~= longestTtl and ttl > longestTtl + 0 then
+  if ARGV[at + 1] ~= longestTtl and ttl > longestTtl + 0
+    and (longestTtl == '0' or not match(ARGV[at + 2], '^sync%.fixed:')) then
     return {'G'} -- the topic must store a new longest time to live
   end
   due = due and due < now + ttl and due or now + ttl
@@ -191,9 +192,7 @@ for i = 1, #earliest, 2 do
   end
 end
 local leased = due ~= nil
-if leased and grace ~= '0' then
-  due = math.max(due, grace)
-elseif not leased and idle ~= '0' then
+if not leased and idle ~= '0' then
   due = now + idle
 end
 local dueText = due and format('%d%09d', due / 1e9, due % 1e9)

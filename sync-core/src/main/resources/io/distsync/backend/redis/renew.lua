@@ -19,13 +19,12 @@ for i = 1, #ARGV / 3 do
   local stored = redis.pcall('HMGET', kv, 'info', 'v' .. key)
   local renewed = 0
   if usable and stored[1] and stored[2] then
-    local grace, idle = match(stored[1], '^1 %S+ %S+ %d+ (%d+) @pattern@ %d+ (%d+) %d$')
+    local idle = match(stored[1], '^1 %S+ %S+ %d+ %d+ @pattern@ %d+ (%d+) %d$')
     local ttl, lease = match(stored[2], '^%S+ (%d+) (.*)$')
-    local deadline = grace and lease == ARGV[3 * i] and redis.pcall('ZSCORE', leases, key)
-    if type(deadline) == 'string' and (tonumber(deadline) > now or tonumber(grace) > now) then
+    local deadline = idle and lease == ARGV[3 * i] and redis.pcall('ZSCORE', leases, key)
+    if type(deadline) == 'string' and tonumber(deadline) > now then
       redis.call('ZADD', leases, format('%.0f', now + ttl), key)
-      local first = redis.call('ZRANGE', leases, '0', '0', 'WITHSCORES')[2]
-      local due = tonumber(first) < tonumber(grace) and grace or first
+      local due = redis.call('ZRANGE', leases, '0', '0', 'WITHSCORES')[2]
       redis.call('ZADD', KEYS[1], due, ARGV[3 * i - 2])
       redis.call('ZADD', KEYS[2], due, ARGV[3 * i - 2])
       if idle ~= '0' then

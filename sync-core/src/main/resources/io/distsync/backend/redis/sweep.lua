@@ -3,7 +3,7 @@
 -- after the time of the last use, so any use clears it. This script starts with topic.lua.
 --
 -- ARGV[2]  minimum time between the two sweeps in ms
--- Reply    S, number of expired entries
+-- Reply    S, number of ended leases that were expired or extended
 
 local MAX_EXPIRIES = 100
 local DROP_MARK_MILLIS = 3600000
@@ -18,17 +18,15 @@ if S.missing then
   return {'S', 0}
 end
 
-local expired = 0
-if S.grace <= S.now then
-  local keys = redis.call('ZRANGEBYSCORE', S.leases, '-inf', S.now, 'LIMIT', 0, MAX_EXPIRIES)
-  for i = 1, #keys do
-    local entry = entryOf(keys[i])
-    if entry.exists and entry.due then
-      expire(entry)
-      expired = expired + 1
-    else
-      redis.call('ZREM', S.leases, keys[i]) -- the lease has no entry
-    end
+local ended = redis.call('ZRANGEBYSCORE', S.leases, '-inf', S.now, 'LIMIT', 0, MAX_EXPIRIES)
+for i = 1, #ended do
+  local entry = entryOf(ended[i])
+  if entry.due then
+    expire(entry)
+  elseif entry.lease then
+    redis.call('ZADD', S.leases, text(entry.deadline), entry.key) -- a restart has extended the lease
+  else
+    redis.call('ZREM', S.leases, entry.key) -- the lease has no entry
   end
 end
 if next(S.changed) or S.infoChanged then
@@ -36,7 +34,7 @@ if next(S.changed) or S.infoChanged then
 end
 
 if scheduleLeaseSweep() then
-  return {'S', expired}
+  return {'S', #ended}
 end
 local nextSweep = 0 -- 0 means that only a later request makes the topic due again
 if S.idle > 0 and S.fenced == '0' then
@@ -69,4 +67,4 @@ if nextSweep > 0 then
 else
   redis.call('ZREM', S.due, S.topic)
 end
-return {'S', expired}
+return {'S', #ended}

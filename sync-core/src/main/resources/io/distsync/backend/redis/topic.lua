@@ -46,11 +46,14 @@ end
 --   incarnation       the server incarnation that the epoch belongs to
 --   horizon           the version from which the request memory is complete
 --   generation        the revision after which the younger generation of requests starts
---   grace             the time before which no lease expires
+--   grace             the latest time to which a restart has extended any lease
 --   graceIncarnation  the server incarnation that the grace period belongs to
---   longestTtl        the longest time to live of any lease so far
+--   longestTtl        the longest time to live of any renewable lease so far; 1 if all leases were fixed, 0 if the
+--                     topic never had a lease
 --   idle              the idle time after which the topic is dropped, or 0
 --   fenced            whether the topic has fences
+-- The field `restart` holds `grace` and the start of that grace period. Earlier releases change only `info`, so the
+-- start counts only while both fields agree.
 S.missing = not (stored[1] and stored[2])
 S.infoChanged = S.missing
 if not S.missing then
@@ -86,7 +89,10 @@ if not S.missing then
       S.incarnation, S.infoChanged = S.ownIncarnation, true
     end
     if not same[S.graceIncarnation] then
-      S.grace, S.serverReplaced = S.now + S.longestTtl, true -- gives every holder time to renew
+      -- The grace period starts with the first sweep on this incarnation, whose time due.lua has stored.
+      local mark = S.longestTtl > 0 and redis.pcall('ZSCORE', S.expiring, ' ' .. S.ownIncarnation)
+      S.restart = type(mark) == 'string' and math.min(mark - 2 ^ 52, S.now) or S.now
+      S.grace, S.serverReplaced = S.restart + S.longestTtl, true
     end
     if S.graceIncarnation ~= S.ownIncarnation then
       S.graceIncarnation, S.infoChanged = S.ownIncarnation, true
@@ -136,7 +142,15 @@ local function entryOf(key, field)
         -- The time to live is stored first, because the lease id may contain any character.
         entry.lease, entry.ttl = entry.ttl, tonumber(entry.lease)
         entry.deadline = tonumber(redis.call('ZSCORE', S.leases, key) or 0)
-        entry.due = entry.deadline <= S.now and S.grace <= S.now
+        -- After a restart, a holder has its time to live to renew. A fixed lease has no holder (LeaseRule.java).
+        if entry.deadline <= S.now and S.now < S.grace and not match(entry.lease, '^sync%.fixed:') then
+          if not S.restart then
+            local grace, restart = match(redis.call('HGET', S.kv, 'restart') or '', '^(%d+) (%d+)$')
+            S.restart = tonumber(grace) == S.grace and tonumber(restart) or S.grace
+          end
+          entry.deadline = math.min(S.restart + entry.ttl, S.grace)
+        end
+        entry.due = entry.deadline <= S.now
       else
         entry.lease = nil
       end
@@ -262,8 +276,9 @@ local function write(entry, value, rule, lease, ttl)
   entry.exists, entry.value = true, value
   if rule == 's' then
     entry.lease, entry.ttl, entry.deadline, entry.leased = lease, ttl, S.now + ttl, true
-    if ttl > S.longestTtl then
-      S.longestTtl, S.infoChanged = ttl, true
+    local grace = match(lease, '^sync%.fixed:') and 1 or ttl
+    if grace > S.longestTtl then
+      S.longestTtl, S.infoChanged = grace, true
     end
   elseif rule == 'n' and entry.lease then
     entry.lease, entry.leased, entry.freed = nil, false, true
@@ -331,7 +346,7 @@ end
 local function scheduleLeaseSweep()
   local first = S.longestTtl > 0 and redis.call('ZRANGE', S.leases, 0, 0, 'WITHSCORES')[2]
   if first then
-    local at = text(math.max(tonumber(first), S.grace))
+    local at = text(tonumber(first))
     redis.call('ZADD', S.expiring, at, S.topic)
     redis.call('ZADD', S.due, at, S.topic)
     return true
@@ -392,6 +407,10 @@ local function save(used)
     fields[#fields + 1] = 'info'
     fields[#fields + 1] = concat({'1', S.incarnation, S.horizon, text(S.generation), text(S.grace), S.graceIncarnation,
       text(S.longestTtl), text(S.idle), S.fenced}, ' ')
+    if S.serverReplaced and S.longestTtl > 0 then
+      fields[#fields + 1] = 'restart'
+      fields[#fields + 1] = text(S.grace) .. ' ' .. text(S.restart)
+    end
   end
   redis.call('HSET', S.kv, unpack(fields))
   S.changed, S.infoChanged = {}, false

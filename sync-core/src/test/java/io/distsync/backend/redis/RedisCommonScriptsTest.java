@@ -297,7 +297,9 @@ class RedisCommonScriptsTest extends RedisTestCase {
             for (int i = 0; i < puts; i++) {
                 LeaseRule lease = random.nextInt(30) == 0
                         ? LeaseRule.none()
-                        : LeaseRule.set("lease" + step + "." + i, Duration.ofMillis(500 + 500 * random.nextInt(20)));
+                        : LeaseRule.set(
+                                (step % 3 == 0 ? "sync.fixed:" : "lease") + step + "." + i,
+                                Duration.ofMillis(500 + 500 * random.nextInt(20)));
                 mutations.add(Mutation.putSequential(random.nextInt(60) == 0 ? "r/" : "q/", payload(step), lease));
             }
         }

@@ -182,9 +182,7 @@ class RedisSyncBackendTest extends DurableRedisTestCase {
 
     @Test
     void restartGivesHoldersTimeToRenew() {
-        Duration ttl = Duration.ofSeconds(2);
-        commit(Mutation.put("long", text("1"), LeaseRule.set("id", Duration.ofHours(1))));
-        commit(Mutation.put("key", text("1"), LeaseRule.set("id", ttl)));
+        commit(Mutation.put("key", text("1"), LeaseRule.set("id", Duration.ofHours(1))));
         restart();
         server.call("ZADD", "lease:{t}", "1", "key"); // simulates a long outage
         server.call("ZADD", "due", "1", "t");

@@ -7,6 +7,8 @@ import io.distsync.boot.autoconfigure.ActiveService;
 import io.distsync.boot.autoconfigure.SyncAutoConfiguration;
 import io.distsync.boot.autoconfigure.method.AnnotatedMethodPostProcessor;
 import io.distsync.lock.SyncLocks;
+import io.distsync.queue.MinimumHoldMarkers;
+import io.distsync.time.TimeSource;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.config.BeanDefinition;
 import org.springframework.beans.factory.config.ConfigurableBeanFactory;
@@ -38,8 +40,10 @@ public final class SyncLockAutoConfiguration {
     }
 
     @Bean
-    MinimumHold syncMinimumHold(SyncService service, ObjectProvider<ActiveService> active) {
-        return new MinimumHold(ActiveService.of(active, service));
+    MinimumHold syncMinimumHold(
+            SyncService service, ObjectProvider<ActiveService> active, ObjectProvider<TimeSource> time) {
+        return new MinimumHold(
+                new MinimumHoldMarkers(ActiveService.of(active, service), time.getIfUnique(TimeSource::system)));
     }
 
     @Bean

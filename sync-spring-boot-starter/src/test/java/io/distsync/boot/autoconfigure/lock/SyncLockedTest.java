@@ -19,6 +19,7 @@ import io.distsync.lease.HoldStatus;
 import io.distsync.lock.LockGrant;
 import io.distsync.lock.LockNotAcquiredException;
 import io.distsync.lock.SyncLocks;
+import io.distsync.queue.MinimumHoldMarkers;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -306,7 +307,7 @@ class SyncLockedTest {
             assertThat(shop.atLeast()).isEqualTo("done");
 
             Function<String, SyncMap<String>> times =
-                    lock -> context.getBean(SyncService.class).map(MinimumHold.topic(lock));
+                    lock -> context.getBean(SyncService.class).map(MinimumHoldMarkers.topic(lock));
             await().atMost(TIMEOUT)
                     .until(() -> times.apply("job")
                             .read(Selection.first("", 10))
