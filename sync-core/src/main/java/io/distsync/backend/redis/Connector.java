@@ -8,7 +8,7 @@ import io.lettuce.core.pubsub.StatefulRedisPubSubConnection;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Opens connections to a fixed address, or to the primary that the sentinels currently report.
+ * Opens connections to one server.
  *
  * @param check the check that each handshake runs
  */
@@ -25,9 +25,10 @@ record Connector(RedisClient client, RedisURI uri, ServerCheck check) {
 
     /** Returns the name of the server for messages. It contains no credentials. */
     String name() {
-        if (uri.getSentinelMasterId() != null) {
-            return "sentinel master " + uri.getSentinelMasterId();
-        }
+        return nameOf(uri);
+    }
+
+    static String nameOf(RedisURI uri) {
         return uri.getSocket() != null ? uri.getSocket() : uri.getHost() + ":" + uri.getPort();
     }
 }

@@ -92,9 +92,6 @@ final class DriverSettings {
         for (RedisURI sentinel : given.getSentinels()) {
             copy.withSentinel(RedisURI.builder(sentinel).build());
         }
-        RedisURI address = copy.withTimeout(timeout).build();
-        // Lettuce queries the sentinels in sequence, so a silent sentinel must leave time for the next.
-        address.getSentinels().forEach(sentinel -> sentinel.setTimeout(timeout.dividedBy(3)));
-        return address;
+        return copy.withTimeout(timeout).build();
     }
 }

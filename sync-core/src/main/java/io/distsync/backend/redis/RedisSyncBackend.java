@@ -55,6 +55,9 @@ import org.slf4j.LoggerFactory;
  * outcome, and other requests are not applied. The backend reconnects with exponential back-off until {@link #close()}.
  * The server may be down when the backend is created.
  *
+ * <p>With Redis Sentinel, the backend also keeps one connection to each sentinel. It sends no requests from the
+ * announcement of a failover until the sentinels confirm a primary.
+ *
  * <p>This class only validates and delegates. It exceeds 400 lines because it contains its public {@link Builder}.
  */
 public final class RedisSyncBackend implements SyncBackend {
@@ -138,10 +141,13 @@ public final class RedisSyncBackend implements SyncBackend {
                     () -> topology.join().refreshSoon());
         };
         RedisURI address = DriverSettings.address(builder.uri, settings.connectTimeout());
-        topology.complete(
-                cluster == null
-                        ? new Standalone(servers.apply(address))
-                        : new Cluster(cluster, address, servers, onSlotMap, scheduler, builder.time));
+        if (cluster != null) {
+            topology.complete(new Cluster(cluster, address, servers, onSlotMap, scheduler, builder.time));
+        } else if (address.getSentinels().isEmpty()) {
+            topology.complete(new Standalone(servers.apply(address)));
+        } else {
+            topology.complete(new SentinelTopology(driver, address, servers, onSlotMap, scheduler, builder.time));
+        }
         return topology.join();
     }
 

@@ -1,6 +1,7 @@
 package io.distsync.backend.redis;
 
 import io.distsync.backend.redis.Scripts.Kind;
+import io.distsync.error.NotAppliedException;
 import io.distsync.error.RejectedException;
 import io.distsync.time.Scheduler;
 import io.distsync.time.TimeSource;
@@ -146,6 +147,11 @@ final class Server {
     /** Stops reconnecting and closes the connections. The result completes when they are closed. */
     CompletableFuture<Void> close() {
         return sessions.close();
+    }
+
+    /** Closes a server that another one replaces. Callers that have not sent their request get the given failure. */
+    CompletableFuture<Void> retire(NotAppliedException reason) {
+        return sessions.close(reason);
     }
 
     private final class SessionEvents implements SessionManager.Listener {

@@ -63,7 +63,9 @@ final class SessionManager implements Heartbeat.Listener {
 
     private volatile @Nullable Instant unreachableSince;
     private volatile @Nullable Throwable lastFailure;
-    private volatile boolean closed;
+
+    /** The failure for callers after the close, or {@code null} until then. */
+    private volatile @Nullable NotAppliedException closed;
 
     /** The server had the replication id of the session at this time or later. */
     private volatile long idConfirmedAtNanos;
@@ -121,8 +123,9 @@ final class SessionManager implements Heartbeat.Listener {
                     : CompletableFuture.failedFuture(unavailable());
         }
         CompletableFuture<Session> pending = attempt;
-        if (closed) {
-            return CompletableFuture.failedFuture(Failures.backendClosed());
+        NotAppliedException reason = closed;
+        if (reason != null) {
+            return CompletableFuture.failedFuture(reason);
         }
         return pending == null ? CompletableFuture.failedFuture(unavailable()) : pending.thenCompose(action);
     }
@@ -138,13 +141,18 @@ final class SessionManager implements Heartbeat.Listener {
 
     /** Stops reconnecting and closes the connections. The result completes when they are closed. */
     CompletableFuture<Void> close() {
-        closed = true;
+        return close(Failures.backendClosed());
+    }
+
+    /** Closes like {@link #close()}, and fails waiting and later callers with the given reason. */
+    CompletableFuture<Void> close(NotAppliedException reason) {
+        closed = reason;
         session = null;
         CompletableFuture<Session> last = handshake;
         CompletableFuture<Void> closing = last == null ? CompletableFuture.completedFuture(null) : abort(last);
         CompletableFuture<Session> pending = attempt;
         if (pending != null) {
-            pending.completeExceptionally(Failures.backendClosed());
+            pending.completeExceptionally(reason);
         }
         return closing;
     }
@@ -158,7 +166,7 @@ final class SessionManager implements Heartbeat.Listener {
     // --- connecting -------------------------------------------------------------------------------------------------
 
     private void connect() {
-        if (closed) {
+        if (closed != null) {
             return;
         }
         CompletableFuture<Session> pending = attempt;
@@ -167,8 +175,9 @@ final class SessionManager implements Heartbeat.Listener {
         idConfirmedAtNanos = time.nanos();
         CompletableFuture<Session> opening = factory.open();
         handshake = opening;
-        if (closed) {
-            var unused = abort(opening); // close() may have missed this handshake
+        if (closed != null) {
+            var unused = abort(opening); // close() may have missed this handshake and this attempt
+            onConnectFailure(result, connectionClosed());
             return;
         }
         Duration timeout = settings.connectTimeout();
@@ -187,7 +196,7 @@ final class SessionManager implements Heartbeat.Listener {
     }
 
     private void onConnected(CompletableFuture<Session> result, Session opened) {
-        if (closed || !opened.isOpen()) {
+        if (closed != null || !opened.isOpen()) {
             var unused = opened.close();
             onConnectFailure(result, connectionClosed());
             return;
@@ -206,8 +215,9 @@ final class SessionManager implements Heartbeat.Listener {
 
     private void onConnectFailure(CompletableFuture<Session> result, Throwable cause) {
         attempt = null;
-        if (closed) {
-            result.completeExceptionally(Failures.backendClosed());
+        NotAppliedException reason = closed;
+        if (reason != null) {
+            result.completeExceptionally(reason);
             return;
         }
         if (failedAttempts == 0) {
@@ -349,7 +359,7 @@ final class SessionManager implements Heartbeat.Listener {
 
     private boolean isCurrent(Session candidate) {
         Session current = session;
-        return !closed && current != null && current.sharesConnectionsWith(candidate);
+        return closed == null && current != null && current.sharesConnectionsWith(candidate);
     }
 
     private static BackendUnavailableException connectionClosed() {

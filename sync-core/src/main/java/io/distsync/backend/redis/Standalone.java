@@ -6,7 +6,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
-/** The topology of a single primary, which has a fixed address or is found through sentinels. */
+/** The topology of a single primary with a fixed address. */
 final class Standalone implements Topology {
 
     private static final CompletionStage<Void> COMPLETED = CompletableFuture.completedFuture(null);

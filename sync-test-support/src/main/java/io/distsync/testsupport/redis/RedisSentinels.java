@@ -80,12 +80,35 @@ public final class RedisSentinels implements AutoCloseable {
         String mark = UUID.randomUUID().toString();
         before.call("SET", "test:mark", mark);
         after.await(mark, "GET", "test:mark");
-        sentinels.get(0).call("SENTINEL", "FAILOVER", MASTER);
+        startFailover(sentinels.get(0));
         awaitMaster(after);
         before.await("master_link_status:up", "INFO", "replication");
         for (RedisServer sentinel : sentinels) {
             sentinel.await("slaves=1,sentinels=" + SENTINELS, "INFO", "sentinel");
         }
+    }
+
+    /** Sends {@code SENTINEL FAILOVER} as soon as the sentinel knows a suitable replica. Does not wait for the end. */
+    public static void startFailover(RedisServer sentinel) {
+        sentinel.await("OK", "SENTINEL", "FAILOVER", MASTER);
+    }
+
+    /**
+     * Starts a failover that stops before the promotion, because the sentinel sends the replica an invalid command. It
+     * continues after {@link #promoteReplica}, or is aborted after the {@code failover-timeout} of a minute.
+     */
+    public static void startStalledFailover(RedisServer sentinel) {
+        sentinel.call("SENTINEL", "SET", MASTER, "failover-timeout", "60000", "rename-command", "SLAVEOF", "PING");
+        startFailover(sentinel);
+        sentinel.await("wait_promotion", "SENTINEL", "MASTER", MASTER);
+    }
+
+    /** Promotes the second server as soon as it has all writes of the first. */
+    public void promoteReplica() {
+        String mark = UUID.randomUUID().toString();
+        first.call("SET", "test:mark", mark);
+        second.await(mark, "GET", "test:mark");
+        second.call("REPLICAOF", "NO", "ONE");
     }
 
     /** Returns the port of the current master, according to the sentinels. */
