@@ -1,5 +1,6 @@
 package io.distsync.backend.redis;
 
+import io.distsync.error.BackendUnavailableException;
 import io.distsync.error.NotAppliedException;
 import io.distsync.log.LogEvent;
 import io.distsync.time.Scheduler;
@@ -190,7 +191,8 @@ final class Cluster implements Topology {
         before.forEach((name, server) -> {
             if (!primaries.containsKey(name)) {
                 LogEvent.STORE_DEMOTED.on(log).log("Redis at {} is no longer a primary of the cluster", name);
-                var unused = server.close();
+                var unused = server.retire(
+                        new BackendUnavailableException("Redis at " + name + " is no longer a primary of the cluster"));
             }
         });
     }
