@@ -143,7 +143,8 @@ public final class RedisSyncBackend implements SyncBackend {
         RedisURI address = DriverSettings.address(builder.uri, settings.connectTimeout());
         if (cluster != null) {
             topology.complete(new Cluster(cluster, address, servers, onSlotMap, scheduler, builder.time));
-        } else if (address.getSentinels().isEmpty()) {
+        } else if (address.getSentinelMasterId() == null
+                || address.getSentinels().isEmpty()) {
             topology.complete(new Standalone(servers.apply(address)));
         } else {
             topology.complete(new SentinelTopology(driver, address, servers, onSlotMap, scheduler, builder.time));

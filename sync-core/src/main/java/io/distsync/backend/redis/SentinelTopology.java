@@ -6,7 +6,6 @@ import io.distsync.backend.redis.SentinelRule.Wait;
 import io.distsync.concurrent.Mailbox;
 import io.distsync.error.BackendUnavailableException;
 import io.distsync.error.NotAppliedException;
-import io.distsync.log.LogEvent;
 import io.distsync.time.Scheduler;
 import io.distsync.time.TimeSource;
 import io.lettuce.core.RedisClient;
@@ -119,11 +118,15 @@ final class SentinelTopology implements Topology {
             return;
         }
         links.discover();
-        sentinels = links.summary();
-        if (!initialized.isDone() && !startupWaitOver && !links.areAllTried()) {
+        if (initialized.isDone() || startupWaitOver || links.areAllTried()) {
+            decide();
+        } else {
             limitStartupWait();
-            return;
         }
+        sentinels = links.summary();
+    }
+
+    private void decide() {
         Server current = server;
         boolean connected = current != null && current.isConnected();
         if (connected) {
@@ -183,7 +186,7 @@ final class SentinelTopology implements Topology {
         primary = null;
         var unused = previous.retire(Failures.ofServer(name, cause));
         scheduler.schedule(onMove, Duration.ZERO);
-        LogEvent.STORE_LOST.on(log).log("Closed the connection to Redis at {}: {}", name, Failures.reason(cause));
+        SessionManager.logLost(name, cause);
     }
 
     /** Stops using the primary until the next report, because an announcement may have been lost. */

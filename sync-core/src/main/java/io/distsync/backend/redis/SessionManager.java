@@ -251,6 +251,10 @@ final class SessionManager implements Heartbeat.Listener {
         LogEvent.STORE_UNREACHABLE.on(log).log("Redis at {} cannot be reached: {}", name, Failures.reason(cause));
     }
 
+    static void logLost(String name, Throwable cause) {
+        LogEvent.STORE_LOST.on(log).log("Lost the connection to Redis at {}: {}", name, cause.getMessage());
+    }
+
     // --- refreshing -------------------------------------------------------------------------------------------------
 
     @Override
@@ -345,7 +349,7 @@ final class SessionManager implements Heartbeat.Listener {
         if (!isCurrent(failed)) {
             return;
         }
-        LogEvent.STORE_LOST.on(log).log("Lost the connection to Redis at {}: {}", name, cause.getMessage());
+        logLost(name, cause);
         lastFailure = cause;
         rejectedSessions = SessionRule.increasesBackoff(cause) ? rejectedSessions + 1 : 0;
         unreachableSince = time.instant();

@@ -10,6 +10,7 @@ import io.distsync.backend.SyncBackend;
 import io.distsync.error.DeadlineExceededException;
 import io.distsync.error.OutcomeUnknownException;
 import io.distsync.lock.LockGrant;
+import io.distsync.lock.LockOptions;
 import io.distsync.lock.SyncLocks;
 import java.time.Duration;
 import java.util.List;
@@ -29,6 +30,7 @@ final class FailoverLoad implements AutoCloseable {
     record Count(long value) {}
 
     private static final Topic<Count> COUNT = Topic.of("count", Count.class).withInitial(() -> new Count(0));
+    private static final LockOptions LOCK = LockOptions.defaults().withLease(Duration.ofSeconds(10));
     private static final long PACE_NANOS = Duration.ofMillis(5).toNanos();
 
     private final List<Node> nodes = new CopyOnWriteArrayList<>();
@@ -147,7 +149,7 @@ final class FailoverLoad implements AutoCloseable {
         }
 
         private void lock() {
-            locks.tryLock("job", Duration.ofMillis(200)).ifPresent(this::hold);
+            locks.tryLock("job", Duration.ofMillis(200), LOCK).ifPresent(this::hold);
         }
 
         private void hold(LockGrant grant) {

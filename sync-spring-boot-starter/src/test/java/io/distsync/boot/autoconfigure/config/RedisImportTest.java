@@ -9,6 +9,7 @@ import io.distsync.testsupport.net.Certificate;
 import io.distsync.testsupport.net.FaultProxy;
 import io.distsync.testsupport.net.Ports;
 import io.distsync.testsupport.redis.RedisCluster;
+import io.distsync.testsupport.redis.RedisSentinels;
 import io.distsync.testsupport.redis.RedisServer;
 import io.distsync.testsupport.tier.FullBuildTest;
 import io.distsync.testsupport.tier.ServerTest;
@@ -188,6 +189,28 @@ class RedisImportTest extends ConfigApplications {
             start(on(Ports.free()), IMPORT, nodes).set("pool.max-connections=20");
 
             assertThat(start(on(Ports.free()), IMPORT, nodes).bean(Pool.class).maxConnections())
+                    .isEqualTo(20);
+            stopApplications();
+        }
+    }
+
+    @Test
+    @FullBuildTest
+    void importDuringASentinelFailoverWaitsForTheNewPrimary() {
+        try (RedisSentinels sentinels = RedisSentinels.start(RedisServer.Durability.NONE)) {
+            String master = "--spring.data.redis.sentinel.master=" + RedisSentinels.MASTER;
+            String nodes = "--spring.data.redis.sentinel.nodes=127.0.0.1:"
+                    + sentinels.sentinels().get(0).port();
+            start(on(Ports.free()), IMPORT, master, nodes).set("pool.max-connections=20");
+            RedisSentinels.startStalledFailover(sentinels.sentinels().get(0));
+
+            assertThatThrownBy(() -> start(on(Ports.free()), IMPORT, master, nodes, "--sync.config.import-timeout=2s"))
+                    .isInstanceOf(ImportException.class);
+            sentinels.promoteReplica();
+
+            assertThat(start(on(Ports.free()), IMPORT, master, nodes)
+                            .bean(Pool.class)
+                            .maxConnections())
                     .isEqualTo(20);
             stopApplications();
         }
