@@ -16,6 +16,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.springframework.beans.factory.BeanFactory;
 import org.springframework.data.redis.connection.RedisClusterConfiguration;
@@ -65,14 +66,24 @@ final class DerivedRedisClient implements AutoCloseable {
 
     /** Creates a client without opening a connection. */
     static DerivedRedisClient of(LettuceConnectionFactory factory) {
+        return of(factory, UnaryOperator.identity());
+    }
+
+    /** Creates a client whose options are those of the factory, as changed by the customizer. */
+    static DerivedRedisClient of(LettuceConnectionFactory factory, UnaryOperator<ClientOptions> customizer) {
         LettuceClientConfiguration settings = factory.getClientConfiguration();
+        ClientOptions options = customizer.apply(settings.getClientOptions().orElseGet(ClientOptions::create));
         RedisClusterConfiguration cluster = factory.getClusterConfiguration();
-        return cluster == null ? ofServer(uri(factory, settings), settings) : ofCluster(cluster, settings);
+        return cluster == null
+                ? ofServer(uri(factory, settings), settings, options)
+                : ofCluster(cluster, settings, options);
     }
 
     /** Creates a client with default settings, without opening a connection. */
     static DerivedRedisClient ofUrl(String url) {
-        return ofServer(RedisURI.create(url), LettuceClientConfiguration.defaultConfiguration());
+        LettuceClientConfiguration settings = LettuceClientConfiguration.defaultConfiguration();
+        return ofServer(
+                RedisURI.create(url), settings, settings.getClientOptions().orElseGet(ClientOptions::create));
     }
 
     /** Creates a client for the connection factory with the given bean name. */
@@ -80,11 +91,12 @@ final class DerivedRedisClient implements AutoCloseable {
         return of(beans.getBean(name, LettuceConnectionFactory.class));
     }
 
-    private static DerivedRedisClient ofServer(RedisURI uri, LettuceClientConfiguration settings) {
+    private static DerivedRedisClient ofServer(
+            RedisURI uri, LettuceClientConfiguration settings, ClientOptions options) {
         RedisClient client = settings.getClientResources()
                 .map(resources -> RedisClient.create(resources, uri))
                 .orElseGet(() -> RedisClient.create(uri));
-        client.setOptions(RedisSyncBackend.safe(settings.getClientOptions().orElseGet(ClientOptions::create)));
+        client.setOptions(RedisSyncBackend.safe(options));
         return new DerivedRedisClient(client, uri, () -> RedisSyncBackend.builder(client, uri), settings);
     }
 
@@ -93,7 +105,7 @@ final class DerivedRedisClient implements AutoCloseable {
      * its own connections to the cluster nodes.
      */
     private static DerivedRedisClient ofCluster(
-            RedisClusterConfiguration configuration, LettuceClientConfiguration settings) {
+            RedisClusterConfiguration configuration, LettuceClientConfiguration settings, ClientOptions options) {
         List<RedisURI> nodes = new ArrayList<>();
         for (RedisNode node : configuration.getClusterNodes()) {
             RedisURI uri = authenticated(
@@ -105,7 +117,6 @@ final class DerivedRedisClient implements AutoCloseable {
         RedisClusterClient client = settings.getClientResources()
                 .map(resources -> RedisClusterClient.create(resources, nodes))
                 .orElseGet(() -> RedisClusterClient.create(nodes));
-        ClientOptions options = settings.getClientOptions().orElseGet(ClusterClientOptions::create);
         client.setOptions(ClusterClientOptions.builder(options)
                 .timeoutOptions(TimeoutOptions.enabled())
                 .build());

@@ -6,8 +6,10 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.data.redis.autoconfigure.DataRedisConnectionDetails;
+import org.springframework.boot.ssl.SslBundles;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
+import org.springframework.core.env.Environment;
 import org.springframework.data.redis.connection.RedisConnectionFactory;
 import org.springframework.data.redis.connection.RedisStandaloneConfiguration;
 import org.springframework.data.redis.connection.RedisStaticMasterReplicaConfiguration;
@@ -27,6 +29,8 @@ class RedisClientConfiguration {
             ObjectProvider<LettuceConnectionFactory> factories,
             ObjectProvider<DataRedisConnectionDetails> details,
             ObjectProvider<RedisStaticMasterReplicaConfiguration> masterReplica,
+            ObjectProvider<SslBundles> sslBundles,
+            Environment environment,
             ListableBeanFactory beans) {
         LettuceConnectionFactory factory = factories.getIfUnique();
         if (factory == null) {
@@ -35,7 +39,13 @@ class RedisClientConfiguration {
         if (isUnset(factory) && (hasMasterReplica(details) || masterReplica.getIfAvailable() != null)) {
             throw UnsuitableRedisConnectionException.masterReplica(properties.mode());
         }
-        return DerivedRedisClient.of(factory);
+        String bundle = environment.getProperty("spring.data.redis.ssl.bundle", "");
+        SslBundles bundles = sslBundles.getIfUnique();
+        if (bundles == null || !bundles.getBundleNames().contains(bundle)) {
+            return DerivedRedisClient.of(factory);
+        }
+        return DerivedRedisClient.of(
+                factory, options -> ReloadingSslOptions.following(() -> bundles.getBundle(bundle), options));
     }
 
     private static UnsuitableRedisConnectionException noSingleFactory(SyncMode mode, ListableBeanFactory beans) {
