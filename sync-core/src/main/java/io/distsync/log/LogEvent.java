@@ -64,6 +64,10 @@ public enum LogEvent {
     STORE_UNREACHABLE("sync.store.unreachable", Level.WARN, "connecting failed; logged once per outage"),
     STORE_LOST("sync.store.lost", Level.WARN, "an established connection was lost"),
     STORE_DEMOTED("sync.store.demoted", Level.INFO, "another master has taken over the hash slots of this server"),
+    STORE_SENTINEL(
+            "sync.store.sentinel",
+            Level.WARN,
+            "a sentinel does not respond or denies a command, so the node may notice a failover late"),
     FEED_MESSAGE_FOREIGN("sync.feed.message_foreign", Level.WARN, "another client published on a distsync channel"),
     FEED_ENTRY_FOREIGN("sync.feed.entry_foreign", Level.WARN, "another client wrote to the log of a topic"),
     FEED_HEAD_FOREIGN("sync.feed.head_foreign", Level.WARN, "another client wrote to the state of a topic"),

@@ -13,7 +13,6 @@ import io.lettuce.core.protocol.CommandArgs;
 import io.lettuce.core.protocol.CommandType;
 import io.lettuce.core.pubsub.StatefulRedisPubSubConnection;
 import java.util.Map;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
@@ -45,14 +44,14 @@ record SentinelCommands(StatefulRedisPubSubConnection<String, String> connection
         return channel.equals(FAILOVER_STARTED) && message.startsWith("master " + master + " ");
     }
 
-    /** Asks for the primary. A user who may only ask for its address gets a report without epoch and phase. */
     CompletionStage<SentinelReport> report() {
-        return send(new MapOutput<>(CODEC), "MASTER", master)
-                .thenApply(SentinelReport::parse)
-                .exceptionallyCompose(failure -> Failures.isPermissionDenied(failure)
-                        ? send(new ValueListOutput<>(CODEC), "GET-MASTER-ADDR-BY-NAME", master)
-                                .thenApply(SentinelReport::parseAddress)
-                        : CompletableFuture.failedFuture(failure));
+        return send(new MapOutput<>(CODEC), "MASTER", master).thenApply(SentinelReport::parse);
+    }
+
+    /** Asks only for the address of the primary, which every user of a Sentinel client may do. */
+    CompletionStage<SentinelReport> address() {
+        return send(new ValueListOutput<>(CODEC), "GET-MASTER-ADDR-BY-NAME", master)
+                .thenApply(SentinelReport::parseAddress);
     }
 
     CompletionStage<String> id() {

@@ -4,6 +4,7 @@ import io.distsync.backend.redis.SentinelReport.Address;
 import io.distsync.backend.redis.SentinelReport.Phase;
 import io.distsync.concurrent.Mailbox;
 import io.distsync.error.BackendUnavailableException;
+import io.distsync.log.LogEvent;
 import io.distsync.log.Text;
 import io.distsync.time.Scheduler;
 import io.lettuce.core.RedisChannelHandler;
@@ -14,7 +15,9 @@ import io.lettuce.core.codec.StringCodec;
 import io.lettuce.core.pubsub.RedisPubSubAdapter;
 import io.lettuce.core.pubsub.StatefulRedisPubSubConnection;
 import java.time.Duration;
+import java.util.HashSet;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
@@ -57,6 +60,7 @@ final class SentinelLink {
     private final Context context;
     private final RedisURI uri;
     private final @Nullable String expectedId;
+    private final Set<String> denied = new HashSet<>();
 
     private @Nullable Attempt attempt;
     private @Nullable SentinelReport report;
@@ -124,12 +128,28 @@ final class SentinelLink {
 
     private void onLost(Throwable cause) {
         if (failure == null) {
-            log.debug("Sentinel at {} cannot be used: {}", Connector.nameOf(uri), Failures.reason(cause));
+            warn("cannot be used", cause);
             forgetReport();
         }
         failure = cause;
         after(ServerSettings.RECONNECT_BACKOFF.delay(failedAttempts++), this::connect);
         context.onChange().run();
+    }
+
+    private void onDenied(String command, Throwable cause) {
+        if (denied.add(command)) {
+            warn("denies " + command, cause);
+        }
+    }
+
+    private void warn(String problem, Throwable cause) {
+        LogEvent.STORE_SENTINEL
+                .on(log)
+                .log(
+                        "The sentinel at {} {}, so this node may notice a failover late: {}",
+                        Connector.nameOf(uri),
+                        problem,
+                        Failures.reason(cause));
     }
 
     @SuppressWarnings("ReferenceEquality") // a later report may have the same content
@@ -147,8 +167,8 @@ final class SentinelLink {
         });
     }
 
-    private Scheduler.Cancellable after(Duration delay, Runnable task) {
-        return context.scheduler().schedule(() -> context.mailbox().post(task), delay);
+    private void after(Duration delay, Runnable task) {
+        context.scheduler().schedule(() -> context.mailbox().post(task), delay);
     }
 
     /** One connection to the sentinel. Any failure ends it. */
@@ -173,7 +193,10 @@ final class SentinelLink {
                         post(() -> fail(new BackendUnavailableException("the connection was closed")));
                     }
                 });
-                then(optional(commands.id(), ""), REPLY_TIMEOUT, reported -> onIdentified(commands, reported));
+                then(
+                        optional("SENTINEL MYID", commands.id(), ""),
+                        REPLY_TIMEOUT,
+                        reported -> onIdentified(commands, reported));
             });
         }
 
@@ -189,11 +212,9 @@ final class SentinelLink {
                     post(() -> onEvent(commands, commands.announcesFailover(channel, message)));
                 }
             });
-            then(optional(commands.subscribe().thenApply(done -> true), false), REPLY_TIMEOUT, allowed -> {
+            CompletionStage<Boolean> subscription = commands.subscribe().thenApply(done -> true);
+            then(optional("SUBSCRIBE", subscription, false), REPLY_TIMEOUT, allowed -> {
                 subscribed = allowed;
-                if (!allowed) {
-                    log.debug("Sentinel at {} denies SUBSCRIBE", Connector.nameOf(uri));
-                }
                 askForPeersRegularly(commands); // first, so that a starting node waits for the reports of the peers
                 poll(commands);
             });
@@ -211,7 +232,7 @@ final class SentinelLink {
         private void poll(SentinelCommands commands) {
             nextPoll.cancel();
             long number = ++polls;
-            then(commands.report(), REPLY_TIMEOUT, reported -> {
+            then(askForReport(commands), REPLY_TIMEOUT, reported -> {
                 if (number == polls) {
                     report = reported;
                     failure = null;
@@ -230,15 +251,29 @@ final class SentinelLink {
         /** Without the permission to ask for ids, the node could not verify a discovered sentinel. */
         private void askForPeers(SentinelCommands commands) {
             if (id != null) {
-                then(optional(commands.peers(), Map.of()), REPLY_TIMEOUT, found -> peers = found);
+                then(optional("SENTINEL SENTINELS", commands.peers(), Map.of()), REPLY_TIMEOUT, found -> peers = found);
             }
         }
 
-        /** Replaces an error reply, which an old sentinel or a user with few permissions gets. */
-        private static <R> CompletionStage<R> optional(CompletionStage<R> reply, R fallback) {
-            return reply.exceptionallyCompose(error -> Failures.isErrorReply(Failures.unwrap(error))
-                    ? CompletableFuture.completedFuture(fallback)
-                    : CompletableFuture.failedFuture(error));
+        /** Returns the fallback after an error reply, which an old sentinel or a user with few permissions gets. */
+        private <R> CompletionStage<R> optional(String command, CompletionStage<R> reply, R fallback) {
+            return reply.exceptionallyCompose(error -> {
+                if (!Failures.isErrorReply(Failures.unwrap(error))) {
+                    return CompletableFuture.failedFuture(error);
+                }
+                post(() -> onDenied(command, error));
+                return CompletableFuture.completedFuture(fallback);
+            });
+        }
+
+        private CompletionStage<SentinelReport> askForReport(SentinelCommands commands) {
+            return commands.report().exceptionallyCompose(error -> {
+                if (!Failures.isPermissionDenied(error)) {
+                    return CompletableFuture.failedFuture(error);
+                }
+                post(() -> onDenied("SENTINEL MASTER", error));
+                return commands.address();
+            });
         }
 
         private <R> void then(CompletionStage<R> step, Duration timeout, Consumer<R> next) {

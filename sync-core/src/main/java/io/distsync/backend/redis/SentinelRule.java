@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Decides from the reports of the sentinels which server a node may use (ADR 0034). All methods are pure functions. */
+/** Decides from the reports of the sentinels which server a node may use (ADR 0035). All methods are pure functions. */
 final class SentinelRule {
 
     sealed interface Verdict {}

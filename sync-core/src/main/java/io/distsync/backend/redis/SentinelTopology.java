@@ -24,7 +24,7 @@ import org.slf4j.LoggerFactory;
 /**
  * The topology of a primary that sentinels monitor. It has a {@link Server} only while {@link SentinelRule} names a
  * primary. During a failover, requests therefore fail as not applied, and the service retries them until their
- * deadline. The old primary accepts writes for another 10 s or more, so its replies cannot reveal a failover (ADR 0034).
+ * deadline. The old primary accepts writes for another 10 s or more, so its replies cannot reveal a failover (ADR 0035).
  */
 final class SentinelTopology implements Topology {
 

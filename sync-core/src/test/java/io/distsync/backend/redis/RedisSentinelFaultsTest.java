@@ -2,9 +2,13 @@ package io.distsync.backend.redis;
 
 import static io.distsync.backend.redis.FailoverLoad.BOUND;
 import static io.distsync.testsupport.redis.RedisSentinels.MASTER;
+import static java.util.stream.Collectors.joining;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
 import io.distsync.NothingLeftBehind;
 import io.distsync.backend.CacheStore;
 import io.distsync.backend.Commit;
@@ -36,8 +40,12 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.slf4j.LoggerFactory;
 
-/** Tests failovers that do not run smoothly, and sentinels that are down, replaced, restricted or wrong. */
+/**
+ * Tests failovers that do not run smoothly, and sentinels that are down, replaced, restricted or wrong. The cases stay in
+ * one long class to share the setup of servers and nodes.
+ */
 @ServerTest
 @FullBuildTest
 class RedisSentinelFaultsTest {
@@ -192,7 +200,7 @@ class RedisSentinelFaultsTest {
     void nodeThatMissedAllAnnouncementsMovesWhenItReachesASentinel() {
         keepOldPrimaryWritable();
         try (FaultProxy proxy = FaultProxy.to(leader.port());
-                SyncBackend backend = connect(restricted(uri(proxy.port()), "+@all", "-sentinel|sentinels"))) {
+                SyncBackend backend = connect(restricted(uri(proxy.port()), "+subscribe", "+sentinel|master"))) {
             awaitCommit(backend);
             proxy.hold();
             awaitSentinels(backend, "1 known, 0 responding, 0 subscribed");
@@ -229,6 +237,27 @@ class RedisSentinelFaultsTest {
 
             await().atMost(BOUND).until(() -> clients(servers.first()) == 0 && clients(servers.second()) == 2);
         }
+    }
+
+    @Test
+    void deniedCommandsAndLostSentinelsAreLogged() {
+        ListAppender<ILoggingEvent> log = new ListAppender<>();
+        Logger logger = (Logger) LoggerFactory.getLogger(Server.class);
+        log.start();
+        logger.addAppender(log);
+        try (SyncBackend backend = connect(restricted(uri(leader.port()), "+sentinel|get-master-addr-by-name"))) {
+            awaitCommit(backend);
+            leader.kill();
+            awaitSentinels(backend, "1 known, 0 responding, 0 subscribed");
+        } finally {
+            logger.detachAppender(log);
+        }
+
+        assertThat(log.list.stream().map(ILoggingEvent::getFormattedMessage).collect(joining("\n")))
+                .containsOnlyOnce("denies SUBSCRIBE")
+                .containsOnlyOnce("denies SENTINEL MASTER")
+                .containsOnlyOnce("denies SENTINEL MYID")
+                .contains("The sentinel at 127.0.0.1:" + leader.port() + " cannot be used");
     }
 
     @Test

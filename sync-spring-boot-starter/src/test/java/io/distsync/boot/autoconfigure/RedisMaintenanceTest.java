@@ -4,6 +4,7 @@ import static io.distsync.testsupport.redis.RedisSentinels.MASTER;
 import static java.nio.file.StandardCopyOption.REPLACE_EXISTING;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
 import io.distsync.DistributedSync;
 import io.distsync.SyncService;
@@ -132,6 +133,9 @@ class RedisMaintenanceTest {
         try (Certificate expiring = Certificate.create();
                 Certificate renewed = Certificate.create();
                 RedisServer server = startServer(tls(port, expiring))) {
+            assumeFalse(
+                    String.valueOf(server.call("INFO", "server")).contains("redis_version:6."),
+                    "Redis 6.2 cannot replace a certificate and its key together");
             withBundleOf(expiring)
                     .withPropertyValues("spring.data.redis.host=127.0.0.1", "spring.data.redis.port=" + port)
                     .run(context -> {
