@@ -28,6 +28,8 @@ import io.distsync.testsupport.tier.FullBuildTest;
 import io.distsync.testsupport.tier.ServerTest;
 import io.distsync.version.Version;
 import io.lettuce.core.RedisClient;
+import io.lettuce.core.RedisCredentials;
+import io.lettuce.core.RedisCredentialsProvider;
 import io.lettuce.core.RedisURI;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -370,9 +372,9 @@ class RedisSentinelFaultsTest {
         return RedisServer.startSentinel(List.of("sentinel monitor " + MASTER + " 127.0.0.1 " + primary.port() + " 2"));
     }
 
-    /** Keeps the sentinels from demoting the old primary, which would close its connections. */
+    /** Aborts the transaction in which a sentinel demotes the old primary and closes its connections. */
     private void keepOldPrimaryWritable() {
-        servers.first().call("ACL", "SETUSER", "default", "-slaveof", "-replicaof");
+        servers.first().call("ACL", "SETUSER", "default", "-config");
     }
 
     private void failOver() {
@@ -413,7 +415,8 @@ class RedisSentinelFaultsTest {
         List<String> command = new ArrayList<>(List.of("ACL", "SETUSER", "node", "on", ">secret", "allchannels"));
         command.addAll(List.of(rules));
         servers.sentinels().forEach(sentinel -> sentinel.call(command.toArray(String[]::new)));
-        uri.getSentinels().forEach(sentinel -> sentinel.setAuthentication("node", "secret".toCharArray()));
+        RedisCredentialsProvider user = RedisCredentialsProvider.from(() -> RedisCredentials.just("node", "secret"));
+        uri.getSentinels().forEach(sentinel -> sentinel.setCredentialsProvider(user));
         return uri;
     }
 
