@@ -1,11 +1,15 @@
 package io.distsync.backend.faults;
 
-import io.distsync.testsupport.redis.RedisServer.Durability;
+import static io.distsync.backend.faults.RedisDeployment.Topology.CLUSTER;
+import static io.distsync.backend.faults.RedisDeployment.Topology.NO_PERSISTENCE;
+import static io.distsync.backend.faults.RedisDeployment.Topology.SENTINEL;
+import static io.distsync.backend.faults.RedisDeployment.Topology.SERVER;
+
+import io.distsync.backend.faults.RedisDeployment.Topology;
 import io.distsync.testsupport.tier.FullBuildTest;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -29,34 +33,27 @@ class OperationsTest {
 
     private static final Logger log = LoggerFactory.getLogger(OperationsTest.class);
 
-    private static final Consumer<RedisDeployment> SERVER = redis -> redis.startServer(Durability.EVERY_SECOND);
-    private static final Consumer<RedisDeployment> NO_PERSISTENCE = redis -> redis.startServer(Durability.NONE);
-    private static final Consumer<RedisDeployment> SENTINEL = RedisDeployment::startSentinels;
-    private static final Consumer<RedisDeployment> CLUSTER = RedisDeployment::startCluster;
-
     static final List<Row<?>> TABLE = List.of(
-            redis("one server", SERVER, RedisProcedures::restart, "Restarting Redis"),
-            redis("no persistence", NO_PERSISTENCE, RedisProcedures::restart, "Restarting Redis"),
-            redis("Sentinel", SENTINEL, RedisProcedures::failOverSentinel, "Planned Sentinel failover"),
-            redis("Cluster", CLUSTER, RedisProcedures::failOverCluster, "Planned Cluster failover"),
-            redis("Cluster", CLUSTER, (redis, manual) -> RedisProcedures.reshard(redis), "Resharding a Redis Cluster"),
-            redis("Sentinel", SENTINEL, RedisBackups::snapshot, "Backing up a snapshot", "Restoring a Redis backup"),
-            redis("Cluster", CLUSTER, RedisBackups::snapshot, "Backing up a snapshot", "Restoring a Redis backup"),
+            redis(SERVER, RedisProcedures::restart, "Restarting Redis"),
+            redis(NO_PERSISTENCE, RedisProcedures::restart, "Restarting Redis"),
+            redis(SENTINEL, RedisProcedures::failOverSentinel, "Planned Sentinel failover"),
+            redis(CLUSTER, RedisProcedures::failOverCluster, "Planned Cluster failover"),
+            redis(CLUSTER, (redis, manual) -> RedisProcedures.reshard(redis), "Resharding a Redis Cluster"),
+            redis(SENTINEL, RedisBackups::snapshot, "Backing up a snapshot", "Restoring a Redis backup"),
+            redis(CLUSTER, RedisBackups::snapshot, "Backing up a snapshot", "Restoring a Redis backup"),
             redis(
-                    "one server",
                     SERVER,
                     RedisBackups::appendOnlyFiles,
                     "Backing up the append-only files",
                     "Restoring a Redis backup"),
-            redis("one server", SERVER, RedisProcedures::changePrefix, "Changing the prefix"),
-            redis("Cluster", CLUSTER, RedisProcedures::changePrefix, "Changing the prefix"),
-            redis("one server", SERVER, RedisProcedures::rotateCredentials, "Rotating credentials", "Rolling update"),
-            redis("one server", SERVER, RedisProcedures::removeStuckLock, "Removing a stuck lock"),
-            redis("one server", SERVER, RedisProcedures::deleteTopic, "Deleting a topic"),
-            redis("from 0.1.0", SERVER, rollingUpdate(new Release("0.1.0")), "Rolling update"),
-            redis("from the last release", SERVER, rollingUpdate(Release.previous()), "Rolling update"),
+            redis(SERVER, RedisProcedures::changePrefix, "Changing the prefix"),
+            redis(CLUSTER, RedisProcedures::changePrefix, "Changing the prefix"),
+            redis(SERVER, RedisProcedures::rotateCredentials, "Rotating credentials", "Rolling update"),
+            redis(SERVER, RedisProcedures::removeStuckLock, "Removing a stuck lock"),
+            redis(SERVER, RedisProcedures::deleteTopic, "Deleting a topic"),
+            rollingUpdateFrom(new Release("0.1.0")),
+            rollingUpdateFrom(Release.previous()),
             redis(
-                    "one server",
                     SERVER,
                     (redis, manual) -> RedisProcedures.upgradeWithJacksonSettings(redis),
                     "Upgrading from 0.1.0 with Jackson settings"),
@@ -118,16 +115,20 @@ class OperationsTest {
         }
     }
 
-    private static Row<RedisDeployment> redis(
-            String variant, Consumer<RedisDeployment> servers, Steps<RedisDeployment> steps, String... procedures) {
-        return new Row<>(List.of(procedures), "Redis, " + variant, RedisDeployment::new, (redis, manual) -> {
-            servers.accept(redis);
-            steps.perform(redis, manual);
-        });
+    private static Row<RedisDeployment> redis(Topology topology, Steps<RedisDeployment> steps, String... procedures) {
+        return new Row<>(
+                List.of(procedures),
+                "Redis, " + topology,
+                directory -> new RedisDeployment(directory, topology),
+                steps);
     }
 
-    private static Steps<RedisDeployment> rollingUpdate(Release release) {
-        return (redis, manual) -> RedisProcedures.rollingUpdate(redis, release);
+    private static Row<RedisDeployment> rollingUpdateFrom(Release release) {
+        return new Row<>(
+                List.of("Rolling update"),
+                "Redis, from " + release,
+                directory -> new RedisDeployment(directory, SERVER),
+                (redis, manual) -> RedisProcedures.rollingUpdate(redis, release));
     }
 
     private static Row<RaftDeployment> raft(String variant, RaftSteps steps, String... procedures) {

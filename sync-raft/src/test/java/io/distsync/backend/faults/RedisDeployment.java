@@ -21,25 +21,42 @@ final class RedisDeployment extends Deployment {
     /** A common setting, and long enough that a slow machine causes no failover. */
     static final String DOWN_AFTER_MILLIS = "5000";
 
+    enum Topology {
+        /** One server with {@code appendonly yes}. */
+        SERVER,
+        /** One server that does not save by itself. */
+        NO_PERSISTENCE,
+        /** A primary, a replica and three sentinels. */
+        SENTINEL,
+        /** A Redis Cluster of three primaries. */
+        CLUSTER
+    }
+
     private final List<RedisServer> servers = new ArrayList<>();
     private final List<RedisServer> sentinels = new ArrayList<>();
     private final List<Runnable> closing = new ArrayList<>();
     private @Nullable RedisCluster cluster;
     private NodeSettings settings = NodeSettings.NONE.with(Key.PREFIX, "shop:");
 
-    RedisDeployment(Path directory) {
+    /** Starts the servers, but no node. */
+    RedisDeployment(Path directory, Topology topology) {
         super(directory);
+        switch (topology) {
+            case SERVER -> startServer(Durability.EVERY_SECOND);
+            case NO_PERSISTENCE -> startServer(Durability.NONE);
+            case SENTINEL -> startSentinels();
+            case CLUSTER -> startCluster();
+        }
     }
 
-    void startServer(Durability durability) {
+    private void startServer(Durability durability) {
         RedisServer server = RedisServer.start(durability);
         closing.add(server::close);
         servers.add(server);
         settings = settings.with(Key.REDIS_URI, server.uri());
     }
 
-    /** Starts a primary, a replica and three sentinels. */
-    void startSentinels() {
+    private void startSentinels() {
         RedisSentinels group = RedisSentinels.start(Durability.EVERY_SECOND);
         closing.add(group::close);
         servers.addAll(List.of(group.first(), group.second()));
@@ -51,8 +68,7 @@ final class RedisDeployment extends Deployment {
         settings = settings.with(Key.REDIS_URI, "redis-sentinel://" + addresses + "#" + RedisSentinels.MASTER);
     }
 
-    /** Starts a Redis Cluster of three primaries. */
-    void startCluster() {
+    private void startCluster() {
         cluster = RedisCluster.start(
                 3, Durability.EVERY_SECOND, "cluster-node-timeout " + DOWN_AFTER_MILLIS, "repl-diskless-sync-delay 0");
         closing.add(cluster::close);
