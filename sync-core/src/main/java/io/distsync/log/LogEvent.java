@@ -257,6 +257,10 @@ public enum LogEvent {
     RAFT_STATE_LARGE("sync.raft.state_large", Level.WARN, "the state has reached 80 % of its quota"),
     RAFT_STATE_DIFFERS(
             "sync.raft.state_differs", Level.ERROR, "another member has a different state at the same log index"),
+    RAFT_FORMAT_PENDING(
+            "sync.raft.format_pending",
+            Level.INFO,
+            "a member is silent or runs an earlier release, so the log keeps its earlier format"),
     RAFT_FORMAT_UPGRADED(
             "sync.raft.format_upgraded",
             Level.INFO,

@@ -68,8 +68,7 @@ final class ConfigurationGuard {
         }
         synchronized (this) {
             TermIndex last = TermIndex.valueOf(entries.get(entries.size() - 1));
-            if (last.getIndex() < division.getRaftConf().getLogEntryIndex()
-                    && division.getRaftLog().contains(last)) {
+            if (repeatsEntriesBeforeConfiguration(entries.get(0).getIndex(), last)) {
                 // The batch becomes a heartbeat. The reply to a later batch acknowledges its entries.
                 delivery.accept(batch.toBuilder()
                         .clearEntries()
@@ -82,6 +81,14 @@ final class ConfigurationGuard {
             }
             delivery.accept(batch);
         }
+    }
+
+    /** A batch that starts with a committed entry is harmless, because Ratis refuses it. */
+    private boolean repeatsEntriesBeforeConfiguration(long firstIndex, TermIndex last) {
+        RaftLog log = division.getRaftLog();
+        return firstIndex > log.getLastCommittedIndex()
+                && last.getIndex() < division.getRaftConf().getLogEntryIndex()
+                && log.contains(last);
     }
 
     private void removeConflicts(AppendEntriesRequestProto batch) throws IOException {

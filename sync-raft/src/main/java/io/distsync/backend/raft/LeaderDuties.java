@@ -5,8 +5,10 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 import io.distsync.log.LogEvent;
 import io.distsync.time.TimeSource;
 import java.time.Duration;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentSkipListSet;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -41,6 +43,7 @@ final class LeaderDuties {
     private CompletableFuture<?> running = completedFuture(null);
     private long nextSurveyNanos;
     private long digestedSnapshot;
+    private long postponements;
 
     LeaderDuties(
             Settings settings, Group group, Leadership leadership, Transport transport, MembershipChanges changes) {
@@ -84,12 +87,31 @@ final class LeaderDuties {
     }
 
     private CompletableFuture<?> upgradeIfSupported(Membership surveyed) {
-        CompletableFuture<Boolean> supported = completedFuture(true);
-        for (Peer peer : surveyed.without(group.self().name()).peers()) {
-            supported = supported.thenCombine(
-                    transport.greet(peer.address()).thenApply(this::supportsCurrentFormat), Boolean::logicalAnd);
+        Set<String> missing = new ConcurrentSkipListSet<>();
+        CompletableFuture<?>[] greetings = surveyed.without(group.self().name()).peers().stream()
+                .map(peer -> transport.greet(peer.address()).thenAccept(reply -> {
+                    if (!supportsCurrentFormat(reply)) {
+                        missing.add(peer.name());
+                    }
+                }))
+                .toArray(CompletableFuture<?>[]::new);
+        return CompletableFuture.allOf(greetings).thenCompose(all -> {
+            if (missing.isEmpty()) {
+                return upgrade(surveyed);
+            }
+            reportPendingUpgrade(missing);
+            return completedFuture(null);
+        });
+    }
+
+    private void reportPendingUpgrade(Set<String> missing) {
+        if (mayServe && LogEvent.shouldLogOccurrence(++postponements)) {
+            LogEvent.RAFT_FORMAT_PENDING
+                    .on(log)
+                    .log(
+                            "The Raft log has no quota and no new epochs until the members {} are upgraded and running, or removed",
+                            missing);
         }
-        return supported.thenCompose(all -> all ? upgrade(surveyed) : completedFuture(null));
     }
 
     private boolean supportsCurrentFormat(Reply reply) {

@@ -2,6 +2,7 @@ package io.distsync.boot.autoconfigure.config;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.distsync.SyncService;
 import io.distsync.Topic;
@@ -12,8 +13,15 @@ import io.distsync.error.UndecodableStateException;
 import io.distsync.testsupport.net.Ports;
 import io.distsync.testsupport.tier.FullBuildTest;
 import io.distsync.testsupport.tier.ServerTest;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.springframework.boot.WebApplicationType;
@@ -66,6 +74,27 @@ class RaftImportTest extends ConfigApplications {
         App added = startMember("d", "sync.raft.listener-address=127.0.0.1:" + Ports.free());
 
         assertThat(added.bean(Pool.class).maxConnections()).isEqualTo(20);
+    }
+
+    @Test
+    void damagedDirectoryFailsTheStartWithItsRemedy() throws IOException {
+        String[] alone = {"--spring.config.import=sync:", "--sync.mode=raft", "--sync.raft.directory=" + directory};
+        start(application(WithRaft.class), alone).set("pool.max-connections=20");
+        stopApplications();
+        Path segment;
+        try (Stream<Path> files = Files.walk(directory)) {
+            segment = files.filter(file -> file.toString().contains("log_inprogress_"))
+                    .findAny()
+                    .orElseThrow();
+        }
+        Files.write(segment, new byte[] {0, 0, 0, 0, 0, 0, 0, 0, 1}, StandardOpenOption.APPEND);
+
+        Throwable failure = catchThrowable(() -> start(application(WithRaft.class), alone));
+        Matcher remedy = Pattern.compile("sync.raft.discard-log-from=\\d+").matcher(String.valueOf(failure));
+
+        assertThat(remedy.find()).as("the remedy in %s", failure).isTrue();
+        App repaired = start(application(WithRaft.class).properties(remedy.group()), alone);
+        assertThat(repaired.bean(Pool.class).maxConnections()).isEqualTo(20);
     }
 
     @Test
