@@ -254,6 +254,10 @@ public enum LogEvent {
             "sync.raft.offline_read_incomplete",
             Level.WARN,
             "an offline read stopped at a damaged log entry and lacks the later changes"),
+    RAFT_HISTORY_TRIMMED(
+            "sync.raft.history_trimmed",
+            Level.WARN,
+            "the leader trims histories below their retention to stay within the quota"),
     RAFT_STATE_LARGE("sync.raft.state_large", Level.WARN, "the state has reached 80 % of its quota"),
     RAFT_STATE_DIFFERS(
             "sync.raft.state_differs", Level.ERROR, "another member has a different state at the same log index"),

@@ -116,6 +116,20 @@ final class ChangeLog {
         return count;
     }
 
+    /** Returns how many of the oldest commits precede the time. The newest commit never counts. */
+    int countOlderThan(long millis) {
+        int count = 0;
+        while (count < size - 1 && metadata[ringIndex(count) * WIDTH + MILLIS] < millis) {
+            count++;
+        }
+        return count;
+    }
+
+    /** Returns the number of retained commits. */
+    int size() {
+        return size;
+    }
+
     /** Drops the oldest commits. */
     void trim(int commits) {
         for (int i = 0; i < commits; i++) {

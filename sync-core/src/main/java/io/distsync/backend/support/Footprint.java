@@ -25,6 +25,9 @@ final class Footprint {
     private final ChangeLog log;
     private long bytes;
 
+    /** The part of {@code bytes} that only the log holds: deletions and values that were replaced. */
+    private long obsoleteBytes;
+
     Footprint(EntryTable table, ChangeLog log) {
         this.table = table;
         this.log = log;
@@ -34,20 +37,36 @@ final class Footprint {
         for (StoredEntry entry : table.values()) {
             bytes += sizeOutsideLog(entry);
         }
+        obsoleteBytes = freedByTrimming(log.size(), Set.of());
     }
 
     long bytes() {
         return bytes;
     }
 
-    /** Must be called before a change replaces or removes the value of the entry. */
-    void onReplacing(StoredEntry entry) {
-        bytes -= sizeOutsideLog(entry);
+    long obsoleteBytes() {
+        return obsoleteBytes;
     }
 
-    /** Must be called after the log has appended the outcomes, and before it trims the given number of commits. */
-    void onAppended(List<@Nullable Change> outcomes, int expendable) {
-        bytes += sizeOf(outcomes) - freedByTrimming(expendable, Set.of());
+    /** Must be called before a change replaces or removes the value of the entry. */
+    void onReplacing(StoredEntry entry) {
+        long released = sizeOutsideLog(entry);
+        bytes -= released;
+        obsoleteBytes += sizeOf(entry.written) - released;
+    }
+
+    void onAppended(List<@Nullable Change> outcomes) {
+        for (Change change : ChangeLog.effective(outcomes)) {
+            bytes += sizeOf(change);
+            obsoleteBytes += change.payload() == null ? sizeOf(change) : 0;
+        }
+    }
+
+    /** Must be called before the log trims the given number of commits. */
+    void onTrimming(int commits) {
+        long freed = freedByTrimming(commits, Set.of());
+        bytes -= freed;
+        obsoleteBytes -= freed;
     }
 
     /** Returns the growth that a commit causes if the log then trims the given number of commits. */

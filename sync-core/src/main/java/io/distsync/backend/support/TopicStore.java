@@ -218,6 +218,28 @@ public final class TopicStore {
         return footprint().growth(commit, log.countExpendable(commit.options().retention(), newest, now));
     }
 
+    /**
+     * Returns the part of {@link #estimateBytes} that {@link #trimBefore} can free: replaced values and deletions. It is 0
+     * if the topic retains all its changes or retains them for a time.
+     */
+    public long estimateTrimmableBytes() {
+        return isTrimmable() ? footprint().obsoleteBytes() : 0;
+    }
+
+    /**
+     * Trims the commits before a time from the log, even if the retention counts them. A store that runs out of memory
+     * calls this method. It has no effect if the topic retains all its changes or retains them for a time.
+     */
+    public void trimBefore(long millis) {
+        if (isTrimmable()) {
+            trim(log.countOlderThan(millis));
+        }
+    }
+
+    private boolean isTrimmable() {
+        return options.retention().ageMillis() == 0 && options.retention().changes() != Long.MAX_VALUE;
+    }
+
     /** Returns an entry as it is stored, even if its lease is due. The call changes nothing. */
     public @Nullable Entry find(String key) {
         StoredEntry entry = table.get(key);
@@ -516,12 +538,18 @@ public final class TopicStore {
 
     private void append(List<@Nullable Change> outcomes, long digest) {
         log.append(outcomes, digest, nowMillis);
-        int expendable = log.countExpendable(options.retention(), revision, nowMillis);
         if (footprint != null) {
-            footprint.onAppended(outcomes, expendable);
+            footprint.onAppended(outcomes);
         }
-        log.trim(expendable);
+        trim(log.countExpendable(options.retention(), revision, nowMillis));
         feed.accept(withLoggedPayloads(ChangeLog.effective(outcomes)));
+    }
+
+    private void trim(int commits) {
+        if (footprint != null) {
+            footprint.onTrimming(commits);
+        }
+        log.trim(commits);
     }
 
     /** Removes the payloads if the topic logs keys only. */

@@ -34,15 +34,18 @@ class TopicStoreAccountingTest {
                 long predicted = store.estimateBytes() + store.estimateGrowth(commit, 0);
                 long before = store.head().revision();
 
-                store.commit(commit, 0);
+                store.commit(commit, i);
 
                 if (store.head().revision() - before == mutations.size()) {
                     assertThat(store.estimateBytes()).isEqualTo(predicted);
                     assertThat(store.estimateGrowth(commit, 0)).isZero();
                 }
-                assertThat(store.estimateBytes())
-                        .isEqualTo(
-                                TopicStore.restore(store.image(), changes -> {}).estimateBytes());
+                if (random.below(10) == 0) {
+                    store.trimBefore(i - random.below(3));
+                }
+                TopicStore fresh = TopicStore.restore(store.image(), changes -> {});
+                assertThat(store.estimateBytes()).isEqualTo(fresh.estimateBytes());
+                assertThat(store.estimateTrimmableBytes()).isEqualTo(fresh.estimateTrimmableBytes());
             }
         });
     }

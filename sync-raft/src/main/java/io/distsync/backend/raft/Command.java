@@ -67,6 +67,15 @@ sealed interface Command<R> {
         }
     }
 
+    /** Trims all but the recent changes of topics, to free memory. Returns the freed bytes. Requires format 2. */
+    record Trim(List<String> names) implements Command<Long> {
+
+        @Override
+        public Long applyTo(Topics topics) {
+            return topics.trim(names);
+        }
+    }
+
     /** Changes nothing. Each member computes the digest of its state at this entry. Requires format 2. */
     record Digest() implements Command<Digest> {
 

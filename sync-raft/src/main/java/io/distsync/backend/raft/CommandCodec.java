@@ -32,6 +32,8 @@ final class CommandCodec {
                 out.number('E');
             } else if (command instanceof Command.Reject reject) {
                 out.number('X').text(reject.reason());
+            } else if (command instanceof Command.Trim trim) {
+                out.number('T').list(trim.names(), out::text);
             } else if (command instanceof Command.Digest) {
                 out.number('D');
             } else {
@@ -50,6 +52,7 @@ final class CommandCodec {
             case 'S' -> new Command.Sweep(in.list(in::text));
             case 'E' -> new Command.OpenEpoch();
             case 'X' -> new Command.Reject(in.text());
+            case 'T' -> new Command.Trim(in.list(in::text));
             case 'D' -> new Command.Digest();
             default -> throw Decoder.unknown("command", tag);
         };

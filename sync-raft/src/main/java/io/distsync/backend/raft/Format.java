@@ -1,9 +1,11 @@
 package io.distsync.backend.raft;
 
+import java.util.List;
+
 /**
- * The formats of the replicated state. Format 2 adds the commands {@link Command.OpenEpoch}, {@link Command.Reject} and
- * {@link Command.Digest}, and topics whose changes have several epochs. A cluster stays at format 1 until all its members
- * can read format 2; see {@link LeaderDuties}.
+ * The formats of the replicated state. Format 2 adds the commands {@link Command.OpenEpoch}, {@link Command.Reject}, {@link
+ * Command.Trim} and {@link Command.Digest}, and topics whose changes have several epochs. A cluster stays at format 1
+ * until all its members can read format 2; see {@link LeaderDuties}.
  */
 final class Format {
 
@@ -12,8 +14,8 @@ final class Format {
 
     private Format() {}
 
-    /** Returns the format of a state with the given {@linkplain Snapshot#epoch() epoch}. */
-    static int of(long epoch) {
-        return epoch == 0 ? FIRST : CURRENT;
+    /** Returns the format of a state with the given {@linkplain Snapshot#epochs() epochs}. */
+    static int of(List<Lineage> epochs) {
+        return epochs.isEmpty() ? FIRST : CURRENT;
     }
 }

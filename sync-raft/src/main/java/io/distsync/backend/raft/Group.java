@@ -104,6 +104,15 @@ final class Group {
                 || (position.getIndex() <= flushIndex() && division.getRaftLog().contains(position));
     }
 
+    Lineage lineage() {
+        return appliedIndex() < commitIndex() ? Lineage.UNKNOWN : topics().lineage();
+    }
+
+    /** Returns whether another member's state is a part of this member's history. Only a leader can tell. */
+    boolean continues(Lineage other) {
+        return other.index() <= commitIndex() && !topics().contradicts(other);
+    }
+
     long appliedIndex() {
         return machine.getLastAppliedTermIndex().getIndex();
     }

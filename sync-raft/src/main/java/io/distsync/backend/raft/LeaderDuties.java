@@ -3,6 +3,7 @@ package io.distsync.backend.raft;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.distsync.log.LogEvent;
+import io.distsync.log.Text;
 import io.distsync.time.TimeSource;
 import java.time.Duration;
 import java.util.Set;
@@ -23,6 +24,8 @@ import org.slf4j.LoggerFactory;
  * The leader serves requests in the meantime if a member runs an earlier release or stays silent.
  *
  * <p><b>Digests.</b> After each of its snapshots, the leader makes all members compute a digest at the same index.
+ *
+ * <p><b>Trims.</b> The leader shortens the largest histories when the state approaches its {@link Quota}.
  */
 final class LeaderDuties {
 
@@ -31,6 +34,7 @@ final class LeaderDuties {
     private static final Logger log = LoggerFactory.getLogger(LeaderDuties.class);
 
     private static final long SURVEY_INTERVAL_NANOS = Duration.ofMillis(500).toNanos();
+    private static final long TRIM_INTERVAL_NANOS = Duration.ofSeconds(1).toNanos();
     private static final int REQUEST_TIMEOUTS_OF_SILENCE = 5;
 
     private final Group group;
@@ -44,6 +48,8 @@ final class LeaderDuties {
     private long nextSurveyNanos;
     private long digestedSnapshot;
     private long postponements;
+    private long nextTrimNanos;
+    private long trims;
 
     LeaderDuties(
             Settings settings, Group group, Leadership leadership, Transport transport, MembershipChanges changes) {
@@ -52,6 +58,7 @@ final class LeaderDuties {
         this.transport = transport;
         this.changes = changes;
         this.nextSurveyNanos = TimeSource.system().nanos();
+        this.nextTrimNanos = nextSurveyNanos;
         this.silenceEndNanos = nextSurveyNanos + settings.requestTimeout().toNanos() * REQUEST_TIMEOUTS_OF_SILENCE;
         this.digestedSnapshot = group.snapshotIndex();
     }
@@ -83,6 +90,22 @@ final class LeaderDuties {
         } else if (group.snapshotIndex() > digestedSnapshot) {
             digestedSnapshot = group.snapshotIndex();
             running = leadership.append(new Command.Digest()).toCompletableFuture();
+        } else if (nowNanos - nextTrimNanos >= 0) {
+            nextTrimNanos = nowNanos + TRIM_INTERVAL_NANOS;
+            leadership.dueTrim().ifPresent(this::trim);
+        }
+    }
+
+    private void trim(Command.Trim command) {
+        running = leadership.append(command).toCompletableFuture();
+        if (LogEvent.shouldLogOccurrence(++trims)) {
+            LogEvent.RAFT_HISTORY_TRIMMED
+                    .on(log)
+                    .log(
+                            "The Raft state approaches its quota, so {} topics keep only the changes of the last {}; the largest is '{}'",
+                            command.names().size(),
+                            Text.of(Topics.TRIM_GRACE),
+                            command.names().get(0));
         }
     }
 

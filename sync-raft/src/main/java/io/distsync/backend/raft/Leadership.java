@@ -68,6 +68,10 @@ final class Leadership {
         return group.topics().dueSweep(logMillis());
     }
 
+    Optional<Command.Trim> dueTrim() {
+        return quota.dueTrim(group.topics());
+    }
+
     private long logMillis() {
         return startMillis + TimeUnit.NANOSECONDS.toMillis(time.nanos() - startNanos);
     }
@@ -129,7 +133,13 @@ final class Leadership {
         }
         return committedEntriesApplied().thenCombine(confirm(membership, request.sender()), (applied, confirmed) -> {
             long index = group.topics().index(); // a deposed leader may replace its state, so read it first
-            return confirmed && group.leads(term) ? new Reply.ReadPoint(index, logMillis()) : NOT_LEADER;
+            boolean continues = group.continues(request.lineage());
+            if (!confirmed || !group.leads(term)) {
+                return NOT_LEADER;
+            }
+            return continues
+                    ? new Reply.ReadPoint(index, logMillis())
+                    : new Reply.Unavailable("the leader refuses this member, because " + Lineage.LOST);
         });
     }
 

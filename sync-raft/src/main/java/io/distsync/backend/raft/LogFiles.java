@@ -49,8 +49,10 @@ record LogFiles(Path storage) {
 
     /** Reads the complete entries in order, starting with the segment that continues the snapshot. */
     void forEach(long snapshotIndex, Consumer<LogEntryProto> consumer) throws IOException {
+        long applied = new AppliedMark(storage).read();
         List<LogSegment> segments = segments();
-        read(segments.subList(firstNeeded(segments, snapshotIndex), segments.size()), consumer);
+        long nextIndex = read(segments.subList(firstNeeded(segments, snapshotIndex), segments.size()), consumer);
+        checkReaches(applied, Math.max(nextIndex, snapshotIndex + 1));
     }
 
     /**
@@ -77,6 +79,7 @@ record LogFiles(Path storage) {
             delete(segments.subList(0, needed));
             return recover(snapshotIndex);
         }
+        checkReaches(new AppliedMark(storage).read(), Math.max(nextIndex, snapshotIndex + 1));
         LogSegment last = segments.isEmpty() ? null : segments.get(segments.size() - 1);
         if (last != null && last.isOpen()) {
             if (nextIndex > snapshotIndex) {
@@ -91,8 +94,18 @@ record LogFiles(Path storage) {
         return configurations;
     }
 
+    private static void checkReaches(long appliedIndex, long nextIndex) throws DamageException {
+        if (nextIndex <= appliedIndex) {
+            throw new DamageException(
+                    "the Raft log ends before entry " + nextIndex + ", but this member has applied entry "
+                            + appliedIndex,
+                    nextIndex);
+        }
+    }
+
     /** Removes a damaged entry and all later ones. */
     void discardFrom(long index) throws IOException {
+        new AppliedMark(storage).delete();
         setRequired(false);
         List<LogSegment> segments = segments();
         for (int i = segments.size() - 1; i >= 0; i--) {

@@ -115,9 +115,15 @@ final class MembershipChanges {
             if (other.cluster() == null) {
                 return unavailable("the node at " + address + " has not discovered the cluster; check its members");
             }
-            return current.withId(peer.id()).isPresent()
-                    ? completedFuture(new Reply.Done())
-                    : admit(group, current, peer);
+            if (current.withId(peer.id()).isPresent()) {
+                return completedFuture(new Reply.Done());
+            }
+            if (greeting.lineage().equals(Lineage.UNKNOWN)) {
+                return unavailable("the node at " + address + " has not opened its log yet");
+            }
+            return group.continues(greeting.lineage())
+                    ? admit(group, current, peer)
+                    : rejected("the node at " + address + " cannot join, because " + Lineage.LOST);
         });
     }
 

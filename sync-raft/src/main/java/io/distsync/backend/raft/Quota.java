@@ -4,7 +4,10 @@ import io.distsync.backend.Commit;
 import io.distsync.backend.Entry;
 import io.distsync.backend.Mutation;
 import io.distsync.backend.support.TopicStore;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
@@ -16,6 +19,13 @@ final class Quota {
 
     /** The payloads that may accompany a release or a delete, such as the request of the next holder. */
     private static final int SMALL_COMMIT_BYTES = 64 << 10;
+
+    // Shares of the limit. Trimming starts below the level at which StateWatch warns.
+    private static final double TRIM_FROM_SHARE = 0.7;
+    private static final double MIN_TRIMMED_SHARE = 0.01;
+    private static final double MAX_TRIMMED_SHARE = 0.25;
+
+    private static final int MAX_TOPICS_PER_TRIM = 10_000;
 
     private final long limitBytes;
 
@@ -42,6 +52,27 @@ final class Quota {
         return replaced != null && replaced.leaseId() != null;
     }
 
+    /**
+     * Returns the trim that a nearly full state needs, if it would free a noticeable part. The history holds deleted and
+     * replaced values, so deleting entries would otherwise free nothing.
+     */
+    Optional<Command.Trim> dueTrim(Topics topics) {
+        if (topics.bytes() < limitBytes * TRIM_FROM_SHARE) {
+            return Optional.empty();
+        }
+        List<Map.Entry<String, Long>> largest = topics.trimmableBytes().entrySet().stream()
+                .sorted(Map.Entry.<String, Long>comparingByValue().reversed())
+                .limit(MAX_TOPICS_PER_TRIM)
+                .toList();
+        List<String> names = new ArrayList<>();
+        long freed = 0;
+        for (int i = 0; i < largest.size() && freed < limitBytes * MAX_TRIMMED_SHARE; i++) {
+            names.add(largest.get(i).getKey());
+            freed += largest.get(i).getValue();
+        }
+        return freed < limitBytes * MIN_TRIMMED_SHARE ? Optional.empty() : Optional.of(new Command.Trim(names));
+    }
+
     Reservation newReservation() {
         return new Reservation();
     }
@@ -65,8 +96,7 @@ final class Quota {
             }
             if (used + growth > limitBytes && !topics.inspect(commit.topic(), store -> isExempt(commit, store))) {
                 return "the commit to topic '" + commit.topic() + "' would raise the Raft state to " + (used + growth)
-                        + " bytes, above its quota of " + limitBytes + " bytes; raise the quota, delete data or retain"
-                        + " fewer changes";
+                        + " bytes, above its quota of " + limitBytes + " bytes; raise the quota or delete data";
             }
             bytes += growth;
             reservedBytes.addAndGet(growth);

@@ -107,7 +107,8 @@ final class ReadBarrier {
             Round started = new Round(member.term(), waiting);
             round = started;
             waiting = new ArrayList<>();
-            leader.send(new Request.ReadIndex(member.id(), started.term))
+            leader.send(new Request.ReadIndex(
+                            member.id(), started.term, member.topics().lineage()))
                     .thenAcceptAsync(reply -> onReply(started, reply), loop);
         }
     }

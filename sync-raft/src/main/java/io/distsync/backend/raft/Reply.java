@@ -15,7 +15,8 @@ sealed interface Reply {
      * @param format the newest {@link Format} that the node can read
      * @param hasMajority whether a majority has recently confirmed the node's state; a node of format 1 reports false
      */
-    record Greeting(Identity identity, List<String> voters, int format, boolean hasMajority) implements Reply {}
+    record Greeting(Identity identity, List<String> voters, int format, boolean hasMajority, Lineage lineage)
+            implements Reply {}
 
     /** A member's current term, and the latest digest of its state. */
     record Term(long term, @Nullable StateDigest digest) implements Reply {}
@@ -47,6 +48,7 @@ sealed interface Reply {
         } else if (this instanceof Greeting greeting) {
             greeting.identity().write(out.number('G'));
             out.list(greeting.voters(), out::text).number(greeting.format()).flag(greeting.hasMajority());
+            greeting.lineage().write(out);
         } else if (this instanceof Unknown) {
             out.number('?').text(reason());
         } else {
@@ -65,7 +67,8 @@ sealed interface Reply {
                         Identity.read(in),
                         in.list(in::text),
                         in.hasMore() ? in.integer() : Format.FIRST,
-                        in.hasMore() && in.flag());
+                        in.hasMore() && in.flag(),
+                        Lineage.read(in));
             case '?' -> new Unknown(in.text());
             case 'R' -> new Rejected(in.text());
             case 'U' -> new Unavailable(in.text());

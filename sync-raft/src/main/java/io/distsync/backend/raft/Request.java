@@ -10,7 +10,7 @@ sealed interface Request {
     record Term() implements Request {}
 
     /** Asks the leader for a {@link Reply.ReadPoint}. The sender's current term counts as one confirmation. */
-    record ReadIndex(String sender, long term) implements Request {}
+    record ReadIndex(String sender, long term, Lineage lineage) implements Request {}
 
     /** Asks the leader to append a proposal. */
     record Propose(Proposal proposal) implements Request {}
@@ -28,7 +28,7 @@ sealed interface Request {
         if (this instanceof Propose propose) {
             propose.proposal().write(out.number('P'));
         } else if (this instanceof ReadIndex read) {
-            out.number('I').text(read.sender()).number(read.term());
+            read.lineage().write(out.number('I').text(read.sender()).number(read.term()));
         } else if (this instanceof Join join) {
             join.peer().write(out.number('J'));
         } else if (this instanceof Add add) {
@@ -44,7 +44,7 @@ sealed interface Request {
         int tag = in.integer();
         return switch (tag) {
             case 'P' -> new Propose(Proposal.read(in));
-            case 'I' -> new ReadIndex(in.text(), in.number());
+            case 'I' -> new ReadIndex(in.text(), in.number(), Lineage.read(in));
             case 'J' -> new Join(Peer.read(in));
             case 'A' -> new Add(in.text(), in.text());
             case 'R' -> new Remove(in.text());

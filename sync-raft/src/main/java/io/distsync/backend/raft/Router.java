@@ -134,7 +134,11 @@ final class Router implements LeaderLink {
 
     Reply.Greeting greeting() {
         return new Reply.Greeting(
-                identity.get(), settings.voters().keySet().stream().sorted().toList(), Format.CURRENT, hasMajority);
+                identity.get(),
+                settings.voters().keySet().stream().sorted().toList(),
+                Format.CURRENT,
+                hasMajority,
+                group().map(Group::lineage).orElse(Lineage.UNKNOWN));
     }
 
     /** Returns the addresses of the configured, the current and the invited members. */

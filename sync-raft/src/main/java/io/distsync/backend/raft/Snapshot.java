@@ -24,17 +24,17 @@ import org.jspecify.annotations.Nullable;
  * An unchanging copy of the {@link Topics}, and its stored form. Equal states have equal bytes.
  *
  * @param index the last log entry with a proposal
- * @param epoch the lowest epoch of any later change, or 0 in a state of format 1
+ * @param epochs the entry and the value of each {@link Command.OpenEpoch}, oldest first; empty in a state of format 1
  */
 record Snapshot(
         long index,
         long logMillis,
         long droppedEpoch,
-        long epoch,
+        List<Lineage> epochs,
         Map<String, Long> idleSince,
         List<TopicImage> topics) {
 
-    static final Snapshot EMPTY = new Snapshot(-1, 0, 0, 0, Map.of(), List.of());
+    static final Snapshot EMPTY = new Snapshot(-1, 0, 0, List.of(), Map.of(), List.of());
 
     private static final int BUFFER_BYTES = 1 << 16;
     private static final List<Change.Cause> CAUSES =
@@ -46,9 +46,9 @@ record Snapshot(
         List<TopicImage> sorted =
                 topics.stream().sorted(Comparator.comparing(TopicImage::topic)).toList();
         Encoder.write(new DigestOutputStream(target, checksum), BUFFER_BYTES, out -> {
-            out.number(Format.of(epoch)).number(index).number(logMillis).number(droppedEpoch);
-            if (epoch != 0) {
-                out.number(epoch);
+            out.number(Format.of(epochs)).number(index).number(logMillis).number(droppedEpoch);
+            if (!epochs.isEmpty()) {
+                out.list(epochs, epoch -> epoch.write(out));
             }
             out.map(idleSince, out::number);
             out.list(sorted, topic -> writeTopic(out, topic));
@@ -66,7 +66,7 @@ record Snapshot(
                 in.number(),
                 in.number(),
                 in.number(),
-                format == Format.FIRST ? 0 : in.number(),
+                format == Format.FIRST ? List.of() : in.list(() -> Lineage.read(in)),
                 in.map(in::number),
                 in.list(() -> readTopic(in)));
     }

@@ -99,6 +99,9 @@ final class Supervisor implements AutoCloseable {
             onFailure(e);
         }
         loop.repeat(INTERVAL, this::check);
+        background.repeat(
+                INTERVAL,
+                () -> router.group().ifPresent(group -> group.machine().markApplied()));
     }
 
     boolean hasFailed() {

@@ -53,13 +53,14 @@ final class TopicStateMachine extends BaseStateMachine {
     private final SnapshotFiles files;
     private final LogFiles logFiles;
     private final MembershipFile membership;
+    private final AppliedMark mark;
     private final LogFlushes flushes;
     private final Compaction compaction;
     private final Executor executor;
     private final Counters counters;
     private final Observer observer;
 
-    /** Guards {@code logRequired} and its file. */
+    /** Guards {@code logRequired}, {@code markedIndex} and their files. */
     private final Object markerLock = new Object();
 
     /** Keeps the state and its {@code position} together for a snapshot on another thread. */
@@ -73,12 +74,15 @@ final class TopicStateMachine extends BaseStateMachine {
     private volatile boolean paused;
     private volatile boolean awaitsLoading;
     private boolean logRequired;
+    private boolean closed;
+    private long markedIndex = -1;
 
     TopicStateMachine(Settings settings, Path root, Executor executor, Counters counters, Observer observer) {
         this.settings = settings;
         this.files = new SnapshotFiles(root);
         this.logFiles = new LogFiles(root);
         this.membership = new MembershipFile(root);
+        this.mark = new AppliedMark(root);
         this.flushes = new LogFlushes(logFiles, counters);
         this.compaction = new Compaction(settings, files, executor, this::capture, this::purge);
         this.executor = executor;
@@ -116,6 +120,18 @@ final class TopicStateMachine extends BaseStateMachine {
         return awaitsLoading;
     }
 
+    /** Moves the {@link AppliedMark} forward. Blocks. */
+    void markApplied() {
+        synchronized (markerLock) {
+            long applied = getLastAppliedTermIndex().getIndex();
+            // A starting member replays its log, and must not move the mark back.
+            if (applied > markedIndex && !closed) {
+                markedIndex = applied;
+                mark.write(applied);
+            }
+        }
+    }
+
     /** Forces the term and the vote to disk. Ratis renames their file without forcing the directory. */
     void forceVote() {
         run(logFiles::forceDirectory);
@@ -125,6 +141,9 @@ final class TopicStateMachine extends BaseStateMachine {
     public void initialize(RaftServer server, RaftGroupId group, RaftStorage storage) throws IOException {
         super.initialize(server, group, storage);
         files.init(storage);
+        synchronized (markerLock) {
+            markedIndex = mark.read();
+        }
         restore();
     }
 
@@ -242,6 +261,10 @@ final class TopicStateMachine extends BaseStateMachine {
     /** Waits for a running snapshot, because the next server may use the same directory. */
     @Override
     public void close() {
+        synchronized (markerLock) {
+            markApplied();
+            closed = true;
+        }
         awaitBackgroundWork();
     }
 

@@ -28,6 +28,7 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -47,6 +48,9 @@ final class Topics {
      */
 
     static final Duration IDLE_GRACE = Duration.ofSeconds(30);
+
+    /** The age of the commits that a {@link Command.Trim} keeps, so that retries still find their outcome. */
+    static final Duration TRIM_GRACE = Duration.ofSeconds(10);
 
     private static final Logger log = LoggerFactory.getLogger(Topics.class);
     private static final Page ABSENT = new Page(Version.ABSENT, List.of(), false);
@@ -87,12 +91,16 @@ final class Topics {
     private long droppedEpoch;
 
     /** The lowest epoch of any later change, or 0 before the first {@link Command.OpenEpoch}. */
-    private volatile long epoch;
+    private long epoch;
+
+    /** The entries that opened an epoch, oldest first. The list is immutable. */
+    private volatile List<Lineage> epochs;
 
     /** The estimated memory of all topics. */
     private long bytes;
 
-    // These two fields belong to the entry that is being applied.
+    // These fields belong to the entry that is being applied.
+    private long applyingIndex;
     private long wallMillis;
     private Effects effects = Effects.empty(RequestId.NONE);
 
@@ -100,7 +108,8 @@ final class Topics {
         index = snapshot.index();
         logMillis = snapshot.logMillis();
         droppedEpoch = snapshot.droppedEpoch();
-        epoch = snapshot.epoch();
+        epochs = snapshot.epochs();
+        epoch = epochs.isEmpty() ? 0 : epochs.get(epochs.size() - 1).epoch();
         idleSince = new HashMap<>(snapshot.idleSince());
         for (TopicImage image : snapshot.topics()) {
             TopicStore store = TopicStore.restore(image, feed(image.topic()));
@@ -125,6 +134,7 @@ final class Topics {
                 .<Command<?>>map(CommandCodec::decode)
                 .toList();
         logMillis = Math.max(logMillis, entry.logMillis());
+        applyingIndex = entryIndex;
         wallMillis = entry.wallMillis();
         effects = Effects.empty(proposal.id());
         commands.forEach(command -> effects.results().add(resultOf(command)));
@@ -197,7 +207,23 @@ final class Topics {
                 .orElse(0);
         epoch = Math.max(wallMillis, Math.max(stored, Math.max(epoch, droppedEpoch)) + 1);
         stores.values().forEach(store -> store.raiseEpoch(epoch));
+        List<Lineage> earlier = epochs;
+        epochs = Stream.concat(earlier.stream(), Stream.of(new Lineage(applyingIndex, epoch)))
+                .toList();
         return epoch;
+    }
+
+    long trim(List<String> names) {
+        long total = bytes;
+        for (String name : names) {
+            TopicStore store = stores.get(name);
+            if (store != null) {
+                long before = store.estimateBytes();
+                store.trimBefore(logMillis - TRIM_GRACE.toMillis());
+                account(name, store, before);
+            }
+        }
+        return total - bytes;
     }
 
     private void markOrDrop(String name, TopicStore store) {
@@ -265,13 +291,38 @@ final class Topics {
         return logMillis;
     }
 
+    synchronized Lineage lineage() {
+        return new Lineage(index, epoch);
+    }
+
+    /** Returns whether this state had another epoch at the index of the lineage. */
+    synchronized boolean contradicts(Lineage other) {
+        int count = epochs.size();
+        while (count > 0 && epochs.get(count - 1).index() > other.index()) {
+            count--;
+        }
+        return other.index() <= index
+                && other.epoch() != (count == 0 ? 0 : epochs.get(count - 1).epoch());
+    }
+
     int format() {
-        return Format.of(epoch);
+        return Format.of(epochs);
     }
 
     /** Returns the estimated memory of the state. */
     synchronized long bytes() {
         return bytes;
+    }
+
+    /** Returns the bytes that trimming can free, for each topic that has any. */
+    synchronized Map<String, Long> trimmableBytes() {
+        Map<String, Long> trimmable = new HashMap<>();
+        stores.forEach((name, store) -> {
+            if (store.estimateTrimmableBytes() > 0) {
+                trimmable.put(name, store.estimateTrimmableBytes());
+            }
+        });
+        return trimmable;
     }
 
     /** Evaluates a function that does not change the store. An absent topic is an empty store. */
@@ -349,6 +400,6 @@ final class Topics {
     synchronized Snapshot snapshot() {
         List<TopicImage> images =
                 stores.values().stream().map(TopicStore::image).toList();
-        return new Snapshot(index, logMillis, droppedEpoch, epoch, new HashMap<>(idleSince), images);
+        return new Snapshot(index, logMillis, droppedEpoch, epochs, new HashMap<>(idleSince), images);
     }
 }

@@ -42,12 +42,18 @@ class BootstrapRuleTest {
                 decide(
                         "a",
                         empty("b"),
-                        new Reply.Greeting(empty("c").identity(), List.of("c", "d"), Format.CURRENT, false)),
+                        new Reply.Greeting(
+                                empty("c").identity(), List.of("c", "d"), Format.CURRENT, false, Lineage.EMPTY)),
                 "[c, d]");
         assertWaits(
                 decide(
                         "a",
-                        new Reply.Greeting(new Identity("other", peer("b"), existing), VOTERS, Format.CURRENT, false)),
+                        new Reply.Greeting(
+                                new Identity("other", peer("b"), existing),
+                                VOTERS,
+                                Format.CURRENT,
+                                false,
+                                Lineage.EMPTY)),
                 "cluster 'other'");
     }
 
@@ -78,7 +84,8 @@ class BootstrapRuleTest {
     }
 
     private static Reply.Greeting in(@Nullable Cluster cluster, String name) {
-        return new Reply.Greeting(new Identity("cluster", peer(name), cluster), VOTERS, Format.CURRENT, false);
+        return new Reply.Greeting(
+                new Identity("cluster", peer(name), cluster), VOTERS, Format.CURRENT, false, Lineage.EMPTY);
     }
 
     private static Peer peer(String name) {

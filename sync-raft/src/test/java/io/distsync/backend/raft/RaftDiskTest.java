@@ -22,6 +22,7 @@ import java.util.Arrays;
 import java.util.concurrent.CompletableFuture;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.IntStream;
 import org.apache.ratis.thirdparty.com.google.protobuf.CodedInputStream;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
@@ -87,11 +88,8 @@ class RaftDiskTest {
                     .singleElement()
                     .satisfies(entry ->
                             assertThat(entry.payload().bytes()).asString().isEqualTo("kept"));
-            Matcher remedy = Pattern.compile("sync.raft.discard-log-from=(\\d+)")
-                    .matcher(catchThrowableOfType(RaftStartupException.class, () -> cluster.start("a"))
-                            .toString());
-            assertThat(remedy.find()).isTrue();
-            long index = Long.parseLong(remedy.group(1));
+            long index = indexToDiscard(catchThrowableOfType(RaftStartupException.class, () -> cluster.start("a"))
+                    .toString());
             assertThatThrownBy(() -> cluster.start(cluster.builder("a").discardLogFrom(index + 1)))
                     .isInstanceOf(RaftStartupException.class);
 
@@ -134,6 +132,52 @@ class RaftDiskTest {
     }
 
     @Test
+    @DisplayName("A12: a log that ends before an applied entry is damaged")
+    void logWithoutItsAppliedEndIsRefused() throws IOException {
+        try (TestCluster cluster = new TestCluster()) {
+            put(cluster.start("a"), "key", "kept");
+            put(cluster.member("a"), "key", LARGE);
+            cluster.stop("a");
+            loseEnd(cluster, "a");
+
+            assertThat(RaftSyncBackend.readOffline(cluster.directory("a"), TestCluster.TOPIC)
+                            .more())
+                    .isTrue();
+            long index = indexToDiscard(catchThrowableOfType(RaftStartupException.class, () -> cluster.start("a"))
+                    .toString());
+            assertThat(value(cluster.start(cluster.builder("a").discardLogFrom(index)), "key"))
+                    .isEqualTo("kept");
+        }
+    }
+
+    @Test
+    @DisplayName("A12: a member serves no read from entries that a repair has removed from the cluster")
+    void memberWithALostHistoryServesNoRead() throws IOException {
+        try (TestCluster cluster = new TestCluster("a", "b", "c").startAll()) {
+            put(cluster.member("c"), "key", "kept");
+            cluster.stop("c");
+            put(cluster.member("a"), "key", LARGE);
+            IntStream.range(0, 20).forEach(i -> put(cluster.member("a"), "other", "lost"));
+            cluster.awaitConvergence();
+            cluster.stopAll();
+            loseEnd(cluster, "b");
+            long index =
+                    indexToDiscard(String.valueOf(cluster.start("b").status().problem()));
+            cluster.stop("b");
+            cluster.start(cluster.builder("b").discardLogFrom(index));
+            put(cluster.start("c"), "key", "after the repair");
+
+            RaftSyncBackend a = cluster.start(cluster.builder("a").requestTimeout(Duration.ofSeconds(3)));
+            eventually().until(() -> a.status().leader() != null);
+
+            assertThatThrownBy(() -> answer(a.read(TestCluster.TOPIC, Selection.none())))
+                    .isInstanceOf(BackendUnavailableException.class);
+            assertThat(a.status().ready()).isFalse();
+            cluster.awaitProblem("a", "start it with an empty directory");
+        }
+    }
+
+    @Test
     void memberWithADamagedSnapshotRejoins() throws IOException {
         try (TestCluster cluster = new TestCluster("a", "b", "c")) {
             cluster.with(builder -> builder.snapshotThresholdBytes(16 << 10)).startAll();
@@ -161,6 +205,21 @@ class RaftDiskTest {
             assertThat(value(cluster.start("a"), "key")).isEqualTo("1");
             assertThat(cluster.files("a", "sm\\.tmp.*")).isEmpty();
         }
+    }
+
+    private static long indexToDiscard(String report) {
+        Matcher remedy = Pattern.compile("sync.raft.discard-log-from=(\\d+)").matcher(report);
+        assertThat(remedy.find()).as("the remedy in %s", report).isTrue();
+        return Long.parseLong(remedy.group(1));
+    }
+
+    /** Cuts the log off inside the large entry. */
+    private static void loseEnd(TestCluster cluster, String name) throws IOException {
+        Path file = cluster.openSegmentFile(name);
+        Files.write(
+                file,
+                Arrays.copyOf(
+                        Files.readAllBytes(file), cluster.openSegment(name).indexOf(LARGE)));
     }
 
     private static Path copy(TestCluster cluster, String name) {

@@ -4,13 +4,16 @@ import static io.distsync.backend.raft.TestCluster.put;
 import static io.distsync.backend.raft.TestCluster.retrying;
 import static io.distsync.backend.raft.TestCluster.value;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.distsync.backend.History;
+import io.distsync.error.RejectedException;
 import io.distsync.testsupport.tier.FullBuildTest;
 import io.distsync.version.Version;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
@@ -47,6 +50,33 @@ class RaftRestoreTest {
                     copy(cluster.directory(name + "-backup"), cluster.directory(name));
                 }
             }
+        }
+    }
+
+    @Test
+    @DisplayName("A11: a node that joined after the backup cannot join the restored cluster with its directory")
+    void directoryOfTheLostHistoryIsRejected() throws IOException {
+        try (TestCluster cluster = new TestCluster("a").startAll()) {
+            put(cluster.member("a"), "key", "saved");
+            cluster.stopAll();
+            copy(cluster.directory("a"), cluster.directory("backup"));
+            put(cluster.grow("b").member("b"), "lost", "1");
+            cluster.stopAll();
+            cluster.erase("a");
+            copy(cluster.directory("backup"), cluster.directory("a"));
+            RaftSyncBackend a = cluster.start("a");
+            IntStream.range(0, 20).forEach(i -> put(a, "key", "restored"));
+
+            cluster.start("b");
+            assertThatThrownBy(() -> retrying(() -> a.addMember("b", cluster.address("b"))))
+                    .isInstanceOf(RejectedException.class)
+                    .hasMessageContaining("start it with an empty directory");
+
+            cluster.stop("b");
+            cluster.erase("b");
+            cluster.start("b");
+            retrying(() -> a.addMember("b", cluster.address("b")));
+            assertThat(value(cluster.member("b"), "lost")).isNull();
         }
     }
 

@@ -177,6 +177,7 @@ class RaftSnapshotTest {
             assertThatThrownBy(() -> cluster.start("a")).hasMessageContaining("checksum");
 
             Files.write(file, torn);
+            cluster.files("a", "log-applied").forEach(mark -> TestCluster.delete(mark.toPath())); // as if never applied
             assertThat(value(cluster.start("a"), "key")).isEqualTo("complete");
         }
     }

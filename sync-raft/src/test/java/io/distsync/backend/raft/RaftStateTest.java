@@ -11,11 +11,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.distsync.backend.Commit;
+import io.distsync.backend.History;
 import io.distsync.backend.Lease;
 import io.distsync.backend.LeaseRule;
 import io.distsync.backend.Mutation;
 import io.distsync.backend.Payload;
 import io.distsync.backend.RequestId;
+import io.distsync.backend.Selection;
 import io.distsync.backend.TopicOptions;
 import io.distsync.error.RejectedException;
 import io.distsync.testsupport.tier.FullBuildTest;
@@ -37,12 +39,15 @@ class RaftStateTest {
     private static final TopicOptions SHORT_LOG =
             TopicOptions.defaults().withRetention(TopicOptions.Retention.changes(256));
 
+    /** Stands still, so the leader trims no history before a test allows it. */
+    private final TestClock clock = TestClock.manual();
+
     @Test
     @DisplayName(
             "A14: at the quota, commits that enlarge the state are rejected, but renewals, releases and deletes pass")
     void fullStateRejectsOnlyGrowth() {
         try (TestCluster cluster = new TestCluster("a", "b", "c")
-                .with(builder -> builder.quotaBytes(QUOTA))
+                .with(builder -> builder.quotaBytes(QUOTA).time(clock))
                 .startAll()) {
             RaftSyncBackend member =
                     cluster.member(cluster.others(cluster.leader()).get(0));
@@ -69,7 +74,7 @@ class RaftStateTest {
     @Test
     @DisplayName("A14: a state above the quota opens, and accepts commits that do not enlarge it")
     void largerStateOpensAndCanShrink() {
-        try (TestCluster cluster = new TestCluster()) {
+        try (TestCluster cluster = new TestCluster().with(builder -> builder.time(clock))) {
             RaftSyncBackend unlimited = cluster.start("a");
             IntStream.range(0, 30).forEach(i -> apply(unlimited, commit(unlimited, Mutation.put("key", LARGE))));
             apply(
@@ -85,6 +90,39 @@ class RaftStateTest {
             apply(member, commit(member, SHORT_LOG, Mutation.put("key", LARGE)));
             put(member, "key", "1");
             eventually().until(() -> member.status().problem() == null);
+        }
+    }
+
+    @Test
+    @DisplayName("A14: deleting entries frees a full state, unless the topic retains all changes")
+    void deletedValuesLeaveTheHistory() {
+        try (TestCluster cluster =
+                new TestCluster().with(builder -> builder.quotaBytes(QUOTA).time(clock))) {
+            RaftSyncBackend member = cluster.start("a");
+            TopicOptions everything = TopicOptions.defaults().withRetention(TopicOptions.Retention.everything());
+            List<Mutation> replaced = List.of(Mutation.put("key", LARGE), Mutation.delete("key"));
+            for (int i = 0; i < 2; i++) {
+                apply(
+                        member,
+                        new Commit(
+                                "kept",
+                                new RequestId(2, i),
+                                Version.ABSENT,
+                                List.of(),
+                                replaced,
+                                Selection.none(),
+                                everything));
+            }
+            IntStream.range(0, 8).forEach(i -> apply(member, commit(member, Mutation.put("key" + i, LARGE))));
+            IntStream.range(0, 8).forEach(i -> apply(member, commit(member, Mutation.delete("key" + i))));
+            assertThatThrownBy(() -> apply(member, commit(member, Mutation.put("key", LARGE))))
+                    .isInstanceOf(RejectedException.class);
+
+            cluster.advance(clock, Topics.TRIM_GRACE.plusSeconds(1));
+
+            eventually().until(() -> member.statistics().stateBytes() < QUOTA / 4);
+            apply(member, commit(member, Mutation.put("key", LARGE)));
+            assertThat(answer(member.history("kept", Version.ABSENT, 10))).isInstanceOf(History.Changes.class);
         }
     }
 

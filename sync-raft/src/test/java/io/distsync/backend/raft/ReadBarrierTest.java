@@ -86,7 +86,7 @@ class ReadBarrierTest implements LeaderLink {
     }
 
     private void apply(long index) {
-        topics = new Topics(new Snapshot(index, 0, 0, 0, Map.of(), List.of()));
+        topics = new Topics(new Snapshot(index, 0, 0, List.of(), Map.of(), List.of()));
         barrier.onApplied();
     }
 

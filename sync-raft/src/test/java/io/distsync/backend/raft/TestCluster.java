@@ -230,7 +230,7 @@ final class TestCluster implements AutoCloseable {
 
     /** Starts a lone member "a" and then adds the other voters, as the manual describes. */
     TestCluster grow(String... added) {
-        assignAddress("a");
+        voters.computeIfAbsent("a", name -> freeAddress());
         RaftSyncBackend founder = start("a");
         for (String name : added) {
             assignAddress(name);

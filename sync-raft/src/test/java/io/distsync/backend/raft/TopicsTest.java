@@ -91,7 +91,7 @@ class TopicsTest {
 
     @Test
     void readOfAMarkedTopicGoesThroughTheLog() {
-        Topics topics = new Topics(new Snapshot(1, 0, 0, 0, Map.of("first", 0L), List.of()));
+        Topics topics = new Topics(new Snapshot(1, 0, 0, List.of(), Map.of("first", 0L), List.of()));
 
         assertThat(topics.peek("first", Selection.none(), 0)).isEmpty();
         assertThat(topics.peek("second", Selection.none(), 0)).isPresent();
@@ -118,10 +118,14 @@ class TopicsTest {
         topics.apply(1, 1, entry(7, LEASED));
         topics.apply(1, 2, entry(7, new Command.OpenEpoch()));
 
-        assertThat(Stream.of(new Command.OpenEpoch(), new Command.Reject("x"), new Command.Digest())
+        assertThat(Stream.of(
+                                new Command.OpenEpoch(),
+                                new Command.Reject("x"),
+                                new Command.Trim(List.of("x")),
+                                new Command.Digest())
                         .map(command -> HexFormat.of().formatHex(CommandCodec.encode(command))))
-                .containsExactly("45", "580178", "44");
-        assertThat(HexFormat.of().formatHex(bytes(topics))).startsWith("02020700e907");
+                .containsExactly("45", "580178", "54010178", "44");
+        assertThat(HexFormat.of().formatHex(bytes(topics))).startsWith("020207000102e907");
     }
 
     @Test
@@ -155,6 +159,7 @@ class TopicsTest {
                                 new Command.Read(topic, Selection.last("", 2)),
                                 new Command.OpenEpoch(),
                                 new Command.Reject("full"),
+                                new Command.Trim(NAMES),
                                 new Command.Digest()));
             default -> {
                 List<Mutation> mutations =
