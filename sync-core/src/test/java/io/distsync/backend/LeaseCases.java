@@ -399,6 +399,7 @@ abstract class LeaseCases {
             subscriber.awaitState(FeedState.CURRENT);
             if (!store.fixture().lacking().containsKey(TIME)) {
                 store.advancePast(ttl);
+                store.advancePast(ttl); // the grace period starts with the first sweep, which may follow the first step
             }
             subscriber.await("two expiries", () -> subscriber.texts().keySet().equals(Set.of("long")));
         }

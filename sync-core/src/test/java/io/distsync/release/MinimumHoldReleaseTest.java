@@ -15,6 +15,7 @@ import io.distsync.testsupport.redis.RedisServer.Durability;
 import io.distsync.testsupport.tier.ServerTest;
 import io.distsync.time.TimeSource;
 import java.time.Duration;
+import java.util.List;
 import java.util.UUID;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.DisplayName;
@@ -40,8 +41,12 @@ class MinimumHoldReleaseTest {
         servers.close();
     }
 
+    static List<Release> releases() {
+        return Release.published(Release.Library.CORE);
+    }
+
     @ParameterizedTest(name = "release {0}")
-    @MethodSource("io.distsync.release.TwoReleases#releases")
+    @MethodSource("releases")
     @DisplayName("L20: after a restart, no release ends a minimum hold early, and old markers keep their grace")
     void markersKeepTheirMeaning(Release release) {
         published = processes.launch(MinimumHoldNode.class, release.classPath(), servers.arguments());

@@ -37,6 +37,7 @@ class SemaphoreStatusTest {
             });
             held.close();
             assertThat(waiting).succeedsWithin(LONG);
+            waiting.toCompletableFuture().join().orElseThrow().close(); // an open permit keeps its threads running
             assertThat(outcomes).containsOnly(HoldMetrics.Outcome.GRANTED).isNotEmpty();
         }
     }

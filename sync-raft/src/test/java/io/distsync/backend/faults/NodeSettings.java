@@ -15,14 +15,14 @@ import tools.jackson.databind.PropertyNamingStrategies;
 import tools.jackson.databind.json.JsonMapper;
 
 /** The configuration of a {@link LoadedNodeProcess}. A node with a directory runs in Raft mode. */
-record NodeSettings(Map<Key, String> values) {
+record NodeSettings(Map<Setting, String> values) {
 
     static final NodeSettings NONE = new NodeSettings(Map.of());
 
     /** Low enough that members which join or return receive snapshots. */
     static final int SNAPSHOT_THRESHOLD_BYTES = 256 << 10;
 
-    enum Key {
+    enum Setting {
         REDIS_URI,
         /** Set if the URI is the seed of a Redis Cluster. */
         REDIS_CLUSTER,
@@ -42,24 +42,24 @@ record NodeSettings(Map<Key, String> values) {
         TLS
     }
 
-    NodeSettings with(Key key, Object value) {
-        Map<Key, String> changed = new HashMap<>(values);
+    NodeSettings with(Setting key, Object value) {
+        Map<Setting, String> changed = new HashMap<>(values);
         changed.put(key, value.toString());
         return new NodeSettings(changed);
     }
 
-    NodeSettings without(Key key) {
-        Map<Key, String> changed = new HashMap<>(values);
+    NodeSettings without(Setting key) {
+        Map<Setting, String> changed = new HashMap<>(values);
         changed.remove(key);
         return new NodeSettings(changed);
     }
 
-    String get(Key key) {
+    String get(Setting key) {
         return Objects.requireNonNull(values.get(key), key.name());
     }
 
     boolean usesRaft() {
-        return values.containsKey(Key.DIRECTORY);
+        return values.containsKey(Setting.DIRECTORY);
     }
 
     SyncBackend openBackend() {
@@ -67,40 +67,40 @@ record NodeSettings(Map<Key, String> values) {
     }
 
     Codec codec() {
-        if (!values.containsKey(Key.NAMING_STRATEGY)) {
+        if (!values.containsKey(Setting.NAMING_STRATEGY)) {
             return Codec.json();
         }
         JacksonCodec codec = JacksonCodec.using(JsonMapper.builder()
                 .propertyNamingStrategy(PropertyNamingStrategies.SNAKE_CASE)
                 .build());
-        return values.containsKey(Key.MAPPER_SETTINGS) ? codec.writingMapperSettings() : codec;
+        return values.containsKey(Setting.MAPPER_SETTINGS) ? codec.writingMapperSettings() : codec;
     }
 
     private SyncBackend openRedis() {
-        RedisURI uri = RedisURI.create(get(Key.REDIS_URI));
-        RedisSyncBackend.Builder builder = values.containsKey(Key.REDIS_CLUSTER)
+        RedisURI uri = RedisURI.create(get(Setting.REDIS_URI));
+        RedisSyncBackend.Builder builder = values.containsKey(Setting.REDIS_CLUSTER)
                 ? RedisSyncBackend.builder(RedisClusterClient.create(uri), uri)
                 : RedisSyncBackend.builder(uri);
-        return builder.prefix(get(Key.PREFIX)).build();
+        return builder.prefix(get(Setting.PREFIX)).build();
     }
 
     /** No signature in this record may name a Raft class, because release 0.1.0 has none. */
     private SyncBackend openRaft() {
-        RaftSyncBackend.Builder builder = RaftSyncBackend.builder(Path.of(get(Key.DIRECTORY)))
-                .name(get(Key.NAME))
-                .members(JsonMapper.shared().readerForMapOf(String.class).readValue(get(Key.MEMBERS)))
+        RaftSyncBackend.Builder builder = RaftSyncBackend.builder(Path.of(get(Setting.DIRECTORY)))
+                .name(get(Setting.NAME))
+                .members(JsonMapper.shared().readerForMapOf(String.class).readValue(get(Setting.MEMBERS)))
                 .snapshotThresholdBytes(SNAPSHOT_THRESHOLD_BYTES);
-        if (values.containsKey(Key.LISTENER_ADDRESS)) {
-            builder.listener(get(Key.LISTENER_ADDRESS));
+        if (values.containsKey(Setting.LISTENER_ADDRESS)) {
+            builder.listener(get(Setting.LISTENER_ADDRESS));
         }
-        if (values.containsKey(Key.QUOTA_BYTES)) {
-            builder.quotaBytes(Long.parseLong(get(Key.QUOTA_BYTES)));
+        if (values.containsKey(Setting.QUOTA_BYTES)) {
+            builder.quotaBytes(Long.parseLong(get(Setting.QUOTA_BYTES)));
         }
-        if (values.containsKey(Key.DISCARD_LOG_FROM)) {
-            builder.discardLogFrom(Long.parseLong(get(Key.DISCARD_LOG_FROM)));
+        if (values.containsKey(Setting.DISCARD_LOG_FROM)) {
+            builder.discardLogFrom(Long.parseLong(get(Setting.DISCARD_LOG_FROM)));
         }
-        if (values.containsKey(Key.TLS)) {
-            PemBundle bundle = new PemBundle(Path.of(get(Key.TLS)));
+        if (values.containsKey(Setting.TLS)) {
+            PemBundle bundle = new PemBundle(Path.of(get(Setting.TLS)));
             builder.tls(bundle::keys, bundle::trust);
         }
         return builder.build();

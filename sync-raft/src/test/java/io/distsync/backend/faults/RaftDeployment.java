@@ -2,7 +2,7 @@ package io.distsync.backend.faults;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.distsync.backend.faults.NodeSettings.Key;
+import io.distsync.backend.faults.NodeSettings.Setting;
 import io.distsync.backend.raft.RaftStatus;
 import io.distsync.error.RejectedException;
 import io.distsync.testsupport.net.Ports;
@@ -48,7 +48,7 @@ final class RaftDeployment extends Deployment {
     }
 
     /** Adds a setting for all later starts of one node. */
-    void configure(String name, Key key, Object value) {
+    void configure(String name, Setting key, Object value) {
         extras.put(name, extras.getOrDefault(name, NodeSettings.NONE).with(key, value));
     }
 
@@ -59,9 +59,9 @@ final class RaftDeployment extends Deployment {
     @Override
     NodeSettings settings(String name) {
         return extras.getOrDefault(name, NodeSettings.NONE)
-                .with(Key.NAME, name)
-                .with(Key.DIRECTORY, directory(name))
-                .with(Key.MEMBERS, LoadedNodeProcess.JSON.writeValueAsString(voters));
+                .with(Setting.NAME, name)
+                .with(Setting.DIRECTORY, directory(name))
+                .with(Setting.MEMBERS, LoadedNodeProcess.JSON.writeValueAsString(voters));
     }
 
     String leader() {
@@ -124,7 +124,7 @@ final class RaftDeployment extends Deployment {
         List<String> expected = names().stream()
                 .map(name -> voters.containsKey(name)
                         ? describe(name, voters.get(name), true)
-                        : describe(name, settings(name).get(Key.LISTENER_ADDRESS), false))
+                        : describe(name, settings(name).get(Setting.LISTENER_ADDRESS), false))
                 .toList();
         for (String name : names()) {
             eventually(name + " knows the members " + expected)

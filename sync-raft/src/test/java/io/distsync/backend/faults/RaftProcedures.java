@@ -5,7 +5,7 @@ import static io.distsync.backend.faults.RaftDeployment.FOUNDERS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
-import io.distsync.backend.faults.NodeSettings.Key;
+import io.distsync.backend.faults.NodeSettings.Setting;
 import io.distsync.testsupport.net.Certificate;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -83,7 +83,7 @@ final class RaftProcedures {
     static void addAndRemoveListener(RaftDeployment cluster) {
         cluster.form();
         compact(cluster);
-        cluster.configure("d", Key.LISTENER_ADDRESS, RaftDeployment.newAddress());
+        cluster.configure("d", Setting.LISTENER_ADDRESS, RaftDeployment.newAddress());
         cluster.start(List.of("d"));
         cluster.awaitMembers();
 
@@ -129,20 +129,20 @@ final class RaftProcedures {
                 catchThrowable(() -> cluster.settings("a").openBackend().close());
         Matcher remedy = Pattern.compile("sync.raft.discard-log-from=(\\d+)").matcher(String.valueOf(refusal));
         assertThat(remedy.find()).as("the remedy in %s", refusal).isTrue();
-        cluster.configure("a", Key.DISCARD_LOG_FROM, remedy.group(1));
+        cluster.configure("a", Setting.DISCARD_LOG_FROM, remedy.group(1));
         cluster.start(List.of("a"));
     }
 
     static void raiseQuota(RaftDeployment cluster) {
         int valueBytes = 900_000;
-        FOUNDERS.forEach(name -> cluster.configure(name, Key.QUOTA_BYTES, 24 * valueBytes));
+        FOUNDERS.forEach(name -> cluster.configure(name, Setting.QUOTA_BYTES, 24 * valueBytes));
         cluster.form();
         IntStream.range(0, 20).forEach(i -> cluster.node("a").store("first:" + i, valueBytes));
         eventually("a warns")
                 .until(() ->
                         String.valueOf(cluster.node("a").status().problem()).contains("quota"));
 
-        FOUNDERS.forEach(name -> cluster.configure(name, Key.QUOTA_BYTES, 48 * valueBytes));
+        FOUNDERS.forEach(name -> cluster.configure(name, Setting.QUOTA_BYTES, 48 * valueBytes));
         restartLeaderFirst(cluster);
         IntStream.range(0, 5).forEach(i -> cluster.node("a").store("second:" + i, valueBytes));
         eventually("a has no problem").until(() -> cluster.node("a").status().problem() == null);
@@ -162,7 +162,7 @@ final class RaftProcedures {
         try (Certificate old = Certificate.create();
                 Certificate renewed = Certificate.create()) {
             for (String name : FOUNDERS) {
-                cluster.configure(name, Key.TLS, bundle(cluster, name).directory());
+                cluster.configure(name, Setting.TLS, bundle(cluster, name).directory());
                 bundle(cluster, name).identifyAs(old);
                 bundle(cluster, name).trustOnly(old);
             }

@@ -1,6 +1,6 @@
 package io.distsync.backend.faults;
 
-import io.distsync.backend.faults.NodeSettings.Key;
+import io.distsync.backend.faults.NodeSettings.Setting;
 import io.distsync.testsupport.redis.RedisCluster;
 import io.distsync.testsupport.redis.RedisSentinels;
 import io.distsync.testsupport.redis.RedisServer;
@@ -36,7 +36,7 @@ final class RedisDeployment extends Deployment {
     private final List<RedisServer> sentinels = new ArrayList<>();
     private final List<Runnable> closing = new ArrayList<>();
     private @Nullable RedisCluster cluster;
-    private NodeSettings settings = NodeSettings.NONE.with(Key.PREFIX, "shop:");
+    private NodeSettings settings = NodeSettings.NONE.with(Setting.PREFIX, "shop:");
 
     /** Starts the servers, but no node. */
     RedisDeployment(Path directory, Topology topology) {
@@ -53,7 +53,7 @@ final class RedisDeployment extends Deployment {
         RedisServer server = RedisServer.start(durability);
         closing.add(server::close);
         servers.add(server);
-        settings = settings.with(Key.REDIS_URI, server.uri());
+        settings = settings.with(Setting.REDIS_URI, server.uri());
     }
 
     private void startSentinels() {
@@ -65,7 +65,7 @@ final class RedisDeployment extends Deployment {
                 sentinel.call("SENTINEL", "SET", RedisSentinels.MASTER, "down-after-milliseconds", DOWN_AFTER_MILLIS));
         String addresses =
                 sentinels.stream().map(each -> "127.0.0.1:" + each.port()).collect(Collectors.joining(","));
-        settings = settings.with(Key.REDIS_URI, "redis-sentinel://" + addresses + "#" + RedisSentinels.MASTER);
+        settings = settings.with(Setting.REDIS_URI, "redis-sentinel://" + addresses + "#" + RedisSentinels.MASTER);
     }
 
     private void startCluster() {
@@ -73,7 +73,7 @@ final class RedisDeployment extends Deployment {
                 3, Durability.EVERY_SECOND, "cluster-node-timeout " + DOWN_AFTER_MILLIS, "repl-diskless-sync-delay 0");
         closing.add(cluster::close);
         servers.addAll(cluster.masters());
-        settings = settings.with(Key.REDIS_URI, servers.get(0).uri()).with(Key.REDIS_CLUSTER, true);
+        settings = settings.with(Setting.REDIS_URI, servers.get(0).uri()).with(Setting.REDIS_CLUSTER, true);
     }
 
     RedisCluster cluster() {

@@ -10,7 +10,7 @@ import io.distsync.SyncService;
 import io.distsync.Topic;
 import io.distsync.backend.SyncBackend;
 import io.distsync.backend.faults.ManualCommands.Command;
-import io.distsync.backend.faults.NodeSettings.Key;
+import io.distsync.backend.faults.NodeSettings.Setting;
 import io.distsync.lock.LockGrant;
 import io.distsync.lock.LockOptions;
 import io.distsync.lock.SyncLocks;
@@ -52,13 +52,13 @@ final class RedisProcedures {
     }
 
     static void upgradeWithJacksonSettings(RedisDeployment redis) {
-        redis.configure(settings -> settings.with(Key.NAMING_STRATEGY, true));
+        redis.configure(settings -> settings.with(Setting.NAMING_STRATEGY, true));
         redis.install(new Release("0.1.0"));
         redis.start(NODES);
         redis.install(Release.current());
-        redis.configure(settings -> settings.with(Key.MAPPER_SETTINGS, true));
+        redis.configure(settings -> settings.with(Setting.MAPPER_SETTINGS, true));
         redis.restartOneByOne();
-        redis.configure(settings -> settings.without(Key.MAPPER_SETTINGS));
+        redis.configure(settings -> settings.without(Setting.MAPPER_SETTINGS));
         redis.restartOneByOne();
     }
 
@@ -77,7 +77,7 @@ final class RedisProcedures {
                 }
             }
         }
-        redis.configure(settings -> settings.with(Key.PREFIX, "store:"));
+        redis.configure(settings -> settings.with(Setting.PREFIX, "store:"));
         redis.start(NODES);
     }
 
@@ -86,11 +86,11 @@ final class RedisProcedures {
         RedisServer server = redis.primaries().get(0);
         server.call(
                 "ACL SETUSER shop on >first ~shop:* resetchannels &shop:* +@all -@admin -@dangerous +info".split(" "));
-        redis.configure(settings -> settings.with(Key.REDIS_URI, "redis://shop:first@127.0.0.1:" + server.port()));
+        redis.configure(settings -> settings.with(Setting.REDIS_URI, "redis://shop:first@127.0.0.1:" + server.port()));
         redis.start(NODES);
 
         manual.next("ACL SETUSER").on(server);
-        redis.configure(settings -> settings.with(Key.REDIS_URI, "redis://shop:second@127.0.0.1:" + server.port()));
+        redis.configure(settings -> settings.with(Setting.REDIS_URI, "redis://shop:second@127.0.0.1:" + server.port()));
         redis.restartOneByOne();
         manual.next("ACL SETUSER").on(server);
         manual.next("CONFIG REWRITE").on(server);
