@@ -11,7 +11,7 @@ import org.slf4j.Marker;
 /** Runs an action on the thread that reaches a log statement, at any level. Tests stop or observe Ratis with it. */
 final class LogHook extends TurboFilter implements AutoCloseable {
 
-    private final LoggerContext context = (LoggerContext) LoggerFactory.getILoggerFactory();
+    private final LoggerContext logging = (LoggerContext) LoggerFactory.getILoggerFactory();
     private final AtomicInteger calls = new AtomicInteger();
     private final String text;
     private final Runnable action;
@@ -24,7 +24,7 @@ final class LogHook extends TurboFilter implements AutoCloseable {
     /** Matches the statements whose format contains the text. */
     static LogHook on(String text, Runnable action) {
         LogHook hook = new LogHook(text, action);
-        hook.context.addTurboFilter(hook);
+        hook.logging.addTurboFilter(hook);
         return hook;
     }
 
@@ -54,6 +54,6 @@ final class LogHook extends TurboFilter implements AutoCloseable {
 
     @Override
     public void close() {
-        context.getTurboFilterList().remove(this);
+        logging.getTurboFilterList().remove(this);
     }
 }
