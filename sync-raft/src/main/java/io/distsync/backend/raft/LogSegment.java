@@ -22,8 +22,8 @@ import org.apache.ratis.thirdparty.com.google.protobuf.CodedOutputStream;
  * length, its content and a CRC-32C of both.
  *
  * <p>A power failure can leave the last entry half written, with only zeros in and after its missing part. The member
- * never acknowledged such an entry, so it counts as absent. If any other part is missing, the entry cannot be told from
- * an acknowledged one that was damaged later.
+ * never acknowledged such an entry, so it counts as absent. If any other part is missing, the entry looks like an
+ * acknowledged one that was damaged later.
  *
  * @param lastIndex the last entry according to the name of the file, or -1 if the segment is open
  */

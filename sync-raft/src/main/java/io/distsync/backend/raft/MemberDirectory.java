@@ -58,6 +58,9 @@ final class MemberDirectory implements AutoCloseable {
     static @Nullable Identity readIdentity(Path directory) throws IOException {
         Path file = directory.resolve(IDENTITY);
         if (Files.notExists(file)) {
+            if (!DurableFiles.list(directory.resolve(RATIS)).isEmpty()) {
+                throw new IOException("the file '" + IDENTITY + "' is missing; restore it, or empty the directory");
+            }
             return null;
         }
         Decoder in = new Decoder(Files.readAllBytes(file));
@@ -80,9 +83,6 @@ final class MemberDirectory implements AutoCloseable {
     private void load(Settings settings) throws IOException {
         Identity stored = readIdentity(path);
         if (stored == null) {
-            if (!DurableFiles.list(path.resolve(RATIS)).isEmpty()) {
-                throw new IOException("the file '" + IDENTITY + "' is missing; restore it, or empty the directory");
-            }
             save(identity);
         } else if (stored.cluster() != null) {
             checkOwner(stored, settings);
@@ -131,10 +131,8 @@ final class MemberDirectory implements AutoCloseable {
     /** Verifies that the log exists and the disk accepts writes. Ratis would recreate a lost log and vote without it. */
     void verify() throws IOException {
         Cluster cluster = identity.cluster();
-        if (cluster != null && !Files.isDirectory(cluster.storage(path).resolve(LOG))) {
-            throw new IOException("the Raft log is missing; restore it, or empty the directory and restart the member");
-        }
         if (cluster != null) {
+            checkLogExists(cluster.storage(path));
             new SnapshotFiles(cluster.storage(path)).deleteIncomplete(); // they may fill the disk
         }
         Path probe = path.resolve("probe.tmp");
@@ -142,6 +140,12 @@ final class MemberDirectory implements AutoCloseable {
             Files.write(probe, new byte[RatisProperties.PREALLOCATED_BYTES]);
         } finally {
             Files.deleteIfExists(probe);
+        }
+    }
+
+    static void checkLogExists(Path storage) throws IOException {
+        if (!Files.isDirectory(storage.resolve(LOG))) {
+            throw new IOException("the Raft log is missing; restore it, or empty the directory and restart the member");
         }
     }
 

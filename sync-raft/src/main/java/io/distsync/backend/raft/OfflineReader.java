@@ -34,6 +34,9 @@ final class OfflineReader {
         try {
             Identity identity = MemberDirectory.readIdentity(directory);
             Cluster cluster = identity == null ? null : identity.cluster();
+            if (cluster != null) {
+                MemberDirectory.checkLogExists(cluster.storage(directory));
+            }
             return cluster == null ? Page.NOTHING : replay(cluster.storage(directory), topic);
         } catch (IOException | RuntimeException e) {
             throw new UncheckedIOException(

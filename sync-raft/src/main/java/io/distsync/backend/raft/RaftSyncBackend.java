@@ -67,7 +67,7 @@ public final class RaftSyncBackend implements SyncBackend {
      * is then true.
      *
      * @return an empty page with an absent head if the directory or the topic does not exist
-     * @throws java.io.UncheckedIOException if the directory is unreadable, or its snapshot is damaged
+     * @throws java.io.UncheckedIOException if the directory is unreadable or incomplete, or its snapshot is damaged
      */
     public static Page readOffline(Path directory, String topic) {
         Limits.checkTopic(topic);

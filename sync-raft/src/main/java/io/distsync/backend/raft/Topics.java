@@ -39,6 +39,8 @@ import org.slf4j.LoggerFactory;
  * <p>Subscriptions are not in the log, so dropping an idle topic takes two sweeps. The first marks the topic. A member
  * that follows it then reads it through the log, which removes the mark. The second sweep drops a topic that has been
  * marked for {@link #IDLE_GRACE}.
+ *
+ * <p>The class exceeds 400 lines because all commands and queries share one state and its monitor.
  */
 final class Topics {
 

@@ -69,10 +69,14 @@ class RaftStartupTest {
         assertRefused(cluster.builder("a"), Reason.DIRECTORY_UNUSABLE, "unknown directory format 99");
         Files.delete(identity);
         assertRefused(cluster.builder("a"), Reason.DIRECTORY_UNUSABLE, "'identity' is missing");
+        assertThatThrownBy(() -> RaftSyncBackend.readOffline(cluster.directory("a"), "topic"))
+                .hasMessageContaining("'identity' is missing");
         Files.write(identity, original);
         TestCluster.delete(cluster.openSegmentFile("a"));
         assertRefused(cluster.builder("a"), Reason.DIRECTORY_UNUSABLE, "the Raft log is missing");
         cluster.erase("a/ratis");
+        assertThatThrownBy(() -> RaftSyncBackend.readOffline(cluster.directory("a"), "topic"))
+                .hasMessageContaining("the Raft log is missing");
         assertRefused(cluster.builder("a"), Reason.DIRECTORY_UNUSABLE, "the Raft log is missing");
     }
 
