@@ -18,6 +18,7 @@ import io.lettuce.core.RedisURI;
 import io.lettuce.core.cluster.RedisClusterClient;
 import java.time.Duration;
 import java.util.concurrent.CompletionStage;
+import org.awaitility.core.ConditionTimeoutException;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -67,10 +68,10 @@ class RedisClusterFailoverTest {
             load.add(RedisSyncBackend.builder(driver, seed).build());
             load.awaitProgress();
 
-            replica.call("CLUSTER", "FAILOVER");
+            promote(replica);
             awaitRoles(replica, primary);
             load.awaitProgress();
-            primary.call("CLUSTER", "FAILOVER");
+            promote(primary);
             awaitRoles(primary, replica);
             load.awaitProgress();
 
@@ -98,6 +99,20 @@ class RedisClusterFailoverTest {
             await().atMost(BOUND).until(() -> backend.info().unreachableSince() == null);
             assertThat(backend.read("t", Selection.none())).succeedsWithin(BOUND);
         }
+    }
+
+    /** Repeats the command as the runbook says, because Redis abandons a failover after five seconds. */
+    private static void promote(RedisServer replica) {
+        await().atMost(BOUND).ignoreException(ConditionTimeoutException.class).untilAsserted(() -> {
+            if (!isPrimary(replica)) {
+                replica.call("CLUSTER", "FAILOVER");
+                await().atMost(Duration.ofSeconds(7)).until(() -> isPrimary(replica));
+            }
+        });
+    }
+
+    private static boolean isPrimary(RedisServer server) {
+        return String.valueOf(server.call("INFO", "replication")).contains("role:master");
     }
 
     private static void awaitRoles(RedisServer primary, RedisServer replica) {
