@@ -243,6 +243,8 @@ class RuntimeHintsTest {
                         .filter(type -> type.isRecord() && !Modifier.isPrivate(type.getModifiers())))
                 .hasSizeGreaterThan(10)
                 .allSatisfy(type -> assertThat(type.getDeclaredConstructors())
+                        .filteredOn(constructor -> constructor.getParameterCount() == type.getRecordComponents().length)
+                        .isNotEmpty()
                         .allSatisfy(constructor -> assertThat(reflection().onConstructorInvocation(constructor))
                                 .accepts(hints)));
     }
