@@ -212,7 +212,7 @@ groups:
           summary: "A Raft member of {{ $labels.application }} is down or lags"
           runbook: docs/runbook.md#a-raft-member-is-down
       - alert: SyncRaftStateLarge
-        expr: sync_raft_state_size_bytes / sync_raft_state_quota_bytes > 0.8
+        expr: max by (application) (sync_raft_state_size_bytes / sync_raft_state_quota_bytes) > 0.8
         for: 5m
         labels:
           severity: warning
