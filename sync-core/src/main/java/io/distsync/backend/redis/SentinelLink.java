@@ -51,7 +51,7 @@ final class SentinelLink {
     private static final Duration ABANDONED_FAILOVER = Duration.ofSeconds(25);
 
     /**
-     * What all links of a backend share.
+     * The collaborators that all links of a backend share.
      *
      * @param onChange runs in the mailbox after the state of a link may have changed
      */

@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * What one sentinel knows about the primary.
+ * The view of one sentinel on the primary.
  *
  * @param primary the primary; during a failover, the one that is being replaced
  * @param epoch the configuration epoch of the sentinels, which grows with each promotion
