@@ -2,6 +2,7 @@ package io.distsync;
 
 import io.distsync.backend.PayloadFormat;
 import io.distsync.codec.Codec;
+import io.distsync.codec.InternalExactFormat;
 import io.distsync.log.LogEvent;
 import java.lang.reflect.Type;
 import java.util.concurrent.ConcurrentHashMap;
@@ -22,7 +23,7 @@ final class SharedFormats {
     /**
      * Creates an empty cache.
      *
-     * @param strict whether {@link Shared#checkOnce} throws instead of logging a warning
+     * @param strict whether {@link Shared#check} tests every value, and throws instead of logging a warning
      */
     SharedFormats(Codec codec, boolean strict) {
         this.codec = codec;
@@ -38,7 +39,7 @@ final class SharedFormats {
     }
 
     /** The format of one type. */
-    final class Shared<T> implements PayloadFormat<T> {
+    final class Shared<T> implements PayloadFormat<T>, InternalExactFormat.Wrapper<T> {
 
         private final PayloadFormat<T> format;
         private volatile boolean isChecked;
@@ -48,12 +49,12 @@ final class SharedFormats {
         }
 
         /**
-         * Test-encodes the first value of the type for a backend that stores objects unencoded. Without this check, an
+         * Test-encodes the first value of the type, or every value in a strict service, for a backend that stores objects unencoded. Without this check, an
          * application that is tested in local mode could fail only in production.
          *
          * @throws IllegalArgumentException if the value cannot be encoded and the service is strict
          */
-        void checkOnce(Topic<?> topic, T value) {
+        void check(Topic<?> topic, T value) {
             if (isChecked) {
                 return;
             }
@@ -67,7 +68,12 @@ final class SharedFormats {
                         .on(log)
                         .log("Topic '{}' works in local mode only: {}", topic.givenName(), e.getMessage());
             }
-            isChecked = true;
+            isChecked = !strict;
+        }
+
+        @Override
+        public PayloadFormat<T> wrapped() {
+            return format;
         }
 
         @Override

@@ -51,7 +51,7 @@ record TopicFormat<T>(Topic<T> topic, SharedFormats.Shared<T> values, BackendInf
      */
     Payload payload(T value, @Nullable Payload replaced) {
         if (!limits.serializes()) {
-            values.checkOnce(topic, value);
+            values.check(topic, value);
             return Payload.of(value, this);
         }
         Payload payload = replaced != null && values.dependsOnStored()

@@ -25,6 +25,7 @@ class PublicApiTest {
             "io.distsync.lease.CloseAwaiter",
             "io.distsync.registry.balance.XxHash64",
             "io.distsync.version.TopicName",
+            "io.distsync.codec.InternalExactFormat",
             "io.distsync.InternalMapCalls",
             "io.distsync.InternalRawMap");
 

@@ -6,7 +6,7 @@ import tools.jackson.databind.json.JsonMapper;
 
 /**
  * A JSON codec based on a Jackson 3 mapper. It uses the mapper's modules, mix-ins and serializers. It writes without
- * the mapper's naming strategies, default inclusion, root wrapping and date format, because a change to an
+ * the mapper's features, naming strategies, default inclusion, root wrapping and date format, because a change to an
  * application's web API must not change stored data. It can still read values that were written with these settings.
  *
  * <p>The codec never enables polymorphic typing, and it deactivates the mapper's default typing.
@@ -35,8 +35,8 @@ public final class JacksonCodec implements Codec {
     }
 
     /**
-     * Returns a codec that writes with the mapper's naming strategies, default inclusion, root wrapping and date
-     * format, as release 0.1.0 did. Use it only while this node shares topics with nodes of that release.
+     * Returns a codec that writes with the mapper's features, naming strategies, root wrapping and date format, so that
+     * earlier releases can read its values. Use it only while this node shares topics with nodes of such a release.
      */
     public JacksonCodec writingMapperSettings() {
         return new JacksonCodec(mapper, true);
@@ -44,6 +44,6 @@ public final class JacksonCodec implements Codec {
 
     @Override
     public <T> PayloadFormat<T> format(Type type) {
-        return JsonFormat.of(mapper.constructType(type), mapper, writesMapperSettings);
+        return new JsonFormat<>(mapper.constructType(type), mapper, writesMapperSettings);
     }
 }

@@ -1,83 +1,169 @@
 package io.distsync.codec;
 
-import java.io.ByteArrayOutputStream;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import tools.jackson.core.JsonGenerator;
-import tools.jackson.core.JsonParser;
-import tools.jackson.core.ObjectReadContext;
-import tools.jackson.core.ObjectWriteContext;
-import tools.jackson.core.StreamReadConstraints;
-import tools.jackson.core.StreamReadFeature;
-import tools.jackson.core.json.JsonFactory;
-import tools.jackson.databind.DeserializationFeature;
+import tools.jackson.databind.BeanDescription;
+import tools.jackson.databind.JacksonModule;
 import tools.jackson.databind.JavaType;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.ObjectReader;
 import tools.jackson.databind.ObjectWriter;
-import tools.jackson.databind.cfg.JsonNodeFeature;
+import tools.jackson.databind.SerializationConfig;
+import tools.jackson.databind.SerializationFeature;
+import tools.jackson.databind.introspect.ClassIntrospector;
 import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.jsontype.NamedType;
 
-/** A JSON reader and writer for one type and one set of mapper settings. */
+/** A JSON reader and writer for one type and one set of {@link MapperSettings}. */
 final class JsonForm<T> {
 
-    /**
-     * The commit size already limits a value, so the parser limits only the nesting depth. That limit is higher than
-     * the writer's.
-     */
-    private static final JsonFactory JSON = JsonFactory.builder()
-            .streamReadConstraints(StreamReadConstraints.builder()
-                    .maxNameLength(Integer.MAX_VALUE)
-                    .maxNumberLength(Integer.MAX_VALUE)
-                    .maxStringLength(Integer.MAX_VALUE)
-                    .maxNestingDepth(1_000)
-                    .build())
-            .enable(StreamReadFeature.USE_FAST_BIG_NUMBER_PARSER, StreamReadFeature.USE_FAST_DOUBLE_PARSER)
-            .build();
-
-    /** Preserves numbers exactly when a tree is read and written again. */
-    private static final JsonMapper TREES = JsonMapper.builder(JSON)
-            .enable(DeserializationFeature.USE_BIG_DECIMAL_FOR_FLOATS)
-            .disable(JsonNodeFeature.STRIP_TRAILING_BIGDECIMAL_ZEROES)
-            .build();
-
+    private final BeanClasses beans = new BeanClasses();
+    private final StoredProperties properties =
+            new StoredProperties((type, name) -> layout(beans.productOf(type)).derives(name));
+    private final Map<Class<?>, ClassLayout> layouts = new ConcurrentHashMap<>();
+    private final JsonMapper mapper;
+    private final Json json;
     private final ObjectReader reader;
     private final ObjectWriter writer;
 
-    JsonForm(JsonMapper mapper, JavaType type) {
+    /** Wraps every bean deserializer, which ordinary reads should not pay for. */
+    private final Lazy<ObjectReader> collectingReader;
+
+    /**
+     * Creates a form.
+     *
+     * @param mappers returns the builder of a mapper with the given module
+     */
+    JsonForm(JavaType type, Function<JacksonModule, JsonMapper.Builder> mappers) {
+        mapper = mappers.apply(new StorageModule(this::setUp)).build();
+        json = new Json(mapper);
         reader = mapper.readerFor(type);
         writer = mapper.writerFor(type);
+        collectingReader = new Lazy<>(() -> mappers.apply(new StorageModule(context -> {
+                    setUp(context);
+                    context.addDeserializerModifier(UnknownProperties.collector());
+                }))
+                .build()
+                .readerFor(type));
     }
 
+    private void setUp(JacksonModule.SetupContext context) {
+        context.addHandler(properties.unknown());
+        context.addValueInstantiators(properties.missing());
+        context.addSerializerModifier(beans.serializers());
+        context.addDeserializerModifier(beans.deserializers());
+        context.addDeserializerModifier(new ExactNumbers());
+    }
+
+    // --- values -----------------------------------------------------------------------------------------------------
+
     byte[] write(T value) {
-        ByteArrayOutputStream bytes = new ByteArrayOutputStream(256);
-        try (JsonGenerator generator = JSON.createGenerator(ObjectWriteContext.empty(), bytes)) {
-            writer.writeValue(generator, value);
-        }
-        return bytes.toByteArray();
+        return json.write(writer, value);
+    }
+
+    /** Writes the value and records which Java object each JSON object and array stands for. */
+    Outline outline(T value) {
+        return Outline.of(json, writer, value);
     }
 
     @Nullable
     T read(byte[] bytes) {
-        return read(reader, bytes);
+        return json.read(reader, bytes);
     }
 
-    /** Reads a value and records the properties that are unknown or missing. */
+    /** Reads a value, records its unknown properties and supplies its missing ones. */
     @Nullable
     T read(byte[] bytes, StoredProperties.Differences differences) {
-        return read(reader.withAttribute(StoredProperties.Differences.class, differences), bytes);
+        return json.read(reader.withAttribute(StoredProperties.Differences.class, differences), bytes);
     }
 
-    private @Nullable T read(ObjectReader reader, byte[] bytes) {
-        try (JsonParser parser = JSON.createParser(ObjectReadContext.empty(), bytes)) {
-            return reader.readValue(parser);
+    /** Reads a value and also collects the content of its unknown properties. */
+    @Nullable
+    T read(byte[] bytes, StoredProperties.Differences differences, UnknownProperties unknown) {
+        return json.read(
+                collectingReader
+                        .get()
+                        .withAttribute(StoredProperties.Differences.class, differences)
+                        .withAttribute(UnknownProperties.class, unknown),
+                bytes);
+    }
+
+    /** Returns a counter that increases whenever a read finds an unknown or missing property. */
+    long differences() {
+        return properties.differences();
+    }
+
+    /** Returns the JSON of any part of a value, or {@code null} if the part cannot be written on its own. */
+    @Nullable
+    JsonNode treeOf(@Nullable Object part) {
+        try {
+            return Json.tree(json.write(mapper.writer().without(SerializationFeature.WRAP_ROOT_VALUE), part));
+        } catch (RuntimeException e) {
+            return null;
         }
     }
 
-    static JsonNode tree(byte[] bytes) {
-        return TREES.readTree(bytes);
+    // --- types ------------------------------------------------------------------------------------------------------
+
+    /** Returns whether a scalar is read back as an equal value. */
+    boolean preserves(JavaType type, Object scalar) {
+        try {
+            return scalar.equals(json.read(mapper.readerFor(type), json.write(mapper.writerFor(type), scalar)));
+        } catch (RuntimeException e) {
+            return false;
+        }
     }
 
-    static byte[] write(JsonNode tree) {
-        return TREES.writeValueAsBytes(tree);
+    ClassLayout layout(Class<?> type) {
+        ClassLayout layout = layouts.get(type);
+        if (layout == null) {
+            // The mapper creates the serializer and the deserializer eagerly, and BeanClasses records them.
+            var unused = List.of(mapper.writerFor(type), mapper.readerFor(type));
+            layout = new ClassLayout(
+                    mapper.serializationConfig(),
+                    describe(mapper.constructType(type)),
+                    beans.written(type),
+                    beans.read(type));
+            layouts.put(type, layout);
+        }
+        return layout;
+    }
+
+    /** Returns whether the mapper has seen a property of this name in the class of a bean, or in the given class. */
+    boolean declares(Object beanOrClass, String name) {
+        Class<?> type = beans.productOf(beanOrClass instanceof Class<?> given ? given : beanOrClass.getClass());
+        return Stream.of(beans.read(type), beans.written(type))
+                .anyMatch(names -> names != null && names.contains(name));
+    }
+
+    BeanDescription describe(JavaType type) {
+        ClassIntrospector classes = mapper.serializationConfig().classIntrospectorInstance();
+        return classes.introspectForSerialization(type, classes.introspectClassAnnotations(type));
+    }
+
+    /** Returns the permitted and the registered subtypes. */
+    List<JavaType> subtypes(BeanDescription description) {
+        SerializationConfig config = mapper.serializationConfig();
+        Class<?> base = description.getBeanClass();
+        Set<Class<?>> classes =
+                new LinkedHashSet<>(base.isSealed() ? List.of(base.getPermittedSubclasses()) : List.of());
+        for (NamedType named :
+                config.getSubtypeResolver().collectAndResolveSubtypesByClass(config, description.getClassInfo())) {
+            classes.add(named.getType());
+        }
+        List<JavaType> subtypes = new ArrayList<>();
+        for (Class<?> each : classes) {
+            if (each != base && base.isAssignableFrom(each)) {
+                subtypes.add(config.getTypeFactory().constructSpecializedType(description.getType(), each, true));
+            }
+        }
+        return subtypes;
     }
 }

@@ -1,80 +1,82 @@
 package io.distsync.codec;
 
 import io.distsync.backend.PayloadFormat;
+import io.distsync.codec.JsonReader.Reading;
+import io.distsync.codec.ValueComparison.Difference;
+import io.distsync.error.NotAppliedException;
 import io.distsync.error.UndecodableStateException;
-import java.util.Arrays;
-import java.util.Comparator;
-import java.util.HashSet;
-import java.util.Set;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JavaType;
-import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.exc.InvalidDefinitionException;
 import tools.jackson.databind.json.JsonMapper;
-import tools.jackson.databind.node.ArrayNode;
-import tools.jackson.databind.node.ObjectNode;
 
 /**
- * The JSON format of one type. It verifies that new classes survive a round trip, and keeps unknown properties in
- * updates.
+ * The JSON format of one type. It writes only what it can read back: it decodes every value of a {@link TypeInspection
+ * suspect} type and every {@link Merge merge}, and compares the copy with the caller's value.
  */
 final class JsonFormat<T> implements PayloadFormat<T> {
 
     private final JavaType type;
+    private final JsonReader<T> reader;
 
-    /** The form used for writing: either {@link #plain} or {@link #alternative}. */
-    private final JsonForm<T> written;
+    /** The usual form, followed by the forms for a value that does not survive the usual one. */
+    private final List<Lazy<JsonForm<T>>> writers = new ArrayList<>();
 
-    private final JsonForm<T> plain;
+    private final Lazy<TypeInspection> inspection;
 
-    /** The form that release 0.1.0 wrote, if it differs. */
-    private final @Nullable JsonForm<T> alternative;
+    /** Whether values skip the check. The first value is checked anyway, because no inspection sees constructors. */
+    private volatile boolean isTrusted;
 
-    private final boolean omitsEmpty;
-    private final StoredProperties properties;
-    private final WrittenTypes types;
+    private volatile boolean hasFailedCheck;
+    private volatile boolean hasSeenUnknown;
 
-    /** Whether a value has survived a round trip. Later values of the same classes skip the check. */
-    private volatile boolean isVerified;
-
-    /**
-     * Whether a value has failed the round trip. Its class no longer counts as new, so every later value is checked.
-     */
-    private volatile boolean isUnsuitable;
-
-    private JsonFormat(
-            JavaType type,
-            JsonForm<T> plain,
-            @Nullable JsonForm<T> alternative,
-            boolean writesAlternative,
-            boolean omitsEmpty,
-            StoredProperties properties,
-            WrittenTypes types) {
+    JsonFormat(JavaType type, JsonMapper mapper, boolean writesMapperSettings) {
         this.type = type;
-        this.written = writesAlternative && alternative != null ? alternative : plain;
-        this.plain = plain;
-        this.alternative = alternative;
-        this.omitsEmpty = omitsEmpty;
-        this.properties = properties;
-        this.types = types;
+        Lazy<JsonForm<T>> plain = form(mapper, MapperSettings.NONE);
+        Lazy<JsonForm<T>> features = form(mapper, MapperSettings.FEATURES);
+        Lazy<JsonForm<T>> all = form(mapper, MapperSettings.ALL);
+        List<Lazy<JsonForm<T>>> earlier = new ArrayList<>();
+        if (MapperSettings.FEATURES.haveEffect(mapper)) {
+            earlier.add(features);
+        }
+        if (writesMapperSettings) {
+            writers.addAll(List.of(completeForm(mapper, MapperSettings.ALL), all));
+        } else {
+            writers.addAll(List.of(plain, completeForm(mapper, MapperSettings.NONE)));
+            writers.addAll(earlier);
+        }
+        if (MapperSettings.ALL.haveEffect(mapper)) {
+            earlier.add(all);
+        }
+        reader = new JsonReader<>(type, plain.get(), earlier, Omissions.of(mapper, writesMapperSettings));
+        inspection = new Lazy<>(() -> new TypeInspection(usualForm(), type));
     }
 
-    /** Gives each format its own mappers, because a miss in their serializer cache reveals a new class. */
-    static <T> JsonFormat<T> of(JavaType type, JsonMapper mapper, boolean writesMapperSettings) {
-        StoredProperties properties = new StoredProperties();
-        WrittenTypes types = new WrittenTypes();
-        return new JsonFormat<>(
-                type,
-                new JsonForm<>(MapperSettings.without(mapper, properties, types), type),
-                MapperSettings.haveEffect(mapper)
-                        ? new JsonForm<>(MapperSettings.with(mapper, properties, types), type)
-                        : null,
-                writesMapperSettings,
-                MapperSettings.omitsValues(mapper.serializationConfig()),
-                properties,
-                types);
+    private Lazy<JsonForm<T>> form(JsonMapper mapper, MapperSettings settings) {
+        return new Lazy<>(() -> new JsonForm<>(type, module -> settings.copy(mapper, module)));
+    }
+
+    private Lazy<JsonForm<T>> completeForm(JsonMapper mapper, MapperSettings settings) {
+        return new Lazy<>(
+                () -> new JsonForm<>(type, module -> MapperSettings.omittingNothing(settings.copy(mapper, module))));
+    }
+
+    private JsonForm<T> usualForm() {
+        return writers.get(0).get();
+    }
+
+    TypeInspection inspection() {
+        return inspection.get();
+    }
+
+    JsonReader<T> reader() {
+        return reader;
     }
 
     @Override
@@ -82,33 +84,65 @@ final class JsonFormat<T> implements PayloadFormat<T> {
         return type.getRawClass().isInstance(value);
     }
 
-    // --- writing ----------------------------------------------------------------------------------------------------
+    @Override
+    public T decode(byte[] bytes) {
+        return decode(bytes, () -> null);
+    }
+
+    @Override
+    public T decode(byte[] bytes, Supplier<? extends @Nullable T> initial) {
+        Reading<T> reading = reader.read(bytes, initial);
+        if (reading.hasUnknown()) {
+            hasSeenUnknown = true;
+        }
+        return reading.value();
+    }
 
     @Override
     public byte[] encode(T value) {
-        long before = types.count();
-        byte[] bytes = write(value);
-        boolean hasUnpairedSurrogate = hasUnpairedSurrogate(bytes);
-        if (!isVerified || types.count() != before || hasUnpairedSurrogate) {
-            try {
-                requireReadable(value, bytes);
-                isVerified = !isUnsuitable;
-            } catch (IllegalArgumentException e) {
-                isUnsuitable |= !hasUnpairedSurrogate;
-                isVerified = !isUnsuitable && isVerified;
-                throw e;
+        if (isTrusted) {
+            byte[] bytes = write(usualForm(), value);
+            if (!hasUnpairedSurrogate(bytes)) {
+                return bytes;
             }
         }
-        return bytes;
+        return encode(value, JsonComparison::new);
     }
 
-    private byte[] write(T value) {
+    /** Returns the JSON of the first form whose copy of the value passes the comparison. */
+    byte[] encode(T value, Function<JsonForm<T>, ValueComparison> comparison) {
+        String firstProblem = null;
+        for (Lazy<JsonForm<T>> writer : writers) {
+            byte[] bytes = write(writer.get(), value);
+            String problem = problem(value, bytes, comparison.apply(writer.get()));
+            hasFailedCheck |= problem != null && !hasUnpairedSurrogate(bytes);
+            isTrusted = !hasFailedCheck && !inspection().isSuspect();
+            if (problem == null) {
+                return bytes;
+            }
+            firstProblem = Objects.requireNonNullElse(firstProblem, problem);
+        }
+        throw new IllegalArgumentException(
+                "a value of " + type.toCanonical() + " does not survive being stored as JSON; " + firstProblem);
+    }
+
+    private byte[] write(JsonForm<T> form, T value) {
         try {
-            return written.write(value);
+            return form.write(value);
         } catch (JacksonException e) {
             String reason = e instanceof InvalidDefinitionException ? ": " + e.getOriginalMessage() : "";
             throw new IllegalArgumentException(
-                    "cannot encode a value of " + type.toCanonical() + " as JSON" + reason, e);
+                    "cannot encode a value of " + type.toCanonical() + " as JSON" + reader.propertyOf(e) + reason, e);
+        }
+    }
+
+    private @Nullable String problem(T value, byte[] bytes, ValueComparison comparison) {
+        try {
+            Difference difference =
+                    comparison.compare(value, reader.read(bytes, () -> null).value());
+            return difference == null ? null : difference.toString();
+        } catch (UndecodableStateException e) {
+            return "it cannot be read back: " + e.getMessage();
         }
     }
 
@@ -125,168 +159,46 @@ final class JsonFormat<T> implements PayloadFormat<T> {
         return false;
     }
 
-    /** Rejects a value that cannot be read back, because no node could ever update it. */
-    private void requireReadable(T value, byte[] bytes) {
-        T read;
-        byte[] again;
-        try {
-            read = decode(bytes);
-            again = write(read);
-        } catch (UndecodableStateException | IllegalArgumentException e) {
-            throw unreadable("it cannot be read back: " + e.getMessage());
-        }
-        if (!Arrays.equals(bytes, again) && !sorted(JsonForm.tree(bytes)).equals(sorted(JsonForm.tree(again)))) {
-            throw unreadable("the decoded value produces different JSON");
-        }
-        String difference = types.difference(value, read);
-        if (difference != null) {
-            throw unreadable("another value is read back at " + difference);
-        }
-    }
-
-    private IllegalArgumentException unreadable(String reason) {
-        return new IllegalArgumentException(
-                "a value of " + type.toCanonical() + " does not survive being stored as JSON; " + reason);
-    }
-
-    /** Returns the JSON with sorted arrays, because sets have no defined order. */
-    private static JsonNode sorted(JsonNode node) {
-        if (node instanceof ObjectNode object) {
-            ObjectNode result = object.objectNode();
-            object.properties().forEach(property -> result.set(property.getKey(), sorted(property.getValue())));
-            return result;
-        }
-        if (node instanceof ArrayNode array) {
-            ArrayNode result = array.arrayNode();
-            array.valueStream()
-                    .map(JsonFormat::sorted)
-                    .sorted(Comparator.comparing(JsonNode::toString))
-                    .forEach(result::add);
-            return result;
-        }
-        return node;
-    }
-
     @Override
     public boolean dependsOnStored() {
-        return properties.hasSeenUnknown();
+        return hasSeenUnknown;
     }
 
     /** Keeps the stored properties that this version of the type does not declare. */
     @Override
     public byte[] encodeUpdate(T value, byte[] stored) {
-        if (!properties.hasSeenUnknown()) {
-            return encode(value);
-        }
-        Reading<T> reading = read(stored, () -> null);
-        if (reading.value == null || reading.differences.unknownCount() == 0) {
-            return encode(value);
-        }
-        encode(value); // Verifies the round trip.
-        JsonForm<T> form = reading.form;
-        return JsonForm.write(UnknownProperties.carryOver(
-                JsonForm.tree(stored), JsonForm.tree(form.write(reading.value)), JsonForm.tree(form.write(value))));
-    }
-
-    // --- reading ----------------------------------------------------------------------------------------------------
-
-    @Override
-    public T decode(byte[] bytes) {
-        return decode(bytes, () -> null);
-    }
-
-    @Override
-    public T decode(byte[] bytes, Supplier<? extends @Nullable T> initial) {
-        long before = properties.differences();
-        T value = null;
+        byte[] bytes = encode(value);
+        // The update supplies the properties that the stored value lacks, because a constructor may require them.
+        Supplier<T> initial = () -> value;
+        Reading<T> reading;
         try {
-            value = plain.read(bytes);
-        } catch (RuntimeException e) {
-            if (alternative == null) {
-                throw undecodable(bytes.length, e);
+            reading = reader.read(stored, initial);
+        } catch (UndecodableStateException e) {
+            return bytes;
+        }
+        if (!reading.hasUnknown()) {
+            return bytes;
+        }
+        // Like the stored value, the update passes through JSON, so that conversions do not look like changes.
+        T update = reader.read(bytes, () -> null).value();
+        String problem = null;
+        for (JsonForm<T> form : formsLike(reading.form(), stored, initial)) {
+            UnknownProperties unknown = new UnknownProperties();
+            Outline before = form.outline(reader.collect(form, stored, initial, unknown));
+            byte[] merged = Merge.of(form, before, unknown, form.outline(update));
+            problem = problem(value, merged, new JsonComparison(form));
+            if (problem == null) {
+                return merged;
             }
         }
-        if (value == null || properties.differences() != before) {
-            Reading<T> reading = read(bytes, initial);
-            if (reading.failure != null) {
-                throw undecodable(bytes.length, reading.failure);
-            }
-            value = reading.value;
-            if (value != null && reading.matchesNothing(bytes)) {
-                throw new UndecodableStateException("the stored JSON has none of the properties of "
-                        + type.toCanonical() + "; it was written for another type, or with another naming strategy");
-            }
-        }
-        if (value == null) {
-            throw new UndecodableStateException("the stored JSON is null, which is no value of " + type.toCanonical());
-        }
-        return value;
+        throw new NotAppliedException("the stored value has properties that this node does not know, and with them the "
+                + "update would not be read back as written; " + problem);
     }
 
-    /** Reads the value in the form that leaves fewer unknown properties. */
-    private Reading<T> read(byte[] bytes, Supplier<? extends @Nullable T> initial) {
-        Reading<T> first = read(plain, bytes, initial);
-        if (alternative == null || (first.failure == null && first.differences.unknownCount() == 0)) {
-            return first;
-        }
-        Reading<T> second = read(alternative, bytes, initial);
-        return second.fitsBetterThan(first) ? second : first;
-    }
-
-    private Reading<T> read(JsonForm<T> form, byte[] bytes, Supplier<? extends @Nullable T> initial) {
-        StoredProperties.Differences differences = new StoredProperties.Differences(
-                () -> {
-                    T value = initial.get();
-                    return value == null ? null : JsonForm.tree(form.write(value));
-                },
-                omitsEmpty);
-        try {
-            return new Reading<>(form, form.read(bytes, differences), null, differences);
-        } catch (RuntimeException e) {
-            return new Reading<>(form, null, e, differences);
-        }
-    }
-
-    private record Reading<T>(
-            JsonForm<T> form,
-            @Nullable T value,
-            @Nullable RuntimeException failure,
-            StoredProperties.Differences differences) {
-
-        boolean fitsBetterThan(Reading<T> other) {
-            return failure == null
-                    && (other.failure != null || differences.unknownCount() < other.differences.unknownCount());
-        }
-
-        /** Returns whether every stored property is unknown, so that the value would consist of defaults only. */
-        boolean matchesNothing(byte[] bytes) {
-            Set<String> unknown = value == null ? Set.of() : differences.unknownTo(value);
-            return !unknown.isEmpty()
-                    && JsonForm.tree(bytes) instanceof ObjectNode object
-                    && unknown.equals(new HashSet<>(object.propertyNames()));
-        }
-    }
-
-    /**
-     * Reports the kind and location of the failure. The original message and cause are omitted, because they may quote
-     * confidential content.
-     */
-    private UndecodableStateException undecodable(int size, RuntimeException failure) {
-        StringBuilder message = new StringBuilder("the stored ")
-                .append(size)
-                .append(" bytes are no JSON of ")
-                .append(type.toCanonical())
-                .append(": ")
-                .append(failure.getClass().getSimpleName());
-        if (failure.getCause() != null) {
-            message.append(" by ").append(failure.getCause().getClass().getSimpleName());
-        }
-        if (failure instanceof JacksonException problem && problem.getLocation() != null) {
-            message.append(" at line ")
-                    .append(problem.getLocation().getLineNr())
-                    .append(", column ")
-                    .append(problem.getLocation().getColumnNr());
-        }
-        return new UndecodableStateException(message.toString());
+    /** Returns the forms for a merge. The names of unknown properties belong to the form that they were written in. */
+    private Iterable<JsonForm<T>> formsLike(JsonForm<T> stored, byte[] bytes, Supplier<T> initial) {
+        return reader.fitEqually(usualForm(), stored, bytes, initial)
+                ? () -> writers.stream().map(Lazy::get).iterator()
+                : List.of(stored);
     }
 }

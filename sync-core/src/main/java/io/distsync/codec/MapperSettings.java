@@ -2,99 +2,213 @@ package io.distsync.codec;
 
 import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import com.fasterxml.jackson.annotation.JsonInclude;
-import java.util.Collection;
+import com.fasterxml.jackson.annotation.JsonSetter;
+import java.util.Arrays;
 import java.util.List;
+import java.util.Set;
+import java.util.stream.Stream;
 import tools.jackson.databind.AnnotationIntrospector;
+import tools.jackson.databind.BeanDescription;
 import tools.jackson.databind.DeserializationFeature;
 import tools.jackson.databind.JacksonModule;
+import tools.jackson.databind.MapperFeature;
 import tools.jackson.databind.SerializationConfig;
 import tools.jackson.databind.SerializationFeature;
+import tools.jackson.databind.cfg.DatatypeFeature;
 import tools.jackson.databind.cfg.DateTimeFeature;
+import tools.jackson.databind.cfg.EnumFeature;
+import tools.jackson.databind.cfg.JsonNodeFeature;
 import tools.jackson.databind.cfg.MapperConfig;
 import tools.jackson.databind.introspect.Annotated;
 import tools.jackson.databind.introspect.AnnotationIntrospectorPair;
+import tools.jackson.databind.introspect.BeanPropertyDefinition;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.util.StdDateFormat;
 
-/** Copies the mapper of an application for stored values, with or without the settings that change their form. */
-final class MapperSettings {
+/**
+ * The settings of an application's mapper that a {@link JsonForm} applies. Modules, mix-ins and the rules that find the
+ * properties of a class always apply. Features that lose data never do.
+ */
+enum MapperSettings {
 
-    private MapperSettings() {}
+    /** No setting changes the JSON. This release writes this form. */
+    NONE,
 
-    /** Returns whether the mapper's settings change the JSON. */
-    static boolean haveEffect(JsonMapper mapper) {
+    /** The mapper's features apply, as in release {@code 7b9415ca}. */
+    FEATURES,
+
+    /** The features, naming strategies, default inclusion, root wrapping and date format apply, as in release 0.1.0. */
+    ALL;
+
+    /**
+     * The features that apply to every form. The date features decide what a stored number means, so a change would
+     * misread it. The others choose the Java type of an untyped value.
+     */
+    private static final Set<Object> ALWAYS_APPLIED = Set.of(
+            DateTimeFeature.ONE_BASED_MONTHS,
+            DateTimeFeature.READ_DATE_TIMESTAMPS_AS_NANOSECONDS,
+            DateTimeFeature.WRITE_DATE_TIMESTAMPS_AS_NANOSECONDS,
+            DateTimeFeature.USE_TIME_ZONE_FOR_LENIENT_DATE_PARSING,
+            JsonNodeFeature.USE_BIG_DECIMAL_FOR_FLOATS,
+            DeserializationFeature.USE_BIG_DECIMAL_FOR_FLOATS,
+            DeserializationFeature.USE_BIG_INTEGER_FOR_INTS,
+            DeserializationFeature.USE_LONG_FOR_INTS,
+            DeserializationFeature.USE_JAVA_ARRAY_FOR_JSON_ARRAY);
+
+    /** Returns whether these settings of the mapper can produce JSON that the preceding constant does not read. */
+    boolean haveEffect(JsonMapper mapper) {
         SerializationConfig config = mapper.serializationConfig();
-        return config.getPropertyNamingStrategy() != null
-                || config.getEnumNamingStrategy() != null
-                || config.isEnabled(SerializationFeature.WRAP_ROOT_VALUE)
-                || omitsValues(config)
-                || !(config.getDateFormat() instanceof StdDateFormat);
-    }
-
-    /** Returns whether the mapper omits null or empty properties. */
-    static boolean omitsValues(MapperConfig<?> config) {
-        return omitsValues(config.getDefaultPropertyInclusion());
-    }
-
-    static boolean omitsValues(JsonInclude.Value inclusion) {
-        return switch (inclusion.getValueInclusion()) {
-            case ALWAYS, USE_DEFAULTS -> false;
-            default -> true;
+        return switch (this) {
+            case NONE -> true;
+            case FEATURES -> resetFeatures(mapper.rebuild());
+            case ALL ->
+                config.getPropertyNamingStrategy() != null
+                        || config.getEnumNamingStrategy() != null
+                        || config.isEnabled(SerializationFeature.WRAP_ROOT_VALUE)
+                        || !(config.getDateFormat() instanceof StdDateFormat);
         };
     }
 
-    static JsonMapper without(JsonMapper mapper, StoredProperties properties, WrittenTypes types) {
-        return tolerant(mapper, properties, types)
-                .propertyNamingStrategy(null)
-                .enumNamingStrategy(null)
-                .disable(SerializationFeature.WRAP_ROOT_VALUE)
-                .disable(DeserializationFeature.UNWRAP_ROOT_VALUE)
-                .changeDefaultPropertyInclusion(ignored -> JsonInclude.Value.empty())
-                .defaultDateFormat(new StdDateFormat())
-                .build();
-    }
-
-    static JsonMapper with(JsonMapper mapper, StoredProperties properties, WrittenTypes types) {
-        return tolerant(mapper, properties, types)
+    /** Returns a builder for a copy of the mapper with these settings and the module. */
+    JsonMapper.Builder copy(JsonMapper mapper, JacksonModule module) {
+        JsonMapper.Builder builder = mapper.rebuild();
+        if (this == NONE) {
+            var unused = resetFeatures(builder);
+        }
+        if (this != ALL) {
+            builder.propertyNamingStrategy(null)
+                    .enumNamingStrategy(null)
+                    .disable(SerializationFeature.WRAP_ROOT_VALUE)
+                    .changeDefaultPropertyInclusion(ignored -> JsonInclude.Value.empty())
+                    .defaultDateFormat(new StdDateFormat());
+        }
+        // Jackson consults modules in reverse order, and modules for other JVM languages must be consulted first.
+        return withoutLoss(builder)
                 .configure(
                         DeserializationFeature.UNWRAP_ROOT_VALUE,
-                        mapper.isEnabled(SerializationFeature.WRAP_ROOT_VALUE))
-                .build();
+                        builder.isEnabled(SerializationFeature.WRAP_ROOT_VALUE))
+                .removeAllModules()
+                .addModule(module)
+                .addModules(List.copyOf(mapper.registeredModules()))
+                .annotationIntrospector(new ReportingUnknown(builder.annotationIntrospector()));
     }
 
-    private static JsonMapper.Builder tolerant(JsonMapper mapper, StoredProperties properties, WrittenTypes types) {
-        // Jackson consults modules in reverse order, and modules for other JVM languages must be consulted first.
-        Collection<JacksonModule> modules = List.copyOf(mapper.registeredModules());
-        JsonMapper.Builder builder = mapper.rebuild();
-        return builder.removeAllModules()
-                .addModule(new StorageModule(properties, types))
-                .addModules(modules)
-                .annotationIntrospector(new StrictIntrospector(builder.annotationIntrospector()))
-                .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
-                // Jackson 3 enables this by default, which rejects stored records after an int component is added.
-                .disable(DeserializationFeature.FAIL_ON_NULL_FOR_PRIMITIVES)
-                .enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
+    /** Sets the features to Jackson's defaults, and returns whether that changed one. */
+    private static boolean resetFeatures(JsonMapper.Builder builder) {
+        boolean isChanged = false;
+        for (SerializationFeature feature : SerializationFeature.values()) {
+            isChanged |= builder.isEnabled(feature) != feature.enabledByDefault();
+            builder.configure(feature, feature.enabledByDefault());
+        }
+        for (DeserializationFeature feature : DeserializationFeature.values()) {
+            if (!ALWAYS_APPLIED.contains(feature)) {
+                isChanged |= builder.isEnabled(feature) != feature.enabledByDefault();
+                builder.configure(feature, feature.enabledByDefault());
+            }
+        }
+        List<DatatypeFeature> datatypeFeatures = Stream.<DatatypeFeature[]>of(
+                        EnumFeature.values(), DateTimeFeature.values(), JsonNodeFeature.values())
+                .flatMap(Arrays::stream)
+                .filter(feature -> !ALWAYS_APPLIED.contains(feature))
+                .toList();
+        for (DatatypeFeature feature : datatypeFeatures) {
+            isChanged |= builder.isEnabled(feature) != feature.enabledByDefault();
+            builder.configure(feature, feature.enabledByDefault());
+        }
+        builder.enable(MapperFeature.SORT_PROPERTIES_ALPHABETICALLY, MapperFeature.SORT_CREATOR_PROPERTIES_FIRST)
+                .disable(MapperFeature.USE_STATIC_TYPING);
+        return isChanged;
+    }
+
+    private static JsonMapper.Builder withoutLoss(JsonMapper.Builder builder) {
+        return builder.deactivateDefaultTyping()
+                // A type can gain and lose properties. Jackson 3 would reject a record that has gained an int.
+                .disable(
+                        DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES,
+                        DeserializationFeature.FAIL_ON_IGNORED_PROPERTIES,
+                        DeserializationFeature.FAIL_ON_MISSING_CREATOR_PROPERTIES,
+                        DeserializationFeature.FAIL_ON_NULL_CREATOR_PROPERTIES,
+                        DeserializationFeature.FAIL_ON_NULL_FOR_PRIMITIVES)
+                // A node that read a substitute would store it with its next update.
+                .enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS, DeserializationFeature.FAIL_ON_INVALID_SUBTYPE)
+                .disable(
+                        DeserializationFeature.ACCEPT_EMPTY_STRING_AS_NULL_OBJECT,
+                        DeserializationFeature.ACCEPT_EMPTY_ARRAY_AS_NULL_OBJECT)
+                .disable(
+                        EnumFeature.READ_UNKNOWN_ENUM_VALUES_AS_NULL,
+                        EnumFeature.READ_UNKNOWN_ENUM_VALUES_USING_DEFAULT_VALUE)
+                .clearProblemHandlers()
+                .changeDefaultNullHandling(ignored -> JsonSetter.Value.empty())
+                .defaultMergeable(null)
+                // Every property is written, and with all of its digits.
+                .defaultSerializationView(null)
+                .defaultDeserializationView(null)
+                .enable(SerializationFeature.WRITE_EMPTY_JSON_ARRAYS, SerializationFeature.FAIL_ON_SELF_REFERENCES)
+                .disable(SerializationFeature.WRITE_SELF_REFERENCES_AS_NULL)
+                .enable(JsonNodeFeature.READ_NULL_PROPERTIES, JsonNodeFeature.WRITE_NULL_PROPERTIES)
+                .disable(JsonNodeFeature.STRIP_TRAILING_BIGDECIMAL_ZEROES)
+                .disable(DateTimeFeature.TRUNCATE_TO_MSECS_ON_READ, DateTimeFeature.TRUNCATE_TO_MSECS_ON_WRITE)
                 // Dates keep the zone and the offset that they were written with.
                 .disable(
                         DateTimeFeature.ADJUST_DATES_TO_CONTEXT_TIME_ZONE,
-                        DateTimeFeature.NORMALIZE_DESERIALIZED_ZONE_ID)
-                .disable(DateTimeFeature.WRITE_DATES_WITH_CONTEXT_TIME_ZONE)
-                .enable(DateTimeFeature.WRITE_DATES_WITH_ZONE_ID)
-                .deactivateDefaultTyping();
+                        DateTimeFeature.NORMALIZE_DESERIALIZED_ZONE_ID,
+                        DateTimeFeature.WRITE_DATES_WITH_CONTEXT_TIME_ZONE)
+                .enable(DateTimeFeature.WRITE_DATES_WITH_ZONE_ID);
+    }
+
+    /** Makes the mapper write null, empty and default values, whatever the annotations say. */
+    static JsonMapper.Builder omittingNothing(JsonMapper.Builder builder) {
+        return builder.annotationIntrospector(new OmittingNothing(builder.annotationIntrospector()));
+    }
+
+    /** Returns the inclusion that annotations and overrides for single types declare for a property. */
+    static JsonInclude.Value inclusion(MapperConfig<?> config, BeanDescription owner, BeanPropertyDefinition property) {
+        return JsonInclude.Value.empty()
+                .withOverrides(config.getConfigOverride(owner.getBeanClass()).getInclude())
+                .withOverrides(config.getAnnotationIntrospector().findPropertyInclusion(config, owner.getClassInfo()))
+                .withOverrides(
+                        config.getConfigOverride(property.getRawPrimaryType()).getIncludeAsProperty())
+                .withOverrides(property.findInclusion());
+    }
+
+    static boolean omitsValues(JsonInclude.Include inclusion) {
+        return inclusion != JsonInclude.Include.ALWAYS && inclusion != JsonInclude.Include.USE_DEFAULTS;
+    }
+
+    static boolean omitsAtMostNull(JsonInclude.Value inclusion) {
+        JsonInclude.Include values = inclusion.getValueInclusion();
+        return (!omitsValues(values) || values == JsonInclude.Include.NON_NULL)
+                && !omitsValues(inclusion.getContentInclusion());
     }
 
     /** Reports unknown properties even for classes that ignore them, because an update must keep them. */
-    private static final class StrictIntrospector extends AnnotationIntrospectorPair {
+    private static final class ReportingUnknown extends AnnotationIntrospectorPair {
 
         private static final long serialVersionUID = 1L;
 
-        StrictIntrospector(AnnotationIntrospector original) {
+        ReportingUnknown(AnnotationIntrospector original) {
             super(AnnotationIntrospector.nopInstance(), original);
         }
 
         @Override
         public JsonIgnoreProperties.Value findPropertyIgnoralByName(MapperConfig<?> config, Annotated type) {
             return super.findPropertyIgnoralByName(config, type).withoutIgnoreUnknown();
+        }
+    }
+
+    private static final class OmittingNothing extends AnnotationIntrospectorPair {
+
+        private static final long serialVersionUID = 1L;
+
+        OmittingNothing(AnnotationIntrospector original) {
+            super(AnnotationIntrospector.nopInstance(), original);
+        }
+
+        @Override
+        public JsonInclude.Value findPropertyInclusion(MapperConfig<?> config, Annotated annotated) {
+            return config instanceof SerializationConfig
+                    ? JsonInclude.Value.construct(JsonInclude.Include.ALWAYS, JsonInclude.Include.ALWAYS)
+                    : super.findPropertyInclusion(config, annotated);
         }
     }
 }

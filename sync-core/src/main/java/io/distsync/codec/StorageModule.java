@@ -1,17 +1,16 @@
 package io.distsync.codec;
 
+import java.util.function.Consumer;
 import tools.jackson.core.Version;
 import tools.jackson.databind.JacksonModule;
 
-/** Registers {@link StoredProperties} and {@link WrittenTypes} with a mapper. */
+/** Registers the codec's handlers and modifiers with a mapper. */
 final class StorageModule extends JacksonModule {
 
-    private final StoredProperties properties;
-    private final WrittenTypes types;
+    private final Consumer<SetupContext> setup;
 
-    StorageModule(StoredProperties properties, WrittenTypes types) {
-        this.properties = properties;
-        this.types = types;
+    StorageModule(Consumer<SetupContext> setup) {
+        this.setup = setup;
     }
 
     @Override
@@ -26,8 +25,6 @@ final class StorageModule extends JacksonModule {
 
     @Override
     public void setupModule(SetupContext context) {
-        context.addHandler(properties.unknown());
-        context.addValueInstantiators(properties.missing());
-        context.addSerializerModifier(types);
+        setup.accept(context);
     }
 }

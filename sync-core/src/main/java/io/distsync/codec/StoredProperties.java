@@ -1,11 +1,12 @@
 package io.distsync.codec;
 
-import com.fasterxml.jackson.annotation.JsonInclude;
 import java.util.Collections;
 import java.util.HashSet;
 import java.util.IdentityHashMap;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BiPredicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -31,16 +32,16 @@ import tools.jackson.databind.introspect.BeanPropertyDefinition;
 final class StoredProperties {
 
     private final AtomicLong differences = new AtomicLong();
-    private volatile boolean hasSeenUnknown;
+    private final BiPredicate<Class<?>, String> isDerived;
+
+    /** Creates a detector that does not count a property as unknown if a getter of the class computes it. */
+    StoredProperties(BiPredicate<Class<?>, String> isDerived) {
+        this.isDerived = isDerived;
+    }
 
     /** Returns a counter that increases whenever a read finds an unknown or missing property. */
     long differences() {
         return differences.get();
-    }
-
-    /** Returns whether any read has found an unknown property. */
-    boolean hasSeenUnknown() {
-        return hasSeenUnknown;
     }
 
     DeserializationProblemHandler unknown() {
@@ -56,17 +57,26 @@ final class StoredProperties {
 
         private final IdentityHashMap<Object, Set<String>> unknown = new IdentityHashMap<>();
         private int unknownCount;
-        private final Supplier<@Nullable JsonNode> initial;
-        private final boolean omitsEmpty;
+        private final Lazy<JsonNode> initial;
+        private final Omissions omissions;
+        private final boolean replacesNull;
+        private @Nullable String ambiguous;
         private boolean supplying;
 
         /**
-         * @param initial supplies the initial value of the topic as JSON, if there is one
-         * @param omitsEmpty whether a missing property may have been empty when it was written
+         * @param initial supplies the initial value of the topic as JSON, or a missing node
+         * @param replacesNull whether a missing collection or string without an initial value is empty
          */
-        Differences(Supplier<@Nullable JsonNode> initial, boolean omitsEmpty) {
-            this.initial = initial;
-            this.omitsEmpty = omitsEmpty;
+        Differences(Supplier<JsonNode> initial, Omissions omissions, boolean replacesNull) {
+            this.initial = new Lazy<>(initial);
+            this.omissions = omissions;
+            this.replacesNull = replacesNull;
+        }
+
+        /** Returns a missing property that may have been omitted, and whose initial value differs from that. */
+        @Nullable
+        String ambiguous() {
+            return ambiguous;
         }
 
         int unknownCount() {
@@ -85,22 +95,31 @@ final class StoredProperties {
             if (supplying) {
                 return null; // the initial value lacks the property, too
             }
-            JsonNode all = initial.get();
-            JsonNode object = all == null ? null : find(all, context.getParser().streamReadContext());
+            JsonNode object = find(initial.get(), context.getParser().streamReadContext());
             JsonNode value = object == null ? null : object.get(property.getName());
-            if (value != null && !value.isNull()) {
+            JavaType type = property.getType();
+            Omissions.Meaning meaning = omissions.ofMissing(type);
+            boolean hasInitial = value != null && !value.isNull();
+            if (hasInitial && meaning != Omissions.Meaning.ADDED && !isBlank(Objects.requireNonNull(value))) {
+                ambiguous = property.getName();
+            }
+            if (hasInitial && (meaning == Omissions.Meaning.ADDED || meaning == Omissions.Meaning.ADDED_OR_NULL)) {
                 supplying = true;
                 try {
-                    return context.readTreeAsValue(value, property.getType());
+                    return context.readTreeAsValue(value, type);
                 } finally {
                     supplying = false;
                 }
             }
-            JavaType type = property.getType();
-            boolean canBeEmpty = type.isContainerType() || type.hasRawClass(String.class);
-            return omitsEmpty && canBeEmpty && all == null
+            return meaning == Omissions.Meaning.EMPTY || (replacesNull && Omissions.canBeEmpty(type))
                     ? property.getValueDeserializer().getEmptyValue(context)
                     : null;
+        }
+
+        private static boolean isBlank(JsonNode value) {
+            return value.isContainer()
+                    ? value.isEmpty()
+                    : Set.of("", "0", "0.0", "false").contains(value.asString());
         }
 
         /** Returns the node at the same path in the initial value, or null inside an array. */
@@ -127,8 +146,10 @@ final class StoredProperties {
                 ValueDeserializer<?> deserializer,
                 Object beanOrClass,
                 String name) {
+            if (isDerived.test(deserializer.handledType(), name)) {
+                return false;
+            }
             differences.incrementAndGet();
-            hasSeenUnknown = true;
             Differences recorded = recorded(context);
             if (recorded != null) {
                 recorded.unknownCount++;
@@ -138,7 +159,8 @@ final class StoredProperties {
                             .add(name);
                 }
             }
-            return false;
+            return context.getAttribute(UnknownProperties.class) instanceof UnknownProperties collected
+                    && collected.add(name, parser);
         }
     }
 
@@ -148,7 +170,7 @@ final class StoredProperties {
         public ValueInstantiator modifyValueInstantiator(
                 DeserializationConfig config, BeanDescription.Supplier description, ValueInstantiator original) {
             return original.canCreateFromObjectWith()
-                    ? new Instantiator(original, omittedOnPurpose(description.get()))
+                    ? new Instantiator(original, omittedOnPurpose(config, description.get()))
                     : original;
         }
 
@@ -156,10 +178,10 @@ final class StoredProperties {
          * Returns the properties whose annotations omit null or empty values. If such a property is missing, it was
          * null or empty.
          */
-        private static Set<String> omittedOnPurpose(BeanDescription type) {
-            boolean all = MapperSettings.omitsValues(type.findPropertyInclusion(JsonInclude.Value.empty()));
+        private static Set<String> omittedOnPurpose(DeserializationConfig config, BeanDescription type) {
             return type.findProperties().stream()
-                    .filter(property -> all || MapperSettings.omitsValues(property.findInclusion()))
+                    .filter(property -> MapperSettings.omitsValues(
+                            MapperSettings.inclusion(config, type, property).getValueInclusion()))
                     .map(BeanPropertyDefinition::getName)
                     .collect(Collectors.collectingAndThen(Collectors.toSet(), Collections::unmodifiableSet));
         }

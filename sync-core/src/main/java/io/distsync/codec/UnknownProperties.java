@@ -1,149 +1,95 @@
 package io.distsync.codec;
 
-import io.distsync.error.NotAppliedException;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.BitSet;
+import java.util.Deque;
+import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
-import org.jspecify.annotations.Nullable;
-import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.node.ArrayNode;
-import tools.jackson.databind.node.ObjectNode;
+import tools.jackson.core.JsonParser;
+import tools.jackson.databind.BeanDescription;
+import tools.jackson.databind.DeserializationConfig;
+import tools.jackson.databind.DeserializationContext;
+import tools.jackson.databind.ValueDeserializer;
+import tools.jackson.databind.deser.ValueDeserializerModifier;
+import tools.jackson.databind.deser.bean.BeanDeserializerBase;
+import tools.jackson.databind.deser.std.DelegatingDeserializer;
 
 /**
- * Copies unknown properties from the stored value to the updated value. A property is unknown if decoding and encoding
- * the stored value drops it.
+ * The stored properties that one read did not use, by the object that they belong to. Jackson decides what is unknown,
+ * so aliases and retired properties are not.
  */
 final class UnknownProperties {
 
-    private UnknownProperties() {}
+    /** A property with its JSON in the form {@code "name":value}. */
+    @SuppressWarnings("ArrayRecordComponent") // the array is never modified, and records are never compared
+    record Property(String name, byte[] json) {}
 
-    /**
-     * Adds unknown properties to the next value, including those of nested objects.
-     *
-     * @param stored the value in the store
-     * @param known the stored value without unknown properties
-     * @param next the updated value
-     * @throws NotAppliedException if the update changes an array element that has unknown properties, because elements
-     *     have no identity to match them by
-     */
-    static JsonNode carryOver(JsonNode stored, JsonNode known, JsonNode next) {
-        return merge("", stored, known, next);
+    /** A decoded object with its unknown properties. */
+    record Owner(Object bean, List<Property> properties) {}
+
+    private final Deque<List<Property>> open = new ArrayDeque<>();
+    private final List<Owner> owners = new ArrayList<>();
+    private final Map<Object, Owner> byBean = new IdentityHashMap<>();
+
+    /** Returns the modifier that tells this class where the JSON of each object begins and ends. */
+    static ValueDeserializerModifier collector() {
+        return new Collector();
     }
 
-    private static JsonNode merge(String path, JsonNode stored, JsonNode known, JsonNode next) {
-        if (stored instanceof ObjectNode before
-                && known instanceof ObjectNode part
-                && next instanceof ObjectNode after) {
-            return mergeObjects(path, before, part, after);
+    /** Consumes the parser's current value, and returns whether it did. */
+    boolean add(String name, JsonParser parser) {
+        if (open.isEmpty()) {
+            return false;
         }
-        if (stored instanceof ArrayNode before && known instanceof ArrayNode part && next instanceof ArrayNode after) {
-            return mergeArrays(path, before, part, after);
-        }
-        return next;
+        open.getFirst().add(new Property(name, Json.copyProperty(name, parser)));
+        return true;
     }
 
-    private static ObjectNode mergeObjects(String path, ObjectNode stored, ObjectNode known, ObjectNode next) {
-        ObjectNode merged = next.objectNode();
-        for (Map.Entry<String, JsonNode> property : next.properties()) {
-            String name = property.getKey();
-            JsonNode before = stored.get(name);
-            JsonNode part = known.get(name);
-            JsonNode after = property.getValue();
-            merged.set(name, before == null || part == null ? after : merge(child(path, name), before, part, after));
-        }
-        for (Map.Entry<String, JsonNode> property : stored.properties()) {
-            if (!known.has(property.getKey()) && !next.has(property.getKey())) {
-                merged.set(property.getKey(), property.getValue());
-            }
-        }
-        return merged;
+    /** Returns the objects that have unknown properties, in the stored order. */
+    List<Owner> owners() {
+        return owners;
     }
 
-    private static ArrayNode mergeArrays(String path, ArrayNode stored, ArrayNode known, ArrayNode next) {
-        if (firstUnknown(path, stored, known) == null) {
-            return next;
-        }
-        ArrayNode merged = next.arrayNode();
-        BitSet kept = new BitSet();
-        List<JsonNode> changed = new ArrayList<>();
-        for (JsonNode element : next) {
-            int index = indexOf(known, element, kept);
-            if (index < 0 || !isPartOf(known.get(index), stored.get(index))) {
-                changed.add(element);
-                merged.add(element);
-            } else {
-                kept.set(index);
-                merged.add(stored.get(index));
-            }
-        }
-        for (int i = 0; i < known.size() && !changed.isEmpty(); i++) {
-            String unknown = kept.get(i) ? null : firstUnknown(path + "[" + i + "]", stored.get(i), known.get(i));
-            if (unknown != null) {
-                throw new NotAppliedException("the stored value has a property '" + unknown
-                        + "' that this node does not know, in an object of a list that the update replaces; "
-                        + "update it on a node with a newer version of the type, or replace the whole value");
-            }
-        }
-        return merged;
+    /** Returns the unknown properties of a decoded object. */
+    List<Property> of(Object bean) {
+        Owner owner = byBean.get(bean);
+        return owner == null ? List.of() : owner.properties();
     }
 
-    private static int indexOf(ArrayNode elements, JsonNode element, BitSet taken) {
-        for (int i = taken.nextClearBit(0); i < elements.size(); i = taken.nextClearBit(i + 1)) {
-            if (elements.get(i).equals(element)) {
-                return i;
-            }
+    private static final class Collector extends ValueDeserializerModifier {
+
+        private static final long serialVersionUID = 1L;
+
+        @Override
+        public ValueDeserializer<?> modifyDeserializer(
+                DeserializationConfig config, BeanDescription.Supplier description, ValueDeserializer<?> original) {
+            return original instanceof BeanDeserializerBase ? new Collecting(original) : original;
         }
-        return -1;
     }
 
-    /** Returns the path of the first unknown property, or {@code null} if there is none. */
-    private static @Nullable String firstUnknown(String path, @Nullable JsonNode stored, @Nullable JsonNode known) {
-        if (stored instanceof ObjectNode object && known instanceof ObjectNode part) {
-            for (Map.Entry<String, JsonNode> property : object.properties()) {
-                String name = child(path, property.getKey());
-                JsonNode same = part.get(property.getKey());
-                String found = same == null ? name : firstUnknown(name, property.getValue(), same);
-                if (found != null) {
-                    return found;
-                }
-            }
-        } else if (stored instanceof ArrayNode array && known instanceof ArrayNode part) {
-            for (int i = 0; i < array.size(); i++) {
-                String found = firstUnknown(path + "[" + i + "]", array.get(i), part.get(i));
-                if (found != null) {
-                    return found;
-                }
-            }
-        }
-        return null;
-    }
+    private static final class Collecting extends DelegatingDeserializer {
 
-    /**
-     * Returns whether both nodes agree in their common properties. Equal indexes do not prove this, because a set may
-     * change its order.
-     */
-    private static boolean isPartOf(JsonNode part, @Nullable JsonNode whole) {
-        if (part instanceof ObjectNode object && whole instanceof ObjectNode other) {
-            return object.properties().stream()
-                    .allMatch(property -> !other.has(property.getKey())
-                            || isPartOf(property.getValue(), other.get(property.getKey())));
+        Collecting(ValueDeserializer<?> delegate) {
+            super(delegate);
         }
-        if (part instanceof ArrayNode array && whole instanceof ArrayNode other) {
-            if (array.size() != other.size()) {
-                return false;
-            }
-            for (int i = 0; i < array.size(); i++) {
-                if (!isPartOf(array.get(i), other.get(i))) {
-                    return false;
-                }
-            }
-            return true;
-        }
-        return part.equals(whole);
-    }
 
-    private static String child(String path, String name) {
-        return path.isEmpty() ? name : path + "." + name;
+        @Override
+        protected ValueDeserializer<?> newDelegatingInstance(ValueDeserializer<?> delegate) {
+            return new Collecting(delegate);
+        }
+
+        @Override
+        public Object deserialize(JsonParser parser, DeserializationContext context) {
+            UnknownProperties unknown = (UnknownProperties) context.getAttribute(UnknownProperties.class);
+            unknown.open.push(new ArrayList<>());
+            Object bean = super.deserialize(parser, context);
+            Owner owner = new Owner(bean, unknown.open.pop());
+            if (bean != null && !owner.properties().isEmpty()) {
+                unknown.owners.add(owner);
+                unknown.byBean.put(bean, owner);
+            }
+            return bean;
+        }
     }
 }

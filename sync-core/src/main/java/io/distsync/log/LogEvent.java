@@ -37,6 +37,10 @@ public enum LogEvent {
             "sync.type.not_storable",
             Level.WARN,
             "values of a type work in local mode, but could not be stored in Redis"),
+    PROPERTY_AMBIGUOUS(
+            "sync.type.ambiguous_property",
+            Level.WARN,
+            "a stored value lacks a property that is either new or was omitted by the mapper's default inclusion"),
     LISTENER_FAILED("sync.listener.failed", Level.ERROR, "a listener threw"),
     LISTENER_ERROR_CALLBACK_FAILED("sync.listener.error_callback_failed", Level.ERROR, "its `onError` threw, too"),
     LISTENER_OUTLASTED_CLOSE(

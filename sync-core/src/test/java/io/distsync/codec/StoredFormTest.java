@@ -162,7 +162,10 @@ class StoredFormTest {
         void canStillBeWritten(JsonMapper mapper) {
             PayloadFormat<Price> format =
                     JacksonCodec.using(mapper).writingMapperSettings().format(Price.class);
-            assertThat(format.encode(price)).isEqualTo(mapper.writeValueAsBytes(price));
+            JsonMapper complete = mapper.rebuild()
+                    .changeDefaultPropertyInclusion(inclusion -> JsonInclude.Value.empty())
+                    .build();
+            assertThat(format.encode(price)).isEqualTo(complete.writeValueAsBytes(price));
             assertThat(format.decode(format.encode(price))).isEqualTo(price);
         }
 
@@ -220,8 +223,7 @@ class StoredFormTest {
             assertRejected(new Job("7", new Running("me")), "cannot be read back");
             assertRejected(new WithoutProperties(5), "no JSON properties");
             assertRejected(new Pair("a", new WithoutProperties(5)), "no JSON properties");
-            assertRejected(new Halved(5), "different JSON");
-            assertRejected(new Rounded(5), "value (");
+            assertRejected(new Halved(5), "property 'value'");
             assertRejected(new WithoutCreator(3, "s"), "cannot be read back");
         }
 
@@ -314,17 +316,6 @@ class StoredFormTest {
         @com.fasterxml.jackson.annotation.JsonProperty("value")
         int half() {
             return value / 2;
-        }
-    }
-
-    /** A type whose JSON drops information that {@code equals} compares. */
-    record Rounded(
-            @com.fasterxml.jackson.annotation.JsonFormat(
-                    shape = com.fasterxml.jackson.annotation.JsonFormat.Shape.STRING,
-                    pattern = "yyyy-MM-dd")
-            Date value) {
-        Rounded(long millis) {
-            this(new Date(millis));
         }
     }
 

@@ -1,0 +1,118 @@
+package io.distsync.codec;
+
+import java.lang.reflect.Modifier;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JsonGenerator;
+import tools.jackson.databind.BeanDescription;
+import tools.jackson.databind.DeserializationConfig;
+import tools.jackson.databind.SerializationConfig;
+import tools.jackson.databind.SerializationContext;
+import tools.jackson.databind.ValueSerializer;
+import tools.jackson.databind.deser.BeanDeserializerBuilder;
+import tools.jackson.databind.deser.ValueDeserializerModifier;
+import tools.jackson.databind.introspect.AnnotatedMethod;
+import tools.jackson.databind.ser.ValueSerializerModifier;
+import tools.jackson.databind.ser.bean.BeanSerializerBase;
+import tools.jackson.databind.ser.impl.UnknownSerializer;
+
+/** Records which classes a mapper treats as beans, and which of their properties it writes and reads. */
+final class BeanClasses {
+
+    private final Map<Class<?>, Set<String>> written = new ConcurrentHashMap<>();
+    private final Map<Class<?>, Set<String>> read = new ConcurrentHashMap<>();
+    private final Map<Class<?>, Class<?>> products = new ConcurrentHashMap<>();
+
+    /** Returns the written names, or {@code null} if the mapper has created no bean serializer for the class. */
+    @Nullable
+    Set<String> written(Class<?> type) {
+        return written.get(type);
+    }
+
+    /** Returns the read names, or {@code null} if the mapper has created no bean deserializer for the class. */
+    @Nullable
+    Set<String> read(Class<?> type) {
+        return read.get(type);
+    }
+
+    /** Returns the class that a builder creates. Any other class is its own product. */
+    Class<?> productOf(Class<?> type) {
+        return products.getOrDefault(type, type);
+    }
+
+    ValueSerializerModifier serializers() {
+        return new Serializers();
+    }
+
+    ValueDeserializerModifier deserializers() {
+        return new Deserializers();
+    }
+
+    private final class Serializers extends ValueSerializerModifier {
+
+        private static final long serialVersionUID = 1L;
+
+        @Override
+        public ValueSerializer<?> modifySerializer(
+                SerializationConfig config, BeanDescription.Supplier description, ValueSerializer<?> serializer) {
+            if (!(serializer instanceof BeanSerializerBase || serializer instanceof UnknownSerializer)) {
+                return serializer;
+            }
+            Class<?> type = description.getBeanClass();
+            Set<String> names = new HashSet<>();
+            serializer.properties().forEachRemaining(property -> names.add(property.getName()));
+            written.put(type, names);
+            boolean isEmpty = names.isEmpty() && description.get().findAnyGetter() == null;
+            return isEmpty && hasState(type) ? new Unwritable(type) : serializer;
+        }
+
+        private static boolean hasState(Class<?> type) {
+            for (Class<?> each = type; each != null && each != Object.class; each = each.getSuperclass()) {
+                for (var field : each.getDeclaredFields()) {
+                    if (!Modifier.isStatic(field.getModifiers()) && !Fields.isTransient(field)) {
+                        return true;
+                    }
+                }
+            }
+            return false;
+        }
+    }
+
+    private final class Deserializers extends ValueDeserializerModifier {
+
+        private static final long serialVersionUID = 1L;
+
+        @Override
+        public BeanDeserializerBuilder updateBuilder(
+                DeserializationConfig config, BeanDescription.Supplier description, BeanDeserializerBuilder builder) {
+            AnnotatedMethod build = builder.getBuildMethod();
+            Class<?> product = build == null ? description.getBeanClass() : build.getRawReturnType();
+            products.put(description.getBeanClass(), product);
+            if (!builder.getValueInstantiator().canCreateUsingDelegate()) {
+                Set<String> names = new HashSet<>();
+                builder.getProperties().forEachRemaining(property -> names.add(property.getName()));
+                read.put(product, names);
+            }
+            return builder;
+        }
+    }
+
+    /** Rejects a class that has fields but no JSON properties. */
+    private static final class Unwritable extends ValueSerializer<Object> {
+
+        private final Class<?> type;
+
+        Unwritable(Class<?> type) {
+            this.type = type;
+        }
+
+        @Override
+        public void serialize(Object value, JsonGenerator generator, SerializationContext context) {
+            context.reportBadDefinition(
+                    type, type.getName() + " has fields but no JSON properties; add getters, or make it a record");
+        }
+    }
+}

@@ -1,0 +1,245 @@
+package io.distsync.codec;
+
+import com.fasterxml.jackson.annotation.JacksonAnnotation;
+import com.fasterxml.jackson.annotation.JacksonInject;
+import com.fasterxml.jackson.annotation.JsonAlias;
+import com.fasterxml.jackson.annotation.JsonClassDescription;
+import com.fasterxml.jackson.annotation.JsonFormat;
+import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
+import com.fasterxml.jackson.annotation.JsonInclude;
+import com.fasterxml.jackson.annotation.JsonIncludeProperties;
+import com.fasterxml.jackson.annotation.JsonProperty;
+import com.fasterxml.jackson.annotation.JsonPropertyDescription;
+import com.fasterxml.jackson.annotation.JsonPropertyOrder;
+import com.fasterxml.jackson.annotation.JsonRawValue;
+import com.fasterxml.jackson.annotation.JsonSetter;
+import com.fasterxml.jackson.annotation.JsonTypeName;
+import com.fasterxml.jackson.annotation.Nulls;
+import java.lang.annotation.Annotation;
+import java.lang.reflect.Field;
+import java.lang.reflect.Modifier;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.AnnotationIntrospector;
+import tools.jackson.databind.BeanDescription;
+import tools.jackson.databind.PropertyName;
+import tools.jackson.databind.SerializationConfig;
+import tools.jackson.databind.annotation.JsonDeserialize;
+import tools.jackson.databind.annotation.JsonNaming;
+import tools.jackson.databind.annotation.JsonSerialize;
+import tools.jackson.databind.introspect.Annotated;
+import tools.jackson.databind.introspect.AnnotatedClass;
+import tools.jackson.databind.introspect.AnnotatedMember;
+import tools.jackson.databind.introspect.BeanPropertyDefinition;
+
+/** How one mapper maps the fields of one class to JSON properties. */
+final class ClassLayout {
+
+    /** The annotations that name or order properties. They cannot lose anything that the layout does not show. */
+    private static final Set<Class<?>> HARMLESS = Set.of(
+            JsonProperty.class,
+            JsonAlias.class,
+            JsonNaming.class,
+            JsonTypeName.class,
+            JsonPropertyOrder.class,
+            JsonPropertyDescription.class,
+            JsonClassDescription.class,
+            JsonInclude.class);
+
+    /**
+     * A property that the mapper writes.
+     *
+     * @param isReadable whether the mapper also reads it; a getter such as {@code getAge()} is only written
+     * @param inclusion the values that the class's annotations and the mapper's overrides write
+     */
+    record Property(
+            String name,
+            String internalName,
+            AnnotatedMember accessor,
+            List<String> aliases,
+            boolean isReadable,
+            JsonInclude.Value inclusion) {
+
+        @Nullable
+        Object valueIn(Object bean) {
+            return accessor.getValue(bean);
+        }
+
+        /** Returns whether an annotation converts the value. */
+        boolean isConverted() {
+            return Stream.of(
+                                    JsonSerialize.class,
+                                    JsonDeserialize.class,
+                                    JsonRawValue.class,
+                                    JsonIgnoreProperties.class,
+                                    JsonIncludeProperties.class)
+                            .anyMatch(accessor::hasAnnotation)
+                    || (accessor.hasAnnotation(JsonFormat.class) && Fields.isJdk(accessor.getRawType()));
+        }
+
+        boolean replacesNull() {
+            JsonSetter setter = accessor.getAnnotation(JsonSetter.class);
+            return setter != null && (setter.nulls() == Nulls.AS_EMPTY || setter.nulls() == Nulls.SKIP);
+        }
+    }
+
+    private final Class<?> type;
+    private final boolean isBean;
+    private final boolean isPlainRecord;
+    private final Map<String, Property> properties = new LinkedHashMap<>();
+    private final Map<String, Property> byField = new HashMap<>();
+    private final Set<String> ignoredFields = new HashSet<>();
+
+    /**
+     * Describes a class.
+     *
+     * @param written the names that Jackson's bean serializer writes, or {@code null} if another serializer is in use
+     * @param read the names that Jackson's bean deserializer reads, or {@code null} if another deserializer is in use
+     */
+    ClassLayout(
+            SerializationConfig config,
+            BeanDescription description,
+            @Nullable Set<String> written,
+            @Nullable Set<String> read) {
+        type = description.getBeanClass();
+        isBean = written != null;
+        AnnotationIntrospector annotations = config.getAnnotationIntrospector();
+        for (BeanPropertyDefinition definition : description.findProperties()) {
+            AnnotatedMember accessor = definition.getAccessor();
+            if (accessor == null) {
+                continue;
+            }
+            if (written == null || !written.contains(definition.getName())) {
+                if (isExcluded(config, description.getClassInfo(), definition)) {
+                    ignoredFields.add(definition.getInternalName());
+                }
+                continue;
+            }
+            accessor.fixAccess(true);
+            List<PropertyName> aliases = annotations.findPropertyAliases(config, accessor);
+            Property property = new Property(
+                    definition.getName(),
+                    definition.getInternalName(),
+                    accessor,
+                    aliases == null
+                            ? List.of()
+                            : aliases.stream().map(PropertyName::getSimpleName).toList(),
+                    read == null || read.contains(definition.getName()),
+                    MapperSettings.inclusion(config, description, definition));
+            properties.put(property.name(), property);
+            byField.put(definition.hasField() ? definition.getField().getName() : property.internalName(), property);
+        }
+        findIgnoredFields(config, description.getClassInfo());
+        isPlainRecord = type.isRecord() && read != null && storesEveryComponent() && isHarmless(description);
+    }
+
+    private static boolean isExcluded(
+            SerializationConfig config, AnnotatedClass owner, BeanPropertyDefinition definition) {
+        AnnotationIntrospector annotations = config.getAnnotationIntrospector();
+        Set<String> included =
+                annotations.findPropertyInclusionByName(config, owner).getIncluded();
+        JsonIgnoreProperties.Value ignored = config.getDefaultPropertyIgnorals(owner.getRawType(), owner);
+        AnnotatedClass valueClass =
+                config.classIntrospectorInstance().introspectClassAnnotations(definition.getPrimaryType());
+        return (ignored != null && ignored.getIgnored().contains(definition.getName()))
+                || (included != null && !included.contains(definition.getName()))
+                || Boolean.TRUE.equals(annotations.isIgnorableType(config, valueClass));
+    }
+
+    private void findIgnoredFields(SerializationConfig config, AnnotatedClass owner) {
+        AnnotationIntrospector annotations = config.getAnnotationIntrospector();
+        JsonIgnoreProperties.Value ignored = config.getDefaultPropertyIgnorals(type, owner);
+        ignoredFields.addAll(ignored == null ? Set.of() : ignored.getIgnored());
+        for (AnnotatedMember field : owner.fields()) {
+            if (annotations.hasIgnoreMarker(config, field) || field.hasAnnotation(JacksonInject.class)) {
+                ignoredFields.add(field.getName());
+            }
+        }
+        for (AnnotatedMember method : owner.memberMethods()) {
+            if (annotations.hasIgnoreMarker(config, method)) {
+                String name = method.getName().replaceFirst("^(get|set|is)(?=\\p{Lu})", "");
+                ignoredFields.add(method.getName());
+                ignoredFields.add(name.substring(0, 1).toLowerCase(Locale.ROOT) + name.substring(1));
+            }
+        }
+    }
+
+    private boolean storesEveryComponent() {
+        return Fields.of(type).size() == type.getRecordComponents().length
+                && Fields.of(type).stream().allMatch(field -> {
+                    Property property = propertyOf(field);
+                    return property != null
+                            && property.isReadable()
+                            && property.accessor().getName().equals(field.getName())
+                            && MapperSettings.omitsAtMostNull(property.inclusion());
+                });
+    }
+
+    private boolean isHarmless(BeanDescription description) {
+        AnnotatedClass owner = description.getClassInfo();
+        Stream<Annotated> members = Stream.of(
+                        properties.values().stream().map(Property::accessor),
+                        owner.getConstructors().stream(),
+                        owner.getFactoryMethods().stream())
+                .flatMap(each -> each);
+        return owner.annotations().allMatch(each -> each instanceof JsonIgnoreProperties || isHarmless(each))
+                && members.flatMap(Annotated::annotations).allMatch(ClassLayout::isHarmless);
+    }
+
+    private static boolean isHarmless(Annotation annotation) {
+        return HARMLESS.contains(annotation.annotationType())
+                || !annotation.annotationType().isAnnotationPresent(JacksonAnnotation.class);
+    }
+
+    /** Returns whether Jackson writes the class property by property, without a serializer of the application. */
+    boolean isBean() {
+        return isBean;
+    }
+
+    /** Returns whether the class is a record whose components are all written and read without conversion. */
+    boolean isPlainRecord() {
+        return isPlainRecord;
+    }
+
+    List<Property> properties() {
+        return List.copyOf(properties.values());
+    }
+
+    /** Returns whether the property is written but not read, because a getter computes it. */
+    boolean derives(String name) {
+        Property property = properties.get(name);
+        return property != null && !property.isReadable();
+    }
+
+    @Nullable
+    Property propertyOf(Field field) {
+        return byField.get(field.getName());
+    }
+
+    /** Returns whether the application has declared that a field without a property is not stored. */
+    boolean ignores(Field field) {
+        return Modifier.isTransient(field.getModifiers()) || ignoredFields.contains(field.getName());
+    }
+
+    /** Returns the fields that have no property, although the application does not ignore them. */
+    List<Field> hiddenFields() {
+        return Fields.of(type).stream()
+                .filter(field -> propertyOf(field) == null && !ignores(field))
+                .toList();
+    }
+
+    /** Returns whether the class has more fields without a property than getters without a field. */
+    boolean hidesFields() {
+        long withField = Fields.of(type).stream()
+                .filter(each -> propertyOf(each) != null)
+                .count();
+        return isBean && hiddenFields().size() > properties.size() - withField;
+    }
+}

@@ -1,0 +1,94 @@
+package io.distsync.codec;
+
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.TreeSet;
+
+/**
+ * Pairs the equal elements of a list before and after an update. The unpaired elements lie in <em>gaps</em> between
+ * paired ones. An old and a new element in the same gap may be one element that the update has changed.
+ */
+final class ElementMatching {
+
+    static final int NONE = -1;
+
+    /** The paired neighbours of an unpaired element, as indexes of the old list, or {@link #NONE} at its ends. */
+    record Gap(int after, int before) {}
+
+    private final int[] oldOfNew;
+    private final int[] oldOfOld;
+    private final Gap[] oldGaps;
+    private final Gap[] newGaps;
+
+    /** Pairs the elements. Equal numbers stand for equal elements. */
+    ElementMatching(int[] before, int[] after) {
+        oldOfNew = new int[after.length];
+        oldOfOld = new int[before.length];
+        Arrays.fill(oldOfNew, NONE);
+        Arrays.fill(oldOfOld, NONE);
+        int start = 0;
+        int oldEnd = before.length;
+        int newEnd = after.length;
+        for (; start < oldEnd && start < newEnd && before[start] == after[start]; start++) {
+            pair(start, start);
+        }
+        while (start < oldEnd && start < newEnd && before[oldEnd - 1] == after[newEnd - 1]) {
+            pair(--oldEnd, --newEnd);
+        }
+        Map<Integer, TreeSet<Integer>> unpaired = new HashMap<>();
+        for (int i = start; i < oldEnd; i++) {
+            unpaired.computeIfAbsent(before[i], element -> new TreeSet<>()).add(i);
+        }
+        int previous = NONE;
+        for (int i = start; i < newEnd; i++) {
+            TreeSet<Integer> equal = unpaired.get(after[i]);
+            if (equal != null && !equal.isEmpty()) {
+                Integer following = equal.higher(previous);
+                previous = following == null ? equal.first() : following;
+                equal.remove(previous);
+                pair(previous, i);
+            }
+        }
+        oldGaps = gaps(oldOfOld);
+        newGaps = gaps(oldOfNew);
+    }
+
+    private void pair(int oldIndex, int newIndex) {
+        oldOfNew[newIndex] = oldIndex;
+        oldOfOld[oldIndex] = oldIndex;
+    }
+
+    private static Gap[] gaps(int[] paired) {
+        Gap[] gaps = new Gap[paired.length];
+        int from = 0;
+        for (int i = 0; i <= paired.length; i++) {
+            if (i == paired.length || paired[i] != NONE) {
+                Arrays.fill(
+                        gaps,
+                        from,
+                        i,
+                        new Gap(from == 0 ? NONE : paired[from - 1], i == paired.length ? NONE : paired[i]));
+                from = i + 1;
+            }
+        }
+        return gaps;
+    }
+
+    /** Returns the index of the old element that a new one is paired with, or {@link #NONE}. */
+    int oldIndexOf(int newIndex) {
+        return oldOfNew[newIndex];
+    }
+
+    boolean isPaired(int oldIndex) {
+        return oldOfOld[oldIndex] != NONE;
+    }
+
+    Gap gapOfOld(int oldIndex) {
+        return oldGaps[oldIndex];
+    }
+
+    Gap gapOfNew(int newIndex) {
+        return newGaps[newIndex];
+    }
+}

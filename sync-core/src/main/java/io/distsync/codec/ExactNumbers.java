@@ -1,0 +1,102 @@
+package io.distsync.codec;
+
+import java.math.BigDecimal;
+import java.math.BigInteger;
+import java.util.Set;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.JsonToken;
+import tools.jackson.databind.BeanDescription;
+import tools.jackson.databind.DeserializationConfig;
+import tools.jackson.databind.DeserializationContext;
+import tools.jackson.databind.ValueDeserializer;
+import tools.jackson.databind.deser.ValueDeserializerModifier;
+import tools.jackson.databind.deser.std.DelegatingDeserializer;
+import tools.jackson.databind.util.ClassUtil;
+
+/**
+ * Refuses a stored number that does not fit the type of its property. After a property has changed its type, Jackson
+ * would read 1.5 as the {@code int} 1, 200 as the {@code byte} -56, and 7 as {@code true}.
+ */
+final class ExactNumbers extends ValueDeserializerModifier {
+
+    private static final long serialVersionUID = 1L;
+
+    private static final Set<Class<?>> TYPES = Set.of(
+            Boolean.class,
+            Byte.class,
+            Short.class,
+            Integer.class,
+            Long.class,
+            BigInteger.class,
+            Float.class,
+            Double.class);
+
+    /** No JDK prints more significant digits for a {@code float} or a {@code double}. */
+    private static final int FLOAT_DIGITS = 9;
+
+    private static final int DOUBLE_DIGITS = 18;
+
+    @Override
+    public ValueDeserializer<?> modifyDeserializer(
+            DeserializationConfig config, BeanDescription.Supplier description, ValueDeserializer<?> deserializer) {
+        Class<?> type = description.getBeanClass();
+        boolean isStandard = deserializer.getClass().getPackageName().startsWith("tools.jackson.databind.");
+        return isStandard && TYPES.contains(type.isPrimitive() ? ClassUtil.wrapperType(type) : type)
+                ? new Checked(deserializer)
+                : deserializer;
+    }
+
+    private static final class Checked extends DelegatingDeserializer {
+
+        Checked(ValueDeserializer<?> delegate) {
+            super(delegate);
+        }
+
+        @Override
+        protected ValueDeserializer<?> newDelegatingInstance(ValueDeserializer<?> delegate) {
+            return new Checked(delegate);
+        }
+
+        @Override
+        public Object deserialize(JsonParser parser, DeserializationContext context) {
+            JsonToken token = parser.currentToken();
+            Object value = super.deserialize(parser, context);
+            boolean isCommonCase =
+                    token == JsonToken.VALUE_NUMBER_INT && (value instanceof Integer || value instanceof Long);
+            if (!isCommonCase && token != null && token.isNumeric() && !isExact(value, parser)) {
+                return context.reportInputMismatch(this, "the number does not fit the type");
+            }
+            return value;
+        }
+
+        private static boolean isExact(Object value, JsonParser parser) {
+            if (value instanceof Double || value instanceof Float) {
+                int digits = value instanceof Float ? FLOAT_DIGITS : DOUBLE_DIGITS;
+                double number = ((Number) value).doubleValue();
+                boolean isFraction = parser.hasToken(JsonToken.VALUE_NUMBER_FLOAT);
+                if (!Double.isFinite(number)) {
+                    return false;
+                }
+                return (isFraction && significantDigits(parser.getString()) <= digits)
+                        || new BigDecimal(number).compareTo(new BigDecimal(parser.getString())) == 0;
+            }
+            String text = value instanceof Boolean flag ? (flag ? "1" : "0") : value.toString();
+            return text.equals(parser.getString())
+                    || new BigDecimal(text).compareTo(new BigDecimal(parser.getString())) == 0;
+        }
+
+        private static int significantDigits(String number) {
+            int counted = 0;
+            int significant = 0;
+            for (int i = 0; i < number.length() && Character.toUpperCase(number.charAt(i)) != 'E'; i++) {
+                char each = number.charAt(i);
+                if (each >= '1' && each <= '9') {
+                    significant = ++counted;
+                } else if (each == '0' && counted > 0) {
+                    counted++;
+                }
+            }
+            return significant;
+        }
+    }
+}

@@ -1,0 +1,144 @@
+package io.distsync.codec;
+
+import java.lang.reflect.Field;
+import java.lang.reflect.Modifier;
+import java.time.temporal.TemporalAccessor;
+import java.time.temporal.TemporalAmount;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collection;
+import java.util.Date;
+import java.util.List;
+import java.util.Map;
+import java.util.UUID;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** Reads the instance fields of application classes. The fields of JDK classes are out of reach. */
+final class Fields {
+
+    private record Facts(List<Field> fields, boolean definesEquals, boolean isLeaf, boolean isScalar) {}
+
+    private static final ClassValue<Facts> FACTS = new ClassValue<>() {
+        @Override
+        protected Facts computeValue(Class<?> type) {
+            boolean isContainer =
+                    type.isArray() || Collection.class.isAssignableFrom(type) || Map.class.isAssignableFrom(type);
+            boolean isEnum = Enum.class.isAssignableFrom(type);
+            boolean isScalar = type.isPrimitive()
+                    || isEnum
+                    || (isJdk(type)
+                            && Stream.of(
+                                            String.class,
+                                            Number.class,
+                                            Boolean.class,
+                                            Character.class,
+                                            UUID.class,
+                                            Date.class,
+                                            TemporalAccessor.class,
+                                            TemporalAmount.class)
+                                    .anyMatch(scalar -> scalar.isAssignableFrom(type)));
+            return new Facts(find(type), findEquals(type), isEnum || (isJdk(type) && !isContainer), isScalar);
+        }
+    };
+
+    private Fields() {}
+
+    /** Returns the accessible instance fields, including transient and inherited ones. */
+    static List<Field> of(Class<?> type) {
+        return FACTS.get(type).fields();
+    }
+
+    static boolean definesEquals(Class<?> type) {
+        return FACTS.get(type).definesEquals();
+    }
+
+    /** Returns whether the class is an enum, or a JDK class other than a collection, a map or an array. */
+    static boolean isLeaf(Class<?> type) {
+        return FACTS.get(type).isLeaf();
+    }
+
+    /** Returns whether the class holds one text, number, time or constant. */
+    static boolean isScalar(Class<?> type) {
+        return FACTS.get(type).isScalar();
+    }
+
+    static boolean isJdk(Class<?> type) {
+        ClassLoader loader = type.getClassLoader();
+        return !type.isArray() && (loader == null || loader == ClassLoader.getPlatformClassLoader());
+    }
+
+    /** Returns whether the class adds fields to a class such as {@code ArrayList}. */
+    static boolean extendsJdkCollection(Class<?> type) {
+        Class<?> base = type;
+        while (!isJdk(base)) {
+            base = base.getSuperclass();
+        }
+        return base != Object.class && !Modifier.isAbstract(base.getModifiers()) && !of(type).isEmpty();
+    }
+
+    /** Returns whether a modifier or Jackson's annotation says that the field is not meant to be stored. */
+    static boolean isTransient(Field field) {
+        return Modifier.isTransient(field.getModifiers())
+                || Arrays.stream(field.getAnnotations())
+                        .anyMatch(annotation ->
+                                annotation.annotationType().getSimpleName().equals("JsonIgnore"));
+    }
+
+    static @Nullable Object get(Field field, Object owner) {
+        try {
+            return field.get(owner);
+        } catch (IllegalAccessException e) {
+            throw new IllegalStateException("cannot read " + field, e);
+        }
+    }
+
+    /** Returns a hash of the texts, integers and constants in an object, which a conversion rarely changes. */
+    static int contentHash(@Nullable Object value) {
+        return contentHash(value, 3);
+    }
+
+    private static int contentHash(@Nullable Object value, int depth) {
+        if (value == null || depth == 0) {
+            return 0;
+        }
+        if (isScalar(value.getClass())) {
+            return definesEquals(value.getClass()) ? value.hashCode() : 0;
+        }
+        int hash = 0;
+        if (value instanceof Collection<?> elements) {
+            for (Object element : elements) {
+                hash += contentHash(element, depth - 1);
+            }
+        } else if (value instanceof Map<?, ?> map) {
+            hash = contentHash(map.values(), depth);
+        } else if (value instanceof byte[] bytes) {
+            hash = Arrays.hashCode(bytes);
+        } else {
+            for (Field field : of(value.getClass())) {
+                hash = 31 * hash + (isTransient(field) ? 0 : contentHash(get(field, value), depth - 1));
+            }
+        }
+        return hash;
+    }
+
+    private static List<Field> find(Class<?> type) {
+        List<Field> fields = new ArrayList<>();
+        for (Class<?> each = type; each != null && !isJdk(each); each = each.getSuperclass()) {
+            for (Field field : each.getDeclaredFields()) {
+                if (!Modifier.isStatic(field.getModifiers()) && !field.isSynthetic() && field.trySetAccessible()) {
+                    fields.add(field);
+                }
+            }
+        }
+        return List.copyOf(fields);
+    }
+
+    private static boolean findEquals(Class<?> type) {
+        try {
+            return type.getMethod("equals", Object.class).getDeclaringClass() != Object.class;
+        } catch (NoSuchMethodException | LinkageError e) { // an interface, a primitive, or a missing optional class
+            return false;
+        }
+    }
+}

@@ -1,0 +1,117 @@
+package io.distsync.codec;
+
+import io.distsync.backend.PayloadFormat;
+import io.distsync.error.UndecodableStateException;
+import java.util.List;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A view of a format for values that stand in for a computation, such as snapshots. Such a value must be read back
+ * exactly, so this view accepts no conversion. Internal: not for applications.
+ */
+public final class InternalExactFormat<T> {
+
+    /** A format that only delegates to another one. */
+    public interface Wrapper<T> {
+
+        PayloadFormat<T> wrapped();
+    }
+
+    /**
+     * A decoded value, with the differences between its JSON and its type. Retired and aliased properties, and those
+     * that an annotation omits, are no differences.
+     */
+    public static final class Inspection<T> {
+
+        private final T value;
+        private final Lazy<List<String>> unknown;
+        private final Lazy<List<String>> missing;
+
+        Inspection(T value, Supplier<List<String>> unknown, Supplier<List<String>> missing) {
+            this.value = value;
+            this.unknown = new Lazy<>(unknown);
+            this.missing = new Lazy<>(missing);
+        }
+
+        public T value() {
+            return value;
+        }
+
+        /** Returns the paths of the stored properties that the type lacks. It is quick if there are none. */
+        public List<String> unknown() {
+            return unknown.get();
+        }
+
+        /** Returns the paths of the declared properties that the JSON lacks. It encodes the value to find them. */
+        public List<String> missing() {
+            return missing.get();
+        }
+    }
+
+    private final PayloadFormat<T> format;
+    private final @Nullable JsonFormat<T> json;
+
+    private InternalExactFormat(PayloadFormat<T> format) {
+        this.format = format;
+        this.json = format instanceof JsonFormat<T> own ? own : null;
+    }
+
+    /** Returns the view of a format. For a codec other than the JSON codec, it can only compare values. */
+    @SuppressWarnings("unchecked") // a wrapper has the type of the format that it wraps
+    public static <T> InternalExactFormat<T> of(PayloadFormat<T> format) {
+        return format instanceof Wrapper<?> wrapper
+                ? of((PayloadFormat<T>) wrapper.wrapped())
+                : new InternalExactFormat<>(format);
+    }
+
+    /**
+     * Encodes the value, decodes the bytes and compares the copy field by field.
+     *
+     * @throws IllegalArgumentException if the copy differs; the message names the property
+     */
+    public byte[] encode(T value) {
+        if (json != null) {
+            return json.encode(value, form -> new ValueComparison());
+        }
+        byte[] bytes = format.encode(value);
+        Object problem;
+        try {
+            problem = new ValueComparison().compare(value, format.decode(bytes));
+        } catch (UndecodableStateException e) {
+            problem = "it cannot be read back: " + e.getMessage();
+        }
+        if (problem != null) {
+            throw new IllegalArgumentException(
+                    "a value of " + value.getClass().getName() + " does not survive being stored; " + problem);
+        }
+        return bytes;
+    }
+
+    /**
+     * Decodes a value.
+     *
+     * @throws UndecodableStateException if the bytes are not a valid value
+     */
+    public Inspection<T> inspect(byte[] bytes) {
+        if (json == null) {
+            return new Inspection<>(format.decode(bytes), List::of, List::of);
+        }
+        JsonReader<T> reader = json.reader();
+        JsonReader.Reading<T> reading = reader.read(bytes, () -> null);
+        return new Inspection<>(
+                reading.value(),
+                () -> reading.hasUnknown() ? PropertyPaths.unknown(reader, reading.form(), bytes) : List.of(),
+                () -> PropertyPaths.missing(reading.form(), reading.value(), bytes));
+    }
+
+    /** Returns a hash of the stored properties and their types, or an empty string for another codec. */
+    public String shape() {
+        return json == null ? "" : json.inspection().shape();
+    }
+
+    /** Returns whether some value of the type may not be read back as it was written. */
+    public boolean isSuspect() {
+        return json == null || json.inspection().isSuspect();
+    }
+}

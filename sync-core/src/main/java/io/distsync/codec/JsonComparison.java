@@ -1,0 +1,132 @@
+package io.distsync.codec;
+
+import java.lang.reflect.Field;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.ObjectNode;
+
+/**
+ * Compares a value with its copy from JSON, and accepts the conversions that the application chose: ignored fields,
+ * untyped properties, formats and serializers. A format or serializer may drop detail, but the copy must produce the
+ * same JSON as the value. Otherwise the reader and the writer disagree.
+ */
+final class JsonComparison extends ValueComparison {
+
+    private final JsonForm<?> form;
+
+    JsonComparison(JsonForm<?> form) {
+        this.form = form;
+    }
+
+    @Override
+    boolean acceptsOtherCollection() {
+        return true;
+    }
+
+    @Override
+    boolean acceptsConversion(@Nullable Object written, @Nullable Object read) {
+        if (written == null || read == null) {
+            return haveSameJson(written, read); // null and an empty Optional
+        }
+        if (written.getClass() != read.getClass() && isUntyped(read)) {
+            return Fields.isLeaf(written.getClass())
+                    || !form.layout(written.getClass()).hidesFields();
+        }
+        if (Fields.isLeaf(written.getClass())) {
+            return !(written instanceof Enum) && haveSameJson(written, read);
+        }
+        boolean isSameThing = written.getClass().isAnonymousClass()
+                || written.equals(read)
+                || !form.layout(written.getClass()).isBean();
+        return isSameThing && haveSameJson(written, read);
+    }
+
+    /** Returns whether Jackson creates this class for a property of type {@code Object}. */
+    private static boolean isUntyped(Object read) {
+        return read instanceof String
+                || read instanceof Boolean
+                || (read instanceof Number && Fields.isJdk(read.getClass()))
+                || read.getClass() == LinkedHashMap.class
+                || read.getClass() == ArrayList.class
+                || read.getClass() == Object[].class;
+    }
+
+    @Override
+    @Nullable
+    Difference compareObjects(Object written, Object read) {
+        if (form.layout(written.getClass()).isBean()) {
+            return compareFields(written, read);
+        }
+        return written.equals(read) || haveSameJson(written, read) ? null : compareFields(written, read);
+    }
+
+    @Override
+    @Nullable
+    Difference compareField(Field field, Object written, Object read) {
+        ClassLayout layout = form.layout(written.getClass());
+        ClassLayout.Property property = layout.propertyOf(field);
+        if (property == null) {
+            return layout.ignores(field) ? null : compareHiddenField(field, written, read);
+        }
+        Object value = property.valueIn(written);
+        if (value == null && property.replacesNull()) {
+            return null;
+        }
+        Difference difference = compare(value, property.valueIn(read));
+        if (difference != null && property.isConverted()) {
+            JsonNode before = form.treeOf(written);
+            JsonNode after = form.treeOf(read);
+            boolean isStable = before instanceof ObjectNode && before.has(property.name())
+                    ? areSame(before.get(property.name()), after == null ? null : after.get(property.name()))
+                    : areSame(before, after);
+            return isStable ? null : difference;
+        }
+        return difference;
+    }
+
+    private @Nullable Difference compareHiddenField(Field field, Object written, Object read) {
+        if (super.compareField(field, written, read) == null) {
+            return null;
+        }
+        var unused = form.treeOf(read); // A getter may fill the field on its first call.
+        Difference difference = super.compareField(field, written, read);
+        return difference == null
+                ? null
+                : new Difference(
+                        "", "is a field that is not stored; add a getter, or declare it transient if it may be lost");
+    }
+
+    private boolean haveSameJson(@Nullable Object written, @Nullable Object read) {
+        return areSame(form.treeOf(written), form.treeOf(read));
+    }
+
+    private static boolean areSame(@Nullable JsonNode one, @Nullable JsonNode other) {
+        return one != null && other != null && (one.equals(other) || Objects.equals(sorted(one), sorted(other)));
+    }
+
+    /** Returns the JSON with sorted arrays, because sets have no defined order. */
+    private static JsonNode sorted(JsonNode node) {
+        if (node instanceof ObjectNode object) {
+            ObjectNode result = object.objectNode();
+            object.properties().stream()
+                    .sorted(Map.Entry.comparingByKey())
+                    .forEach(property -> result.set(property.getKey(), sorted(property.getValue())));
+            return result;
+        }
+        if (node instanceof ArrayNode array) {
+            ArrayNode result = array.arrayNode();
+            array.valueStream()
+                    .map(JsonComparison::sorted)
+                    .sorted(Comparator.comparing(JsonNode::toString))
+                    .forEach(result::add);
+            return result;
+        }
+        return node;
+    }
+}

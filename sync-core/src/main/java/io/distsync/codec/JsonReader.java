@@ -1,0 +1,197 @@
+package io.distsync.codec;
+
+import io.distsync.error.UndecodableStateException;
+import io.distsync.log.LogEvent;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.JavaType;
+import tools.jackson.databind.node.MissingNode;
+import tools.jackson.databind.node.ObjectNode;
+
+/** Reads the JSON of one type, in whichever form a release has written it. */
+final class JsonReader<T> {
+
+    private static final Logger log = LoggerFactory.getLogger(JsonReader.class);
+
+    /**
+     * A decoded value.
+     *
+     * @param form the form that fits the JSON best
+     * @param hasUnknown whether the JSON has properties that the type does not declare
+     */
+    record Reading<T>(JsonForm<T> form, T value, boolean hasUnknown) {}
+
+    private final JavaType type;
+    private final JsonForm<T> plain;
+    private final List<Lazy<JsonForm<T>>> earlier;
+    private final Omissions omissions;
+    private final AtomicBoolean hasWarned = new AtomicBoolean();
+
+    JsonReader(JavaType type, JsonForm<T> plain, List<Lazy<JsonForm<T>>> earlier, Omissions omissions) {
+        this.type = type;
+        this.plain = plain;
+        this.earlier = earlier;
+        this.omissions = omissions;
+    }
+
+    /**
+     * Reads the value in the form that leaves the fewest unknown properties.
+     *
+     * @param initial supplies the value that missing properties come from, or {@code null}
+     * @throws UndecodableStateException if no form fits
+     */
+    Reading<T> read(byte[] bytes, Supplier<? extends @Nullable T> initial) {
+        long before = plain.differences();
+        try {
+            T value = plain.read(bytes);
+            if (value != null && plain.differences() == before) {
+                return new Reading<>(plain, value, false);
+            }
+        } catch (RuntimeException e) {
+            // An initial value or another form may help.
+        }
+        Attempt<T> best = bestAttempt(bytes, initial, false);
+        if (best.failure() != null && omissions.includeNull()) {
+            Attempt<T> withoutNull = bestAttempt(bytes, initial, true); // a constructor may reject null
+            best = withoutNull.failure() == null ? withoutNull : best;
+        }
+        return accept(best, bytes);
+    }
+
+    private Attempt<T> bestAttempt(byte[] bytes, Supplier<? extends @Nullable T> initial, boolean replacesNull) {
+        Attempt<T> best = attempt(plain, bytes, initial, replacesNull);
+        for (Lazy<JsonForm<T>> form : earlier) {
+            if (best.misfit() > 0) {
+                Attempt<T> next = attempt(form.get(), bytes, initial, replacesNull);
+                best = next.misfit() < best.misfit() ? next : best;
+            }
+        }
+        return best;
+    }
+
+    private Attempt<T> attempt(
+            JsonForm<T> form, byte[] bytes, Supplier<? extends @Nullable T> initial, boolean replacesNull) {
+        StoredProperties.Differences differences = differences(form, initial, replacesNull);
+        try {
+            return new Attempt<>(form, form.read(bytes, differences), null, differences);
+        } catch (RuntimeException e) {
+            return new Attempt<>(form, null, e, differences);
+        }
+    }
+
+    private StoredProperties.Differences differences(
+            JsonForm<T> form, Supplier<? extends @Nullable T> initial, boolean replacesNull) {
+        return new StoredProperties.Differences(
+                () -> {
+                    T value = initial.get();
+                    return value == null ? MissingNode.getInstance() : Json.tree(form.write(value));
+                },
+                omissions,
+                replacesNull);
+    }
+
+    private Reading<T> accept(Attempt<T> attempt, byte[] bytes) {
+        if (attempt.failure() != null) {
+            throw undecodable(bytes.length, attempt.failure());
+        }
+        T value = attempt.value();
+        if (value == null) {
+            throw new UndecodableStateException("the stored JSON is null, which is no value of " + type.toCanonical());
+        }
+        Set<String> unknown = attempt.differences().unknownTo(value);
+        if (!unknown.isEmpty()
+                && Json.tree(bytes) instanceof ObjectNode object
+                && unknown.equals(new HashSet<>(object.propertyNames()))) {
+            throw new UndecodableStateException("the stored JSON has none of the properties of " + type.toCanonical()
+                    + "; it was written for another type, or with another naming strategy");
+        }
+        String ambiguous = attempt.differences().ambiguous();
+        if (ambiguous != null && !hasWarned.getAndSet(true)) {
+            LogEvent.PROPERTY_AMBIGUOUS
+                    .on(log)
+                    .log(
+                            "A stored value of {} lacks the property '{}'. Either the property is new, or an earlier "
+                                    + "release omitted it because of the mapper's default inclusion. Check the value",
+                            type.toCanonical(),
+                            ambiguous);
+        }
+        return new Reading<>(attempt.form(), value, attempt.misfit() > 0);
+    }
+
+    /** Returns whether both forms leave equally many properties of the JSON unknown. */
+    boolean fitEqually(JsonForm<T> one, JsonForm<T> other, byte[] bytes, Supplier<? extends @Nullable T> initial) {
+        return one == other
+                || attempt(one, bytes, initial, false).misfit()
+                        == attempt(other, bytes, initial, false).misfit();
+    }
+
+    /** Reads the value again in a form that fits, and collects its unknown properties. */
+    T collect(JsonForm<T> form, byte[] bytes, Supplier<? extends @Nullable T> initial, UnknownProperties unknown) {
+        boolean replacesNull =
+                omissions.includeNull() && attempt(form, bytes, initial, false).failure() != null;
+        try {
+            return Objects.requireNonNull(form.read(bytes, differences(form, initial, replacesNull), unknown));
+        } catch (RuntimeException e) {
+            throw undecodable(bytes.length, e);
+        }
+    }
+
+    private record Attempt<T>(
+            JsonForm<T> form,
+            @Nullable T value,
+            @Nullable RuntimeException failure,
+            StoredProperties.Differences differences) {
+
+        int misfit() {
+            return failure == null ? differences.unknownCount() : Integer.MAX_VALUE;
+        }
+    }
+
+    /**
+     * Reports the kind and location of the failure. The original message and cause are omitted, because they may quote
+     * confidential content.
+     */
+    private UndecodableStateException undecodable(int size, RuntimeException failure) {
+        StringBuilder message = new StringBuilder("the stored ")
+                .append(size)
+                .append(" bytes are no JSON of ")
+                .append(type.toCanonical())
+                .append(": ")
+                .append(failure.getClass().getSimpleName());
+        if (failure.getCause() != null) {
+            message.append(" by ").append(failure.getCause().getClass().getSimpleName());
+        }
+        if (failure instanceof JacksonException problem) {
+            message.append(propertyOf(problem));
+            if (problem.getLocation() != null) {
+                message.append(" at line ")
+                        .append(problem.getLocation().getLineNr())
+                        .append(", column ")
+                        .append(problem.getLocation().getColumnNr());
+            }
+        }
+        return new UndecodableStateException(message.toString());
+    }
+
+    /** Names the property that failed. Only names that a class declares appear, because other names are content. */
+    String propertyOf(JacksonException failure) {
+        StringBuilder path = new StringBuilder();
+        for (JacksonException.Reference step : failure.getPath()) {
+            String name = step.getPropertyName();
+            if (name != null && step.from() != null && plain.declares(step.from(), name)) {
+                path.append(path.isEmpty() ? "" : ".").append(name);
+            } else {
+                path.append("[]");
+            }
+        }
+        return path.isEmpty() ? "" : " in property '" + path + "'";
+    }
+}

@@ -1,0 +1,284 @@
+package io.distsync.codec;
+
+import io.distsync.codec.Outline.Part;
+import io.distsync.codec.UnknownProperties.Owner;
+import io.distsync.codec.UnknownProperties.Property;
+import io.distsync.error.NotAppliedException;
+import io.distsync.log.Text;
+import java.io.ByteArrayOutputStream;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.IdentityHashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Copies the unknown properties of a stored value into the JSON of its update.
+ *
+ * <p>A property or a map key identifies an object, so that object keeps its unknown properties when it changes, unless
+ * its class changes. An element of a collection has no identity but its content. It keeps its unknown properties if it
+ * is unchanged, wherever it moves. A removed element and an added one may also be one changed element. If they share a
+ * gap of the collection, the merge refuses to guess.
+ */
+final class Merge {
+
+    private final JsonForm<?> form;
+
+    /** The unknown properties of the stored parts. */
+    private final Map<Part, List<Property>> unknown = new HashMap<>();
+
+    /** Numbers the distinct contents, so that parts are compared in constant time. */
+    private final Map<Object, Integer> contentIds = new HashMap<>();
+
+    private final Map<Part, Integer> contents = new HashMap<>();
+
+    /** The parts that left their place and that arrived at a new one, with the gaps that they touch. */
+    private final Map<Part, List<Object>> removed = new LinkedHashMap<>();
+
+    private final Map<Part, List<Object>> added = new LinkedHashMap<>();
+
+    /** The properties to insert, by the offset of the closing brace in the update's JSON. */
+    private final Map<Integer, List<Property>> insertions = new TreeMap<>();
+
+    private Merge(JsonForm<?> form) {
+        this.form = form;
+    }
+
+    /**
+     * Returns the JSON of the update with the unknown properties.
+     *
+     * @param stored the outline of the decoded stored value
+     * @throws NotAppliedException if it is not clear which object an unknown property belongs to
+     */
+    static byte[] of(JsonForm<?> form, Outline stored, UnknownProperties unknown, Outline update) {
+        Merge merge = new Merge(form);
+        merge.locate(stored.root(), unknown);
+        merge.carry(stored.root(), update.root());
+        merge.carryMoved();
+        merge.requireDistinctGaps();
+        return merge.insertInto(update.bytes());
+    }
+
+    /** Finds the part of each object with unknown properties. A constructor or getter may have copied the object. */
+    private void locate(Part root, UnknownProperties properties) {
+        Set<Object> located = Collections.newSetFromMap(new IdentityHashMap<>());
+        List<Part> others = new ArrayList<>();
+        for (Part part : root.flattened()) {
+            Object bean = part.isBean() ? part.value() : null;
+            if (bean != null && !properties.of(bean).isEmpty()) {
+                unknown.put(part, properties.of(bean));
+                located.add(bean);
+            } else if (bean != null) {
+                others.add(part);
+            }
+        }
+        if (located.size() == properties.owners().size()) {
+            return;
+        }
+        Map<Object, Deque<Part>> copies = new HashMap<>();
+        others.forEach(part ->
+                copies.computeIfAbsent(part.json(), json -> new ArrayDeque<>()).add(part));
+        for (Owner owner : properties.owners()) {
+            if (!located.contains(owner.bean())) {
+                Deque<Part> equal = copies.get(form.treeOf(owner.bean()));
+                if (equal == null || equal.isEmpty()) {
+                    String name = owner.properties().get(0).name();
+                    throw refusal(name, name, owner.bean().getClass(), "that this node's type drops or replaces");
+                }
+                unknown.put(equal.remove(), owner.properties());
+            }
+        }
+    }
+
+    private void carry(Part before, Part after) {
+        if (before.isCollection() && after.isCollection()) {
+            carryElements(before, after);
+        } else if (before.json().isContainer() && before.type() == after.type()) {
+            carryProperties(before, after);
+        } else {
+            removed.put(before, List.of());
+            added.put(after, List.of());
+        }
+    }
+
+    private void carryProperties(Part before, Part after) {
+        List<Property> properties = unknown.get(before);
+        if (properties != null && after.isBean()) {
+            insertions.put(
+                    after.end(),
+                    properties.stream()
+                            .filter(property -> !after.json().has(property.name()))
+                            .toList());
+        }
+        if (before.isMap()) {
+            requireNoExchange(before, after);
+        }
+        before.children().forEach((key, child) -> {
+            Part next = after.children().get(key);
+            if (next == null) {
+                removed.put(child, List.of());
+            } else {
+                carry(child, next);
+            }
+        });
+        after.children().forEach((key, child) -> {
+            if (!before.children().containsKey(key)) {
+                added.put(child, List.of());
+            }
+        });
+    }
+
+    /** Refuses if keys exchange their values, because changes in place can have the same result. */
+    private void requireNoExchange(Part before, Part after) {
+        List<Part> changed = new ArrayList<>();
+        List<Integer> results = new ArrayList<>();
+        before.children().forEach((key, child) -> {
+            Part next = after.children().get(key);
+            if (next != null && content(child) != content(next)) {
+                changed.add(child);
+                results.add(content(next));
+            }
+        });
+        Collections.sort(results);
+        if (changed.stream().map(this::content).sorted().toList().equals(results)) {
+            changed.forEach(part -> refuseIfUnknownIn(part, "that the update may have moved to another key"));
+        }
+    }
+
+    private void carryElements(Part before, Part after) {
+        List<Part> olds = List.copyOf(before.children().values());
+        List<Part> news = List.copyOf(after.children().values());
+        ElementMatching matching = new ElementMatching(
+                olds.stream().mapToInt(this::content).toArray(),
+                news.stream().mapToInt(this::content).toArray());
+        boolean isSet = before.isSet() || after.isSet();
+        for (int i = 0; i < news.size(); i++) {
+            if (matching.oldIndexOf(i) == ElementMatching.NONE) {
+                added.put(news.get(i), gaps(before, isSet ? null : matching.gapOfNew(i), news.get(i)));
+            } else {
+                carry(olds.get(matching.oldIndexOf(i)), news.get(i));
+            }
+        }
+        for (int i = 0; i < olds.size(); i++) {
+            if (!matching.isPaired(i)) {
+                removed.put(olds.get(i), gaps(before, isSet ? null : matching.gapOfOld(i), olds.get(i)));
+            }
+        }
+    }
+
+    /** Names a gap by each of its sides, because a reordering separates them. A set is one gap. */
+    private static List<Object> gaps(Part collection, ElementMatching.@Nullable Gap gap, Part element) {
+        return gap == null
+                ? List.of(List.of(collection, element.type()))
+                : List.of(
+                        List.of(collection, element.type(), "after", gap.after()),
+                        List.of(collection, element.type(), "before", gap.before()));
+    }
+
+    /** Pairs the parts that moved unchanged to another collection, key or property. */
+    private void carryMoved() {
+        Map<Integer, Deque<Part>> candidates = new HashMap<>();
+        for (Part part : removed.keySet()) {
+            if (part.json().isContainer()) {
+                candidates
+                        .computeIfAbsent(content(part), id -> new ArrayDeque<>())
+                        .add(part);
+            }
+        }
+        for (Part part : List.copyOf(added.keySet())) {
+            Deque<Part> equal = candidates.get(content(part));
+            if (equal != null && !equal.isEmpty()) {
+                Part source = equal.remove();
+                removed.remove(source);
+                added.remove(part);
+                carry(source, part);
+            }
+        }
+    }
+
+    private void requireDistinctGaps() {
+        Set<Object> filled = new HashSet<>();
+        added.values().forEach(filled::addAll);
+        removed.forEach((part, gaps) -> {
+            if (gaps.stream().anyMatch(filled::contains)) {
+                refuseIfUnknownIn(part, "that the update changes or replaces inside a collection");
+            }
+        });
+    }
+
+    private void refuseIfUnknownIn(Part root, String situation) {
+        for (Part part : root.flattened()) {
+            List<Property> properties = unknown.get(part);
+            if (properties != null) {
+                String name = properties.get(0).name();
+                throw refusal(part.pathOf(name), name, part.type(), situation);
+            }
+        }
+    }
+
+    private static NotAppliedException refusal(String path, String name, Class<?> owner, String situation) {
+        return new NotAppliedException("the stored value has a property '" + Text.quote(path)
+                + "' that this node does not know, in an object " + situation
+                + ". If the property was removed, retire it"
+                + " with @JsonIgnoreProperties(\"" + Text.quote(name) + "\") on " + owner.getName()
+                + ". Otherwise update the value on a node that knows the property");
+    }
+
+    /** Returns a number that is the same for parts of equal classes and content. */
+    private int content(Part part) {
+        Integer known = contents.get(part);
+        if (known != null) {
+            return known;
+        }
+        Object content = part.json();
+        if (part.json().isObject()) {
+            ClassLayout layout = part.isBean() ? form.layout(part.type()) : null;
+            Map<Object, Integer> properties = new TreeMap<>();
+            part.children().forEach((name, child) -> {
+                if (layout == null || !layout.derives((String) name)) {
+                    properties.put(name, content(child));
+                }
+            });
+            content = List.of(part.type(), List.copyOf(properties.keySet()), List.copyOf(properties.values()));
+        } else if (part.json().isArray()) {
+            List<Integer> elements = new ArrayList<>();
+            part.children().values().forEach(child -> elements.add(content(child)));
+            if (part.isSet()) {
+                Collections.sort(elements);
+            }
+            content = elements;
+        }
+        int id = Objects.requireNonNullElse(contentIds.putIfAbsent(content, contentIds.size()), contentIds.size() - 1);
+        contents.put(part, id);
+        return id;
+    }
+
+    private byte[] insertInto(byte[] json) {
+        ByteArrayOutputStream merged = new ByteArrayOutputStream(json.length + 256);
+        int copied = 0;
+        for (Map.Entry<Integer, List<Property>> insertion : insertions.entrySet()) {
+            int end = insertion.getKey();
+            merged.write(json, copied, end - copied);
+            copied = end;
+            boolean isFirst = json[end - 1] == '{';
+            for (Property property : insertion.getValue()) {
+                if (!isFirst) {
+                    merged.write(',');
+                }
+                merged.writeBytes(property.json());
+                isFirst = false;
+            }
+        }
+        merged.write(json, copied, json.length - copied);
+        return merged.toByteArray();
+    }
+}
