@@ -157,11 +157,11 @@ final class Operations {
             return "compare_and_set";
         }
 
-        /** The stored value is needed only if the format inspects it for unknown properties. */
+        /** The stored value may have unknown properties, even if this node has not read one yet. */
         @Override
         @Nullable
         String requiredKey() {
-            return pipeline().format().values().dependsOnStored() ? key() : null;
+            return pipeline().format().limits().serializes() && !expected.isAbsent() ? key() : null;
         }
 
         @Override
@@ -171,7 +171,7 @@ final class Operations {
                 matched = draft.hasVersion(entry, expected);
                 previous = entry.payload();
                 if (matched) {
-                    draft.put(entry, pipeline().format().payload(value, previous), lease);
+                    draft.put(entry, pipeline().format().replacement(value, previous), lease);
                 }
                 return null;
             } catch (IllegalArgumentException | NotAppliedException e) {

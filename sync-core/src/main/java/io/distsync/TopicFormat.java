@@ -66,6 +66,18 @@ record TopicFormat<T>(Topic<T> topic, SharedFormats.Shared<T> values, BackendInf
         return payload;
     }
 
+    /** Returns the {@link #payload} of a value that replaces one which this node may not have decoded. */
+    Payload replacement(T value, @Nullable Payload replaced) {
+        try {
+            if (replaced != null && limits.serializes()) {
+                var unused = replaced.value(this); // The format notices unknown properties when it decodes.
+            }
+        } catch (UndecodableStateException e) {
+            return payload(value, null);
+        }
+        return payload(value, replaced);
+    }
+
     /** Returns the {@link #payload} of an update's result, or {@code null} if the update left the value equal. */
     @Nullable
     Payload payloadIfChanged(T before, T after, @Nullable Payload replaced) {

@@ -4,6 +4,7 @@ import static io.distsync.Nodes.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.fasterxml.jackson.annotation.JsonAlias;
 import io.distsync.ServiceFixture.Capability;
 import io.distsync.error.NotAppliedException;
 import io.distsync.version.Version;
@@ -50,6 +51,41 @@ abstract class TypeConformance {
 
         old.send(before, new OldSettings(9, null));
         assertThat(current.fetchLatest(after).orElseThrow().value().region()).isNull();
+    }
+
+    @Test
+    @DisplayName("API: compareAndSet keeps unknown properties on a node that has not read the value")
+    void compareAndSetKeepsUnknownPropertiesWithoutARead() {
+        nodes().require(Capability.SERIALIZES);
+        String name = name();
+        SyncService current = nodes().open();
+        Topic<Settings> after = Topic.of(name, Settings.class);
+        Topic<OldSettings> before = Topic.of(name, OldSettings.class);
+        Version state = current.send(after, new Settings(1, "eu", null)).version();
+        Version entry =
+                current.map(after).put("key", new Settings(1, "us", null)).version();
+
+        nodes().open().compareAndSet(before, state, new OldSettings(2, null));
+        nodes().open().map(before).compareAndSet("key", entry, new OldSettings(3, null));
+
+        assertThat(current.fetchLatest(after).orElseThrow().value()).isEqualTo(new Settings(2, "eu", null));
+        assertThat(current.map(after).get("key").orElseThrow().value()).isEqualTo(new Settings(3, "us", null));
+    }
+
+    @Test
+    @DisplayName("API: every update of a renamed property is read back")
+    void updatesOfARenamedPropertyAreReadBack() {
+        nodes().require(Capability.SERIALIZES);
+        String name = name();
+        nodes().open().send(Topic.of(name, Settings.class), new Settings(5, "eu", null));
+        Topic<Renamed> topic = Topic.of(name, Renamed.class);
+        for (int expected = 6; expected <= 8; expected++) {
+            assertThat(nodes().open()
+                            .optimisticUpdate(topic, value -> new Renamed(value.maximum() + 1))
+                            .value())
+                    .isEqualTo(new Renamed(expected));
+        }
+        assertThat(nodes().open().fetchLatest(topic).orElseThrow().value()).isEqualTo(new Renamed(8));
     }
 
     @Test
@@ -106,6 +142,8 @@ abstract class TypeConformance {
                 .isInstanceOf(IllegalArgumentException.class);
         assertThat(nodes().open().fetchLatest(topic)).contains(first);
     }
+
+    record Renamed(@JsonAlias("limit") int maximum) {}
 
     record OldOwner(String name) {}
 

@@ -25,6 +25,7 @@ final class BeanClasses {
     private final Map<Class<?>, Set<String>> written = new ConcurrentHashMap<>();
     private final Map<Class<?>, Set<String>> read = new ConcurrentHashMap<>();
     private final Map<Class<?>, Class<?>> products = new ConcurrentHashMap<>();
+    private final Set<Class<?>> withAnySetter = ConcurrentHashMap.newKeySet();
 
     /** Returns the written names, or {@code null} if the mapper has created no bean serializer for the class. */
     @Nullable
@@ -36,6 +37,10 @@ final class BeanClasses {
     @Nullable
     Set<String> read(Class<?> type) {
         return read.get(type);
+    }
+
+    boolean acceptsAnyName(Class<?> type) {
+        return withAnySetter.contains(type);
     }
 
     /** Returns the class that a builder creates. Any other class is its own product. */
@@ -91,6 +96,9 @@ final class BeanClasses {
             AnnotatedMethod build = builder.getBuildMethod();
             Class<?> product = build == null ? description.getBeanClass() : build.getRawReturnType();
             products.put(description.getBeanClass(), product);
+            if (builder.getAnySetter() != null) {
+                withAnySetter.add(product);
+            }
             if (!builder.getValueInstantiator().canCreateUsingDelegate()) {
                 Set<String> names = new HashSet<>();
                 builder.getProperties().forEachRemaining(property -> names.add(property.getName()));

@@ -218,6 +218,13 @@ final class ClassLayout {
         return property != null && !property.isReadable();
     }
 
+    /** Returns whether the name is an alias, or belongs to a retired or ignored property. */
+    boolean isFormerName(String name) {
+        return ignoredFields.contains(name)
+                || properties.values().stream()
+                        .anyMatch(property -> property.aliases().contains(name));
+    }
+
     @Nullable
     Property propertyOf(Field field) {
         return byField.get(field.getName());

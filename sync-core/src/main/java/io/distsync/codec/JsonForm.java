@@ -20,6 +20,7 @@ import tools.jackson.databind.SerializationFeature;
 import tools.jackson.databind.introspect.ClassIntrospector;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.jsontype.NamedType;
+import tools.jackson.databind.util.NameTransformer;
 
 /** A JSON reader and writer for one type and one set of {@link MapperSettings}. */
 final class JsonForm<T> {
@@ -47,8 +48,9 @@ final class JsonForm<T> {
         reader = mapper.readerFor(type);
         writer = mapper.writerFor(type);
         collectingReader = new Lazy<>(() -> mappers.apply(new StorageModule(context -> {
-                    setUp(context);
+                    // Jackson applies the modifier that was added first at the end.
                     context.addDeserializerModifier(UnknownProperties.collector());
+                    setUp(context);
                 }))
                 .build()
                 .readerFor(type));
@@ -60,6 +62,7 @@ final class JsonForm<T> {
         context.addSerializerModifier(beans.serializers());
         context.addDeserializerModifier(beans.deserializers());
         context.addDeserializerModifier(new ExactNumbers());
+        context.addDeserializerModifier(new UnwrappedBeans((type, name) -> knows(beans.productOf(type), name)));
     }
 
     // --- values -----------------------------------------------------------------------------------------------------
@@ -141,6 +144,21 @@ final class JsonForm<T> {
         Class<?> type = beans.productOf(beanOrClass instanceof Class<?> given ? given : beanOrClass.getClass());
         return Stream.of(beans.read(type), beans.written(type))
                 .anyMatch(names -> names != null && names.contains(name));
+    }
+
+    /** Returns whether the class or a bean that it unwraps reads, computes or retires a property of this name. */
+    private boolean knows(Class<?> type, String name) {
+        ClassLayout layout = layout(type);
+        if (declares(type, name) || beans.acceptsAnyName(type) || layout.isFormerName(name)) {
+            return true;
+        }
+        return layout.properties().stream().anyMatch(property -> {
+            NameTransformer names = mapper.serializationConfig()
+                    .getAnnotationIntrospector()
+                    .findUnwrappingNameTransformer(mapper.serializationConfig(), property.accessor());
+            String inner = names == null ? null : names.reverse(name);
+            return inner != null && knows(property.accessor().getRawType(), inner);
+        });
     }
 
     BeanDescription describe(JavaType type) {

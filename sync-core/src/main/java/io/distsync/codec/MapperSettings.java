@@ -168,7 +168,7 @@ enum MapperSettings {
                 .withOverrides(config.getAnnotationIntrospector().findPropertyInclusion(config, owner.getClassInfo()))
                 .withOverrides(
                         config.getConfigOverride(property.getRawPrimaryType()).getIncludeAsProperty())
-                .withOverrides(property.findInclusion());
+                .withOverrides(property.couldSerialize() ? property.findInclusion() : null);
     }
 
     static boolean omitsValues(JsonInclude.Include inclusion) {

@@ -21,7 +21,7 @@ final class PropertyPaths {
     /** Returns the paths of the stored properties that the type lacks. */
     static <T> List<String> unknown(JsonReader<T> reader, JsonForm<T> form, byte[] bytes) {
         UnknownProperties unknown = new UnknownProperties();
-        Map<Object, Part> parts = new IdentityHashMap<>();
+        IdentityHashMap<Object, Part> parts = new IdentityHashMap<>();
         for (Part part : form.outline(reader.collect(form, bytes, () -> null, unknown))
                 .root()
                 .flattened()) {

@@ -34,8 +34,10 @@ import tools.jackson.databind.introspect.BeanPropertyDefinition;
  */
 final class TypeInspection {
 
-    /** Ends the walk of a generic type that nests itself without end. */
+    /** These limits end the walk of a generic type that nests itself without end. */
     private static final int MAX_DEPTH = 64;
+
+    private static final int MAX_TYPES = 1_000;
 
     private static final Set<Class<?>> CONTAINERS =
             Set.of(List.class, Set.class, Collection.class, Map.class, Optional.class);
@@ -63,7 +65,7 @@ final class TypeInspection {
 
     private void visit(JavaType type, int depth) {
         Class<?> raw = type.getRawClass();
-        if (depth > MAX_DEPTH) {
+        if (depth > MAX_DEPTH || visited.size() > MAX_TYPES) {
             isSuspect = true;
         } else if (type.isContainerType() || type.isReferenceType()) {
             visitContainer(type, depth);

@@ -4,6 +4,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.IdentityHashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import tools.jackson.core.JsonParser;
@@ -14,6 +15,7 @@ import tools.jackson.databind.ValueDeserializer;
 import tools.jackson.databind.deser.ValueDeserializerModifier;
 import tools.jackson.databind.deser.bean.BeanDeserializerBase;
 import tools.jackson.databind.deser.std.DelegatingDeserializer;
+import tools.jackson.databind.util.NameTransformer;
 
 /**
  * The stored properties that one read did not use, by the object that they belong to. Jackson decides what is unknown,
@@ -28,9 +30,9 @@ final class UnknownProperties {
     /** A decoded object with its unknown properties. */
     record Owner(Object bean, List<Property> properties) {}
 
-    private final Deque<List<Property>> open = new ArrayDeque<>();
+    private final Deque<Map<String, Property>> open = new ArrayDeque<>();
     private final List<Owner> owners = new ArrayList<>();
-    private final Map<Object, Owner> byBean = new IdentityHashMap<>();
+    private final IdentityHashMap<Object, Owner> byBean = new IdentityHashMap<>();
 
     /** Returns the modifier that tells this class where the JSON of each object begins and ends. */
     static ValueDeserializerModifier collector() {
@@ -42,7 +44,7 @@ final class UnknownProperties {
         if (open.isEmpty()) {
             return false;
         }
-        open.getFirst().add(new Property(name, Json.copyProperty(name, parser)));
+        open.getFirst().put(name, new Property(name, Json.copyProperty(name, parser)));
         return true;
     }
 
@@ -64,7 +66,9 @@ final class UnknownProperties {
         @Override
         public ValueDeserializer<?> modifyDeserializer(
                 DeserializationConfig config, BeanDescription.Supplier description, ValueDeserializer<?> original) {
-            return original instanceof BeanDeserializerBase ? new Collecting(original) : original;
+            return original instanceof BeanDeserializerBase || original.getDelegatee() instanceof BeanDeserializerBase
+                    ? new Collecting(original)
+                    : original;
         }
     }
 
@@ -79,12 +83,19 @@ final class UnknownProperties {
             return new Collecting(delegate);
         }
 
+        /** An unwrapped bean has no JSON object of its own. */
+        @Override
+        @SuppressWarnings("unchecked") // Jackson declares the method for Object
+        public ValueDeserializer<Object> unwrappingDeserializer(DeserializationContext context, NameTransformer names) {
+            return (ValueDeserializer<Object>) _delegatee.unwrappingDeserializer(context, names);
+        }
+
         @Override
         public Object deserialize(JsonParser parser, DeserializationContext context) {
             UnknownProperties unknown = (UnknownProperties) context.getAttribute(UnknownProperties.class);
-            unknown.open.push(new ArrayList<>());
+            unknown.open.push(new LinkedHashMap<>());
             Object bean = super.deserialize(parser, context);
-            Owner owner = new Owner(bean, unknown.open.pop());
+            Owner owner = new Owner(bean, List.copyOf(unknown.open.pop().values()));
             if (bean != null && !owner.properties().isEmpty()) {
                 unknown.owners.add(owner);
                 unknown.byBean.put(bean, owner);

@@ -37,7 +37,7 @@ import org.jspecify.annotations.Nullable;
 class ValueComparison {
 
     /** The pairs that match or are being compared. They end the recursion in a cycle. */
-    private final Map<Object, Object> visited = new IdentityHashMap<>();
+    private final IdentityHashMap<Object, Object> visited = new IdentityHashMap<>();
 
     /** The first part that differs. The path and the reason contain names and types, but no values. */
     record Difference(String path, String reason) {

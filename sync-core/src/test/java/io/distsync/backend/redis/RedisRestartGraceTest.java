@@ -63,6 +63,7 @@ class RedisRestartGraceTest {
     private static RedisClient driver;
 
     private final Deque<AutoCloseable> opened = new ArrayDeque<>();
+    private final Deque<VirtualTime> clocks = new ArrayDeque<>();
     private RedisFixture store;
     private List<SyncBackend> backends;
     private SyncService first;
@@ -103,6 +104,12 @@ class RedisRestartGraceTest {
         for (AutoCloseable each : opened) {
             each.close();
         }
+        // A recipe on a stopped clock cannot finish closing, and its threads would outlive the test.
+        eventually().until(() -> {
+            clocks.forEach(clock -> clock.advance(LEASE));
+            return Thread.getAllStackTraces().keySet().stream()
+                    .noneMatch(thread -> thread.getName().matches("distsync-.*-callback"));
+        });
     }
 
     @ParameterizedTest
@@ -218,6 +225,7 @@ class RedisRestartGraceTest {
 
     /** Starts to compete for the resource "x", and returns a test of whether this contender holds it. */
     private Callable<Boolean> contend(Recipe recipe, SyncService service, VirtualTime time) {
+        clocks.add(time);
         return switch (recipe) {
             case LOCK -> {
                 SyncLocks locks = closing(

@@ -1,0 +1,75 @@
+package io.distsync.codec;
+
+import com.fasterxml.jackson.annotation.JsonUnwrapped;
+import java.util.function.BiPredicate;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.JsonToken;
+import tools.jackson.databind.BeanDescription;
+import tools.jackson.databind.DeserializationConfig;
+import tools.jackson.databind.DeserializationContext;
+import tools.jackson.databind.ValueDeserializer;
+import tools.jackson.databind.deser.ValueDeserializerModifier;
+import tools.jackson.databind.deser.bean.BeanDeserializerBase;
+import tools.jackson.databind.deser.std.DelegatingDeserializer;
+import tools.jackson.databind.util.NameTransformer;
+import tools.jackson.databind.util.TokenBuffer;
+
+/** Reports the unknown properties of a bean with a {@link JsonUnwrapped} property, which Jackson skips silently. */
+final class UnwrappedBeans extends ValueDeserializerModifier {
+
+    private static final long serialVersionUID = 1L;
+
+    private final transient BiPredicate<Class<?>, String> isKnown;
+
+    UnwrappedBeans(BiPredicate<Class<?>, String> isKnown) {
+        this.isKnown = isKnown;
+    }
+
+    @Override
+    public ValueDeserializer<?> modifyDeserializer(
+            DeserializationConfig config, BeanDescription.Supplier description, ValueDeserializer<?> original) {
+        boolean unwraps = original instanceof BeanDeserializerBase
+                && description.get().findProperties().stream()
+                        .map(property -> property.getPrimaryMember())
+                        .anyMatch(member -> member != null && member.hasAnnotation(JsonUnwrapped.class));
+        return unwraps ? new Reporting(original) : original;
+    }
+
+    private final class Reporting extends DelegatingDeserializer {
+
+        Reporting(ValueDeserializer<?> delegate) {
+            super(delegate);
+        }
+
+        @Override
+        protected ValueDeserializer<?> newDelegatingInstance(ValueDeserializer<?> delegate) {
+            return new Reporting(delegate);
+        }
+
+        /** Leaves the reporting to the bean that this one is unwrapped into. */
+        @Override
+        @SuppressWarnings("unchecked") // Jackson declares the method for Object
+        public ValueDeserializer<Object> unwrappingDeserializer(DeserializationContext context, NameTransformer names) {
+            return (ValueDeserializer<Object>) _delegatee.unwrappingDeserializer(context, names);
+        }
+
+        @Override
+        public Object deserialize(JsonParser parser, DeserializationContext context) {
+            if (!parser.hasToken(JsonToken.START_OBJECT) && !parser.hasToken(JsonToken.PROPERTY_NAME)) {
+                return super.deserialize(parser, context);
+            }
+            TokenBuffer object = context.bufferForInputBuffering(parser).deserialize(parser, context);
+            Object bean = super.deserialize(object.asParserOnFirstToken(context), context);
+            JsonParser properties = object.asParserOnFirstToken(context);
+            for (String name = properties.nextName(); name != null; name = properties.nextName()) {
+                properties.nextToken();
+                if (isKnown.test(handledType(), name)) {
+                    properties.skipChildren();
+                } else {
+                    context.handleUnknownProperty(properties, this, bean, name);
+                }
+            }
+            return bean;
+        }
+    }
+}
