@@ -3,10 +3,13 @@ package io.distsync;
 import io.distsync.backend.BackendInfo;
 import io.distsync.backend.PayloadFormat;
 import io.distsync.backend.TopicOptions;
+import io.distsync.codec.InternalExactFormat;
 import io.distsync.concurrent.AdaptiveYield;
 import io.distsync.time.Scheduler;
 import io.distsync.time.TimeSource;
+import java.lang.reflect.Type;
 import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -19,6 +22,7 @@ public final class InternalRawMap {
 
     private final DefaultSyncMap<byte[]> map;
     private final ServiceContext context;
+    private final Map<Type, InternalExactFormat<?>> exactFormats = new ConcurrentHashMap<>();
 
     /** Opens the topic. Its log records keys only, so the store keeps each value once. */
     public InternalRawMap(SyncService service, String topic, TopicOptions.Retention retention) {
@@ -42,6 +46,17 @@ public final class InternalRawMap {
     /** Returns the format that the service's codec uses for the type. */
     public <T> PayloadFormat<T> format(Class<T> type) {
         return context.formats().format(type);
+    }
+
+    /** Returns the format of the type with the checks that reveal a loss. The caller must ensure that {@code T} is that type. */
+    @SuppressWarnings("unchecked") // each format is stored under its own type
+    public <T> InternalExactFormat<T> exactFormat(Type type) {
+        InternalExactFormat<?> known = exactFormats.get(type);
+        if (known == null) {
+            known = InternalExactFormat.of(context.formats().format(type));
+            exactFormats.put(type, known);
+        }
+        return (InternalExactFormat<T>) known;
     }
 
     /** Starts the span of a write on the caller's thread. */

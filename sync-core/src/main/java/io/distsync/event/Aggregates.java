@@ -1,16 +1,16 @@
 package io.distsync.event;
 
-import io.distsync.Versioned;
 import io.distsync.concurrent.Backoff;
 import io.distsync.error.DeadlineExceededException;
 import io.distsync.error.NotAppliedException;
+import io.distsync.error.RejectedException;
+import io.distsync.error.UndecodableStateException;
+import io.distsync.event.AggregateLoader.Loaded;
 import io.distsync.log.Text;
-import io.distsync.version.Version;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Lock;
@@ -37,28 +37,26 @@ public final class Aggregates<S, C, E> {
 
     private final EventLog<E> log;
     private final Decider<S, C, E> decider;
+    private final AggregateLoader<S, E> loader;
+    private final @Nullable SnapshotWriter<S> snapshots;
     private final Map<Integer, Lock> locks = new ConcurrentHashMap<>();
-
-    /**
-     * An aggregate and its origin.
-     *
-     * @param replayedAfter the stream version of the snapshot that was used, or 0
-     * @param snapshotEntry the version of the snapshot's entry, even if it was not used
-     */
-    private record Loaded<S>(Aggregate<S> aggregate, Tail tail, long replayedAfter, Version snapshotEntry) {}
 
     Aggregates(EventLog<E> log, Decider<S, C, E> decider) {
         this.log = log;
         this.decider = decider;
+        this.loader = new AggregateLoader<>(log, decider);
+        Snapshots<S> settings = decider.snapshots();
+        this.snapshots = settings == null ? null : new SnapshotWriter<>(log.topic(), settings);
     }
 
     /**
      * Returns the current state of a stream.
      *
      * @throws EventsGoneException if the stream was trimmed and no snapshot covers the trimmed events
+     * @throws UndecodableStateException if the stream was trimmed and its snapshot no longer fits the type of the state
      */
     public Aggregate<S> load(String stream) {
-        return loadWithOrigin(Arguments.stream(stream)).aggregate();
+        return loader.load(Arguments.stream(stream)).aggregate();
     }
 
     /**
@@ -82,19 +80,46 @@ public final class Aggregates<S, C, E> {
     }
 
     /**
-     * Stores a snapshot of the current state, for example before the stream is trimmed.
+     * Stores a snapshot of the current state, for example before the stream is trimmed. A stream without events needs none.
+     *
+     * @return the aggregate that the snapshot holds
+     * @throws RejectedException if the state does not decode to an equal state, or exceeds the payload limit
+     * @throws DeadlineExceededException if other writers keep replacing the snapshot until the service's timeout
+     * @throws IllegalStateException if the decider has no snapshots
+     */
+    public Aggregate<S> saveSnapshot(String stream) {
+        SnapshotWriter<S> writer = requireSnapshots();
+        Arguments.stream(stream);
+        long deadlineNanos = log.topic().deadlineNanos();
+        do {
+            Loaded<S> loaded = loader.load(stream);
+            if (loaded.isInitial() || writer.store(loaded, loaded.aggregate())) {
+                return loaded.aggregate();
+            }
+        } while (log.topic().time().nanos() - deadlineNanos < 0);
+        throw new DeadlineExceededException("the snapshot of stream '" + Text.quote(stream)
+                + "' was not stored within the timeout; the store is slow or the stream is contended");
+    }
+
+    /**
+     * Tries to store a snapshot of the current state.
      *
      * @return false if the stream is empty or the snapshot was not stored
      * @throws IllegalStateException if the decider has no snapshots
+     * @deprecated This method only logs why it has failed. Use {@link #saveSnapshot}.
      */
+    @Deprecated
     public boolean snapshot(String stream) {
-        Snapshots<S> snapshots = decider.snapshots();
+        SnapshotWriter<S> writer = requireSnapshots();
+        Loaded<S> loaded = loader.load(Arguments.stream(stream));
+        return !loaded.isInitial() && writer.tryStore(loaded, loaded.aggregate());
+    }
+
+    private SnapshotWriter<S> requireSnapshots() {
         if (snapshots == null) {
             throw new IllegalStateException("the decider has no snapshots; use Decider.withSnapshots");
         }
-        Loaded<S> loaded = loadWithOrigin(Arguments.stream(stream));
-        return loaded.aggregate().version() > 0
-                && snapshots.store(log.topic(), stream, loaded.aggregate(), loaded.snapshotEntry());
+        return snapshots;
     }
 
     private CommandResult<S, E> handleInTurn(String stream, @Nullable String commandId, C command) {
@@ -126,7 +151,7 @@ public final class Aggregates<S, C, E> {
 
     /** Returns {@code null} after a conflict. */
     private @Nullable CommandResult<S, E> attempt(String stream, @Nullable String commandId, C command) {
-        Loaded<S> loaded = loadWithOrigin(stream);
+        Loaded<S> loaded = loader.load(stream);
         Aggregate<S> before = loaded.aggregate();
         // The receipt is read after the events, so the decider never sees the effect of the same command.
         String receiptKey = commandId == null ? null : Keys.commandReceipt(stream, commandId);
@@ -146,14 +171,16 @@ public final class Aggregates<S, C, E> {
         }
         Map<String, String> metadata = commandId == null ? Map.of() : Map.of(RecordedEvent.CAUSATION_ID, commandId);
         Expected expected = Expected.version(before.version());
-        PendingAppend pending = log.submit(
+        PendingAppend pending = log.submitOfCommand(
                 events,
                 metadata,
                 encoded -> new Append(stream, expected, encoded, List.of(), receiptKey, loaded.tail()));
         try {
             AppendResult appended = log.await(pending);
             Aggregate<S> after = new Aggregate<>(state, appended.version(), appended.position());
-            snapshotIfDue(stream, loaded, after);
+            if (snapshots != null) {
+                snapshots.storeIfDue(loaded, after);
+            }
             return new CommandResult<>(after, events, false);
         } catch (WrongVersionException conflict) {
             return null;
@@ -164,47 +191,6 @@ public final class Aggregates<S, C, E> {
         return log.decode(receipt.read(log.map(), stream)).stream()
                 .map(RecordedEvent::data)
                 .toList();
-    }
-
-    private void snapshotIfDue(String stream, Loaded<S> loaded, Aggregate<S> current) {
-        Snapshots<S> snapshots = decider.snapshots();
-        if (snapshots != null && current.version() - loaded.replayedAfter() >= snapshots.everyEvents()) {
-            snapshots.store(log.topic(), stream, current, loaded.snapshotEntry());
-        }
-    }
-
-    private Loaded<S> loadWithOrigin(String stream) {
-        Aggregate<S> initial = new Aggregate<>(decider.initial(), 0, Version.ABSENT);
-        Snapshots<S> snapshots = decider.snapshots();
-        if (snapshots == null) {
-            return replay(stream, initial, Version.ABSENT);
-        }
-        Optional<Versioned<byte[]>> stored = log.map().get(Keys.snapshot(stream));
-        Version entry = stored.map(Versioned::version).orElse(Version.ABSENT);
-        try {
-            return replay(
-                    stream,
-                    stored.flatMap(each -> snapshots.decode(log.topic(), stream, each.value()))
-                            .orElse(initial),
-                    entry);
-        } catch (EventsGoneException snapshotDoesNotMatch) {
-            return replay(stream, initial, entry);
-        }
-    }
-
-    private Loaded<S> replay(String stream, Aggregate<S> start, Version snapshotEntry) {
-        StreamCursor cursor = new StreamCursor(log.map(), stream, start.version(), start.position());
-        S state = start.state();
-        do {
-            for (RecordedEvent<E> event : log.decode(cursor.next(StoreCursor.MAX_PAGE_EVENTS))) {
-                state = decider.evolve(state, event.data());
-            }
-        } while (!cursor.isAtEnd());
-        return new Loaded<>(
-                new Aggregate<>(state, cursor.tail().number(), cursor.position()),
-                cursor.tail(),
-                start.version(),
-                snapshotEntry);
     }
 
     private static DeadlineExceededException contended(String stream) {

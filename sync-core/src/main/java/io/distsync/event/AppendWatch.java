@@ -38,7 +38,7 @@ final class AppendWatch implements MapListener<byte[]> {
     /** Closing the map ends the subscription. */
     void start() {
         if (!started.getAndSet(true)) {
-            topic.map().follow(Scope.keys(Set.of(Keys.APPENDED, Keys.TRIMMED)), Version.ABSENT, this);
+            topic.map().follow(Scope.keys(Set.copyOf(Totals.KEYS)), Version.ABSENT, this);
         }
     }
 

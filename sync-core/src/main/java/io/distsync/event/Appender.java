@@ -41,6 +41,9 @@ final class Appender {
     /** The attempts that contended streams get before the appends behind them have their turn. */
     private static final int ATTEMPTS_PER_TURN = 4;
 
+    /** A trim of short streams can increase the size, so a node reads it again after each such fraction of the limit. */
+    private static final int SIZE_READS_PER_LIMIT = 16;
+
     private final String store;
     private final InternalRawMap topic;
     private final long maxBytes;
@@ -50,6 +53,7 @@ final class Appender {
     private final AtomicBoolean scheduled = new AtomicBoolean();
     private final Tails tails = new Tails();
     private @Nullable Totals totals;
+    private long nextSizeReadAt;
 
     Appender(String store, InternalRawMap topic, long maxBytes, Duration idempotencyWindow, Executor threads) {
         this.store = store;
@@ -169,12 +173,14 @@ final class Appender {
                         each.stream(), stream -> topic.map().readAsync(Tail.selection(stream)));
             }
         }
-        if (totals == null || totals.bytes() >= maxBytes) {
+        if (totals == null || totals.bytes() >= Math.min(maxBytes, nextSizeReadAt)) {
             totals = Totals.of(topic.map().read(Totals.SELECTION).entries());
+            nextSizeReadAt = totals.bytes() + maxBytes / SIZE_READS_PER_LIMIT;
         }
         if (totals.bytes() >= maxBytes) {
-            RejectedException full = new RejectedException("event store '" + Text.quote(store) + "' holds "
-                    + totals.bytes() + " bytes, and its limit is " + maxBytes + "; trim it or raise maxBytes");
+            RejectedException full =
+                    new RejectedException("event store '" + Text.quote(store) + "' holds " + totals.bytes()
+                            + " bytes, and its limit is " + maxBytes + "; trim it, delete streams or raise maxBytes");
             batch.forEach(each -> failUnlessRepeated(each, full));
             batch.clear();
             return;

@@ -1,5 +1,6 @@
 package io.distsync.event;
 
+import io.distsync.CommitBuilder;
 import io.distsync.MapEntry;
 import io.distsync.SyncMap;
 import io.distsync.backend.Selection;
@@ -140,15 +141,22 @@ record Chunk(String key, Version version, Version end, List<Run> runs) {
         return events;
     }
 
-    /** Returns the value of this entry with tombstones in place of the selected events. */
-    byte[] without(Predicate<StoredEvent> removed, Function<StoredEvent, byte[]> tombstone) {
+    /** Estimates the memory of this chunk. */
+    int size() {
+        return IndexItem.sizeOf(key, runs);
+    }
+
+    /** Replaces the selected events, provided that this entry is unchanged. Returns the growth of its {@link #size}. */
+    long rewrite(
+            CommitBuilder<byte[]> commit, Predicate<StoredEvent> selected, Function<StoredEvent, byte[]> replacement) {
         List<Run> changed = new ArrayList<>();
         for (Run run : runs) {
             List<byte[]> events = eventsOf(run.stream()).stream()
-                    .map(event -> removed.test(event) ? tombstone.apply(event) : event.encoded())
+                    .map(event -> selected.test(event) ? replacement.apply(event) : event.encoded())
                     .toList();
             changed.add(new Run(run.stream(), run.first(), run.previous(), events));
         }
-        return encode(key, end, changed);
+        commit.expect(key, version).put(key, encode(key, end, changed));
+        return (long) IndexItem.sizeOf(key, changed) - size();
     }
 }

@@ -1,5 +1,6 @@
 package io.distsync.event;
 
+import java.lang.reflect.Type;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.BiFunction;
@@ -41,11 +42,20 @@ public final class Decider<S, C, E> {
     }
 
     /**
-     * Returns a copy that stores the state once the given number of events has followed the last snapshot.
+     * Returns a copy that stores the state once the given number of events has followed the last snapshot. A state is
+     * stored only if it decodes to an equal state. If the properties of its type have changed, a load replays the events.
      *
-     * @param schema a name to change whenever the state or {@code evolve} changes. Snapshots with another schema are ignored
+     * @param schema a name to change whenever {@code evolve} changes. Snapshots with another schema are ignored
      */
     public Decider<S, C, E> withSnapshots(Class<S> type, String schema, int everyEvents) {
+        return withGenericSnapshots(type, schema, everyEvents);
+    }
+
+    /**
+     * Returns a copy {@linkplain #withSnapshots with snapshots} of a generic state, such as {@code Map<Long, Long>}. The
+     * caller must ensure that {@code S} is that type.
+     */
+    public Decider<S, C, E> withGenericSnapshots(Type type, String schema, int everyEvents) {
         return new Decider<>(initial, decide, evolve, new Snapshots<>(type, schema, everyEvents));
     }
 

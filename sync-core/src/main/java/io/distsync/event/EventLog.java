@@ -78,21 +78,28 @@ final class EventLog<E> {
                 firstId.getMostSignificantBits(), firstId.getLeastSignificantBits() ^ generatedIds.getAndIncrement());
     }
 
-    PendingAppend submit(
+    PendingAppend submit(List<? extends E> events, Function<List<byte[]>, Append> toAppend) {
+        return enqueue(events, (event, common) -> StoredEvent.appended(nextId(), encode(event, common)), toAppend);
+    }
+
+    PendingAppend submitOfCommand(
             List<? extends E> events, Map<String, String> metadata, Function<List<byte[]>, Append> toAppend) {
         return enqueue(
                 events,
-                (event, common) ->
-                        types.encode(topic, nextId(), Objects.requireNonNull(event, "event"), merge(common, metadata)),
+                (event, common) -> StoredEvent.commanded(nextId(), encode(event, merge(common, metadata))),
                 toAppend);
     }
 
     PendingAppend submitWithIds(List<? extends NewEvent<? extends E>> events, Function<List<byte[]>, Append> toAppend) {
         return enqueue(
                 events,
-                (event, common) -> types.encode(
-                        topic, new EventId.Chosen(event.id()), event.data(), merge(common, event.metadata())),
+                (event, common) -> StoredEvent.appended(
+                        new EventId.Chosen(event.id()), encode(event.data(), merge(common, event.metadata()))),
                 toAppend);
+    }
+
+    StoredEvent.Content encode(E event, Map<String, String> metadata) {
+        return types.encode(topic, Objects.requireNonNull(event, "event"), metadata);
     }
 
     AppendResult await(PendingAppend append) {

@@ -31,7 +31,9 @@ import org.jspecify.annotations.Nullable;
  * the commit before it, so it ends within twice the service's timeout.
  *
  * <p><b>Reading.</b> Readers omit erased events. They throw {@link EventsGoneException} instead of passing over trimmed
- * or lost events, and {@link UndecodableStateException} for an event of an unknown type.
+ * or lost events, and {@link UndecodableStateException} for an event of an unknown type, and for an event that has both an unknown and a missing property.
+ *
+ * <p>This class is long because it documents the whole API. Other classes do the work.
  *
  * @param <E> the common supertype of the events
  */
@@ -43,12 +45,14 @@ public final class EventStore<E> implements AutoCloseable {
     private static final int MAX_EVENTS_PER_READ = 100_000;
 
     private final EventLog<E> log;
-    private final Removals removals;
+    private final Erasures erasures;
+    private final TrimGuard trimGuard;
     private final ProjectionRegistry projections;
 
     private EventStore(EventLog<E> log) {
         this.log = log;
-        this.removals = new Removals(log.topic());
+        this.erasures = new Erasures(log.topic());
+        this.trimGuard = new TrimGuard(log.topic());
         this.projections = new ProjectionRegistry(log.service(), log.name());
     }
 
@@ -103,7 +107,7 @@ public final class EventStore<E> implements AutoCloseable {
     private PendingAppend submit(String stream, Expected expected, List<? extends E> events) {
         Arguments.stream(stream);
         Objects.requireNonNull(expected, "expected");
-        return log.submit(events, Map.of(), encoded -> new Append(stream, expected, encoded, List.of(), null, null));
+        return log.submit(events, encoded -> new Append(stream, expected, encoded, List.of(), null, null));
     }
 
     private PendingAppend submitOnce(String stream, Expected expected, List<? extends NewEvent<? extends E>> events) {
@@ -127,6 +131,18 @@ public final class EventStore<E> implements AutoCloseable {
     /** Returns the number of the stream's last event, or 0 if the stream does not exist. */
     public long version(String stream) {
         return new StreamReader(log.map(), Arguments.stream(stream)).version();
+    }
+
+    /**
+     * Returns the names of the streams that are not deleted, including trimmed streams. Their order is stable but not
+     * alphabetical. A result with fewer names than the limit has reached the end.
+     *
+     * @param after the last name of the previous page, or {@code null} for the first page
+     * @param limit from 1 to 100,000
+     */
+    public List<String> streams(@Nullable String after, int limit) {
+        Arguments.count("limit", limit, MAX_EVENTS_PER_READ);
+        return new StreamNames(log.map()).list(after == null ? null : Arguments.stream(after), limit);
     }
 
     /** Returns the position of the last event, or {@link Version#ABSENT} if there is none. */
@@ -196,7 +212,18 @@ public final class EventStore<E> implements AutoCloseable {
      * @param limit from 1 to 100,000
      */
     public List<RecordedEvent<E>> readAll(Version after, int limit) {
-        return read(new StoreCursor(log.map(), Objects.requireNonNull(after, "after")), limit);
+        Objects.requireNonNull(after, "after");
+        while (true) {
+            StoreCursor cursor = new StoreCursor(log.map(), after);
+            try {
+                return read(cursor, limit);
+            } catch (EventsGoneException e) {
+                // If a trim has overtaken the read, another event is now the oldest.
+                if (!after.isAbsent() || !cursor.isOvertakenByTrim()) {
+                    throw e;
+                }
+            }
+        }
     }
 
     private List<RecordedEvent<E>> read(Cursor cursor, int limit) {
@@ -246,7 +273,8 @@ public final class EventStore<E> implements AutoCloseable {
 
     /** Returns a handler for the commands of the decider. Create it once and share it between threads. */
     public <S, C> Aggregates<S, C, E> aggregates(Decider<S, C, E> decider) {
-        return new Aggregates<>(log, Objects.requireNonNull(decider, "decider"));
+        trimGuard.register(Objects.requireNonNull(decider, "decider"));
+        return new Aggregates<>(log, decider);
     }
 
     /** Defines a projection that stops at a failing event. */
@@ -280,14 +308,14 @@ public final class EventStore<E> implements AutoCloseable {
 
     /**
      * Erases the data and metadata of an event, and the snapshot of its stream. The stream name, number, id and position
-     * remain. Read models keep their copies until they are rebuilt.
+     * remain. Read models keep their copies until they are rebuilt. If later events depend on this one, {@link #redact} it.
      *
      * @return false if the event does not exist, or was already erased or trimmed
      * @throws RejectedException if the stream was trimmed and has a snapshot, which its events cannot restore. Nothing is
      *     erased; see {@link #eraseAcceptingLoss}
      */
     public boolean erase(String stream, long number) {
-        return removals.erase(Arguments.stream(stream), Arguments.atLeast("number", number, 1), false);
+        return erasures.erase(Arguments.stream(stream), Arguments.atLeast("number", number, 1), false);
     }
 
     /**
@@ -297,23 +325,69 @@ public final class EventStore<E> implements AutoCloseable {
      * @return as in {@link #erase}. For a trimmed event, the result is false although the snapshot is removed
      */
     public boolean eraseAcceptingLoss(String stream, long number) {
-        return removals.erase(Arguments.stream(stream), Arguments.atLeast("number", number, 1), true);
+        return erasures.erase(Arguments.stream(stream), Arguments.atLeast("number", number, 1), true);
     }
 
     /**
-     * Removes all events up to and including a position, in several commits. Streams keep their versions. An aggregate
-     * can be loaded afterwards only if its snapshot covers its trimmed events. After a trim, {@link Projection#rebuild} is
-     * refused, and so is {@link #erase} in a trimmed stream with a snapshot.
+     * Replaces the data and metadata of an event, and removes the snapshot of its stream. The event keeps its number, id,
+     * position and time. An erased event can be replaced too, and gets the current time. Subscribers do not receive the
+     * event again, and read models keep their copies until they are rebuilt.
      *
-     * @return the number of removed events
-     * @throws RejectedException if a projection still needs one of the events
+     * @param metadata the complete new metadata, such as the {@link RecordedEvent#metadata()} without personal entries
+     * @return false if the event does not exist, or was trimmed or deleted
+     * @throws RejectedException if the stream was trimmed and has a snapshot, which its events cannot restore
+     * @throws IllegalArgumentException if the replacement is too large, or its class has no type name
      */
-    public long trim(Version through) {
-        Objects.requireNonNull(through, "through");
-        return removals.trim(through, () -> projections.requireProcessed(through));
+    public boolean redact(String stream, long number, E replacement, Map<String, String> metadata) {
+        return erasures.redact(
+                Arguments.stream(stream),
+                Arguments.atLeast("number", number, 1),
+                log.encode(Objects.requireNonNull(replacement, "replacement"), Arguments.metadata(metadata)));
     }
 
-    /** Returns the last known estimate of the events' memory. Does not block: the first call subscribes to the size and returns 0. */
+    /**
+     * Erases all events and the snapshot of a stream. Its aggregate returns to the initial state atomically, and {@link
+     * #streams} omits it. Read models keep their copies until they are rebuilt. After an unknown outcome, repeat the call.
+     *
+     * <p>The stream keeps its version and its event ids, so a later append continues its numbers, and a repeated append
+     * or command has no effect. When a trim has passed the stream and the idempotency window has ended, its name is
+     * removed too, and its version is 0.
+     *
+     * @return false if the stream does not exist or was already deleted
+     * @throws WrongVersionException if the stream does not meet the expectation
+     * @throws RejectedException if a projection has not yet received the last event of the stream
+     */
+    public boolean deleteStream(String stream, Expected expected) {
+        return new StreamDeleter(log.topic(), projections, Arguments.stream(stream))
+                .delete(Objects.requireNonNull(expected, "expected"));
+    }
+
+    /**
+     * Removes all events up to and including a position, in several commits. Streams keep their versions. After a trim,
+     * {@link Projection#rebuild} is refused, and so are {@link #erase} and {@link #redact} in a trimmed stream with a snapshot.
+     *
+     * <p>A stream is an aggregate if a command has appended to it, or if a node has tried to store its snapshot. Each
+     * aggregate needs a {@linkplain Aggregates#saveSnapshot snapshot} that covers its trimmed events. If this object has
+     * {@link #aggregates}, one of their deciders must be able to use that snapshot.
+     *
+     * @return the number of removed events
+     * @throws RejectedException if a projection or an aggregate still needs one of the events
+     */
+    public long trim(Version through) {
+        return new Trimmer(log.topic(), Objects.requireNonNull(through, "through"), projections, trimGuard).run();
+    }
+
+    /**
+     * Performs a {@link #trim} even if aggregates need the events. <b>An aggregate without a snapshot of its trimmed events
+     * can never be loaded again.</b>
+     *
+     * @throws RejectedException if a projection still needs one of the events
+     */
+    public long trimAcceptingLoss(Version through) {
+        return new Trimmer(log.topic(), Objects.requireNonNull(through, "through"), projections, null).run();
+    }
+
+    /** Returns the last known estimate of the memory for the events and the remains of trimmed streams. Does not block: the first call subscribes to the size and returns 0. */
     public long bytes() {
         return log.watch().totals().bytes();
     }

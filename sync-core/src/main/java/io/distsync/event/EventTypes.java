@@ -1,6 +1,7 @@
 package io.distsync.event;
 
 import io.distsync.InternalRawMap;
+import io.distsync.codec.InternalExactFormat;
 import io.distsync.error.UndecodableStateException;
 import io.distsync.log.Text;
 import java.lang.reflect.Modifier;
@@ -24,7 +25,15 @@ public final class EventTypes<E> {
     private record Decoder<T, E>(Class<T> stored, Function<? super T, ? extends E> upcaster) {
 
         E decode(InternalRawMap topic, byte[] data) {
-            return Objects.requireNonNull(upcaster.apply(topic.format(stored).decode(data)), "upcaster returned null");
+            InternalExactFormat.Inspection<T> decoded =
+                    topic.<T>exactFormat(stored).inspect(data);
+            // Either difference alone is a compatible change. Both together are how a renamed property looks.
+            if (!decoded.unknown().isEmpty() && !decoded.missing().isEmpty()) {
+                throw new UndecodableStateException("it has the unknown properties " + decoded.unknown() + " and lacks "
+                        + decoded.missing() + "; declare a renamed property with @JsonAlias, or a retired one with"
+                        + " @JsonIgnoreProperties on " + stored.getName() + ", or register an upcaster");
+            }
+            return Objects.requireNonNull(upcaster.apply(decoded.value()), "upcaster returned null");
         }
     }
 
@@ -87,19 +96,15 @@ public final class EventTypes<E> {
     }
 
     @SuppressWarnings("unchecked") // the class is the event's own class
-    byte[] encode(InternalRawMap topic, EventId id, E event, Map<String, String> metadata) {
+    StoredEvent.Content encode(InternalRawMap topic, E event, Map<String, String> metadata) {
         Class<E> type =
                 (Class<E>) (event instanceof Enum<?> constant ? constant.getDeclaringClass() : event.getClass());
         String name = names.get(type);
         if (name == null) {
             throw unnamed(type);
         }
-        return StoredEvent.encode(
-                id,
-                name,
-                topic.time().epochMillis(),
-                metadata,
-                topic.format(type).encode(event));
+        return new StoredEvent.Content(
+                name, topic.time().epochMillis(), metadata, topic.format(type).encode(event));
     }
 
     RecordedEvent<E> decode(InternalRawMap topic, StoredEvent event) {
@@ -120,7 +125,10 @@ public final class EventTypes<E> {
                     decoder.decode(topic, body.data()),
                     body.metadata());
         } catch (RuntimeException e) {
-            throw new UndecodableStateException(event + " cannot be read as type '" + Text.quote(body.type()) + "'", e);
+            // Other messages may quote the data of the event.
+            String reason = e instanceof UndecodableStateException ? ": " + e.getMessage() : "";
+            throw new UndecodableStateException(
+                    event + " cannot be read as type '" + Text.quote(body.type()) + "'" + reason, e);
         }
     }
 

@@ -35,7 +35,7 @@ record IndexItem(String key, int events, int size, long revision, Version index)
     }
 
     /** Redis holds a key four times: in two hash fields, in the sorted set of keys, and in the index entry. */
-    private static int sizeOfEntry(String key) {
+    static int sizeOfEntry(String key) {
         return ENTRY_OVERHEAD + 4 * key.length();
     }
 

@@ -15,6 +15,15 @@ final class Keys {
     /** The {@link TrimMark}. */
     static final String TRIMMED = "trimmed";
 
+    /** The sum of the corrections to the size: what erasures and redactions have changed, and what trims have left. */
+    static final String RESIZED = "resized";
+
+    /** The prefix of the entries of all streams. */
+    static final String STREAMS = "e";
+
+    /** The prefix of each {@link Deletion}. */
+    static final String DELETIONS = "d:";
+
     /** The prefix of the entries that name the groups with trimmed events. */
     static final String TRIMMED_GROUPS = "t:";
 
@@ -24,7 +33,12 @@ final class Keys {
 
     /** Includes the length of the name, so the prefix of one stream never matches another stream. */
     static String stream(String stream) {
-        return "e" + stream.length() + ":" + stream + "/";
+        return STREAMS + stream.length() + ":" + stream + "/";
+    }
+
+    /** Returns a key that sorts after all entries of the stream, and before those of the next stream. */
+    static String endOfStream(String stream) {
+        return stream(stream) + "~";
     }
 
     static String chunk(String stream, long number) {
@@ -75,6 +89,10 @@ final class Keys {
 
     static String snapshot(String stream) {
         return "s:" + stream;
+    }
+
+    static String deletion(String stream) {
+        return DELETIONS + stream;
     }
 
     static String appendReceipt(String stream, String firstEventId) {

@@ -191,6 +191,11 @@ public final class Projection implements AutoCloseable {
         control.failWaiters(closedException());
     }
 
+    /** Returns the record as this node knows it, which can be newer than the stored record. */
+    ProjectionRecord knownRecord() {
+        return control.current();
+    }
+
     private boolean isOpen() {
         return !closed && !definition.events().isClosed();
     }

@@ -130,6 +130,19 @@ record ProjectionRecord(Commands commands, Report report) {
                 .anyMatch(each -> each.needsEventsThrough(through));
     }
 
+    /** Returns this record with the other record's report, if its active generation has come further. */
+    ProjectionRecord withFurtherReport(ProjectionRecord other) {
+        return other.report.active().position().isNewerThan(report.active().position())
+                ? new ProjectionRecord(commands, other.report)
+                : this;
+    }
+
+    /** Returns whether a generation has started and has not yet passed the position. */
+    boolean isBehind(Version position) {
+        return generations()
+                .anyMatch(each -> each.generation() > 0 && each.position().revision() < position.revision());
+    }
+
     /** Returns the state, provided that a node runs the projection. */
     ProjectionStatus.State state() {
         if (commands.stopped()) {

@@ -63,6 +63,23 @@ final class ProjectionRegistry {
         });
     }
 
+    /** Refuses to delete a stream whose last event, which typically removes its rows, a projection has yet to receive. */
+    void requireReceived(StoredEvent last) {
+        if (last.isTrimmed()) {
+            return;
+        }
+        Map<String, ProjectionRecord> all = new TreeMap<>();
+        Futures.join(records.readAllAsync("")).entries().forEach(entry -> all.put(entry.key(), entry.value()));
+        open.forEach(
+                (name, projection) -> all.merge(name, projection.knownRecord(), ProjectionRecord::withFurtherReport));
+        all.forEach((name, record) -> {
+            if (record.isBehind(last.position())) {
+                throw new RejectedException("projection '" + Text.quote(name) + "' has not yet received " + last
+                        + "; wait for its position with Projection.whenProcessed, and then delete the stream");
+            }
+        });
+    }
+
     void close() {
         all().forEach(Projection::close);
         records.close();

@@ -1,19 +1,30 @@
 package io.distsync.event;
 
 import io.distsync.InternalRawMap;
+import io.distsync.codec.InternalExactFormat;
 import io.distsync.error.UndecodableStateException;
-import io.distsync.log.LogEvent;
-import io.distsync.log.Text;
-import io.distsync.version.Version;
+import java.lang.reflect.Type;
+import java.util.Arrays;
 import java.util.Objects;
-import java.util.Optional;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
+import org.jspecify.annotations.Nullable;
 
-/** Reads and writes the snapshots of one decider. A snapshot is only a cache, so its failures never fail a command. */
-record Snapshots<S>(Class<S> type, String schema, int everyEvents) {
+/** The snapshot settings of one decider. It converts between states and snapshots, and performs no I/O. */
+record Snapshots<S>(Type type, String schema, int everyEvents) {
 
-    private static final Logger log = LoggerFactory.getLogger(Snapshots.class);
+    /** What a snapshot is worth to this decider. */
+    sealed interface Reading<S> {}
+
+    /** The snapshot can take the place of its events. */
+    record Trusted<S>(Aggregate<S> aggregate) implements Reading<S> {}
+
+    /** The snapshot decodes without a visible loss, but its events are the better source. */
+    record Doubtful<S>(Aggregate<S> aggregate) implements Reading<S> {}
+
+    /** The snapshot has this decider's schema, but does not fit its type. */
+    record Unfit<S>(String problem) implements Reading<S> {}
+
+    /** There is no snapshot with this decider's schema. */
+    record Absent<S>() implements Reading<S> {}
 
     Snapshots {
         Objects.requireNonNull(type, "type");
@@ -21,41 +32,53 @@ record Snapshots<S>(Class<S> type, String schema, int everyEvents) {
         Arguments.atLeast("everyEvents", everyEvents, 1);
     }
 
-    /** Returns nothing for a snapshot that is discarded, undecodable or of another schema. */
-    Optional<Aggregate<S>> decode(InternalRawMap topic, String stream, byte[] value) {
+    Reading<S> read(InternalRawMap topic, @Nullable Snapshot snapshot) {
+        if (snapshot == null || !snapshot.schema().equals(schema)) {
+            return new Absent<>();
+        }
+        InternalExactFormat<S> format = topic.exactFormat(type);
+        InternalExactFormat.Inspection<S> decoded;
         try {
-            return Binary.decode(Keys.snapshot(stream), value, in -> {
-                if (!in.readText().equals(schema)) {
-                    return Optional.empty();
-                }
-                long version = Arguments.atLeast("version", in.readNumber(), 1);
-                Version position = in.readVersion();
-                return Optional.of(new Aggregate<>(topic.format(type).decode(in.readBytes()), version, position));
-            });
+            decoded = format.inspect(snapshot.state());
         } catch (UndecodableStateException e) {
-            log.debug("Ignoring the snapshot of stream '{}'", Text.quote(stream), e);
-            return Optional.empty();
+            return new Unfit<>(String.valueOf(e.getMessage()));
+        }
+        if (!decoded.unknown().isEmpty() || !decoded.missing().isEmpty()) {
+            return new Unfit<>(
+                    "it has the unknown properties " + decoded.unknown() + " and lacks " + decoded.missing());
+        }
+        Aggregate<S> aggregate = new Aggregate<>(decoded.value(), snapshot.number(), snapshot.position());
+        return isTrusted(snapshot, decoded.value(), format) ? new Trusted<>(aggregate) : new Doubtful<>(aggregate);
+    }
+
+    private boolean isTrusted(Snapshot snapshot, S state, InternalExactFormat<S> format) {
+        if (snapshot.shape() != null) {
+            return snapshot.shape().equals(format.shape());
+        }
+        // The writer of an unchecked snapshot knew only the raw class of a generic type, and raw classes are suspect.
+        if (!(type instanceof Class) || format.isSuspect()) {
+            return false;
+        }
+        try {
+            return Arrays.equals(format.encode(state), snapshot.state()); // Other bytes suggest another class.
+        } catch (IllegalArgumentException e) {
+            return false;
         }
     }
 
-    /** Stores the aggregate unless an erasure or another snapshot has replaced the entry since it was read. */
-    boolean store(InternalRawMap topic, String stream, Aggregate<S> aggregate, Version replaced) {
-        try {
-            byte[] value = Binary.encode(out -> {
-                out.writeText(schema);
-                out.writeNumber(aggregate.version());
-                out.writeVersion(aggregate.position());
-                out.writeBytes(topic.format(type).encode(aggregate.state()));
-            });
-            String key = Keys.snapshot(stream);
-            return topic.commit(commit -> commit.expect(key, replaced).put(key, value))
-                    .isCommitted();
-        } catch (RuntimeException e) {
-            LogEvent.SNAPSHOT_FAILED
-                    .on(log)
-                    .setCause(e)
-                    .log("Failed to store the snapshot of stream '{}'", Text.quote(stream));
-            return false;
+    /**
+     * Returns a snapshot that this decider trusts.
+     *
+     * @throws IllegalArgumentException if the snapshot would not decode to the state
+     */
+    Snapshot take(InternalRawMap topic, Aggregate<S> aggregate) {
+        InternalExactFormat<S> format = topic.exactFormat(type);
+        Snapshot snapshot = new Snapshot(
+                schema, aggregate.version(), aggregate.position(), format.encode(aggregate.state()), format.shape());
+        if (read(topic, snapshot) instanceof Unfit<S> unfit) {
+            throw new IllegalArgumentException(
+                    "a snapshot of " + type.getTypeName() + " cannot be read back: " + unfit.problem());
         }
+        return snapshot;
     }
 }

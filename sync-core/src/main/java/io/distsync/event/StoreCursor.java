@@ -48,7 +48,22 @@ final class StoreCursor implements Cursor {
 
     @Override
     public List<StoredEvent> next(int requested) {
-        int limit = Math.min(requested, MAX_PAGE_EVENTS);
+        while (true) {
+            List<StoredEvent> page = tryNext(Math.min(requested, MAX_PAGE_EVENTS));
+            if (page != null) {
+                return page;
+            }
+            boolean overtaken = isOvertakenByTrim();
+            if (!overtaken || !atOldest) {
+                throw new EventsGoneException("the events after position " + position
+                        + " cannot be read without a gap; "
+                        + (overtaken ? "they were trimmed" : "the store has lost commits"));
+            }
+        }
+    }
+
+    /** Returns {@code null} at a gap. */
+    private @Nullable List<StoredEvent> tryNext(int limit) {
         // A mismatch may only mean that the buffered index items are outdated.
         for (int attempt = 0; attempt < 3; attempt++) {
             boolean indexExhausted = ahead.isEmpty() && !readIndex(limit);
@@ -62,8 +77,7 @@ final class StoreCursor implements Cursor {
             ahead.clear();
             anchor = null;
         }
-        throw new EventsGoneException("the events after position " + position
-                + " cannot be read without a gap; they were trimmed, or the store has lost commits");
+        return null;
     }
 
     @Override
@@ -76,6 +90,11 @@ final class StoreCursor implements Cursor {
         return position;
     }
 
+    /** Reads whether events after the position were trimmed. */
+    boolean isOvertakenByTrim() {
+        return TrimMark.read(map).position().isNewerThan(position);
+    }
+
     /** Returns the chunks of the last read in their order, including its anchor. */
     Map<IndexItem, Chunk> lastPage() {
         return lastPage;
@@ -84,10 +103,7 @@ final class StoreCursor implements Cursor {
     /** Returns whether more index entries follow. */
     private boolean readIndex(int limit) {
         if (atOldest) {
-            position = map.get(Keys.TRIMMED)
-                    .map(TrimMark::of)
-                    .orElse(TrimMark.NONE)
-                    .position();
+            position = TrimMark.read(map).position();
             anchor = null;
         }
         long revision = Chunk.revisionOf(position);

@@ -12,21 +12,41 @@ record StoredEvent(String stream, long number, Version position, byte[] encoded)
     private static final byte LIVE = 'L';
     private static final byte ERASED = 'E';
 
-    record Body(String id, String type, long epochMillis, Map<String, String> metadata, byte[] data) {}
+    /** A live event that a command has caused. Release 7b9415ca reads every tag but {@link #ERASED} as live. */
+    private static final byte COMMANDED = 'C';
 
-    static byte[] encode(EventId id, String type, long epochMillis, Map<String, String> metadata, byte[] data) {
-        return Binary.encode(data.length + 64, out -> {
-            out.writeByte(LIVE);
+    /** The parts of an event that a redaction replaces, and the time at which they were created. */
+    record Content(String type, long epochMillis, Map<String, String> metadata, byte[] data) {}
+
+    static byte[] appended(EventId id, Content content) {
+        return encode(LIVE, id, content.epochMillis(), content);
+    }
+
+    static byte[] commanded(EventId id, Content content) {
+        return encode(COMMANDED, id, content.epochMillis(), content);
+    }
+
+    private static byte[] encode(byte tag, EventId id, long epochMillis, Content content) {
+        return Binary.encode(content.data().length + 64, out -> {
+            out.writeByte(tag);
             id.writeTo(out);
-            out.writeText(type);
+            out.writeText(content.type());
             out.writeNumber(epochMillis);
-            out.writeNumber(metadata.size());
-            for (Map.Entry<String, String> entry : metadata.entrySet()) {
+            out.writeNumber(content.metadata().size());
+            for (Map.Entry<String, String> entry : content.metadata().entrySet()) {
                 out.writeText(entry.getKey());
                 out.writeText(entry.getValue());
             }
-            out.writeBytes(data);
+            out.writeBytes(content.data());
         });
+    }
+
+    record Body(String id, String type, long epochMillis, Map<String, String> metadata, byte[] data) {}
+
+    /** Returns this event with another content. It keeps its id, and also its time unless it was erased. */
+    byte[] with(Content content) {
+        long epochMillis = isLive() ? body().epochMillis() : content.epochMillis();
+        return encode(isCommanded() ? COMMANDED : LIVE, new EventId.Chosen(id()), epochMillis, content);
     }
 
     byte[] erased() {
@@ -47,6 +67,10 @@ record StoredEvent(String stream, long number, Version position, byte[] encoded)
     /** Counts a malformed event as live, so a reader fails instead of omitting it. */
     boolean isLive() {
         return !isTrimmed() && (encoded.length < 2 || encoded[1] != ERASED);
+    }
+
+    boolean isCommanded() {
+        return encoded.length > 1 && encoded[1] == COMMANDED;
     }
 
     /** Returns the id, which is empty for a trimmed event. */

@@ -14,6 +14,7 @@ final class StreamCursor implements Cursor {
     private Version position;
     private @Nullable Tail anchor;
     private boolean atEnd;
+    private boolean sawTombstone;
 
     /**
      * Starts after the given number.
@@ -32,7 +33,7 @@ final class StreamCursor implements Cursor {
         StreamReader.Page page = reader.forwards(start, number, limit);
         List<StreamReader.Slice> slices = page.slices();
         if (!position.isAbsent() && (slices.isEmpty() || !holdsPosition(slices.get(0)))) {
-            throw gone();
+            throw gone(slices);
         }
         List<StoredEvent> later = slices.stream()
                 .flatMap(slice -> slice.events().stream())
@@ -42,9 +43,10 @@ final class StreamCursor implements Cursor {
         long last = number;
         for (StoredEvent event : events) {
             if (event.number() != ++last || event.isTrimmed()) {
-                throw gone();
+                throw gone(slices);
             }
         }
+        sawTombstone = slices.stream().flatMap(slice -> slice.events().stream()).anyMatch(event -> !event.isLive());
         number = last;
         position = events.isEmpty() ? position : events.get(events.size() - 1).position();
         slices.stream().filter(this::holdsPosition).findAny().ifPresent(slice -> anchor = slice.entry());
@@ -68,12 +70,22 @@ final class StreamCursor implements Cursor {
         return anchor == null ? Tail.EMPTY : anchor;
     }
 
+    /** Returns whether the chunks of the last read, including its anchor, hold an erased or trimmed event of the stream. */
+    boolean sawTombstone() {
+        return sawTombstone;
+    }
+
     Version position() {
         return position;
     }
 
-    private EventsGoneException gone() {
+    /** A trim keeps the last trimmed entry, so a read that it has overtaken finds that entry. */
+    private EventsGoneException gone(List<StreamReader.Slice> slices) {
+        boolean trimmed = slices.stream()
+                .flatMap(slice -> slice.events().stream())
+                .anyMatch(event -> event.isTrimmed() && event.number() > number);
         return new EventsGoneException("stream '" + Text.quote(reader.stream()) + "' cannot be read after version "
-                + number + " without a gap; it was trimmed, or the store has lost commits");
+                + number + " without a gap; "
+                + (trimmed ? "it was trimmed" : "it was deleted, or the store has lost commits"));
     }
 }

@@ -1,25 +1,39 @@
 package io.distsync.event;
 
+import io.distsync.CommitBuilder;
 import io.distsync.MapEntry;
 import io.distsync.Versioned;
 import io.distsync.backend.Selection;
 import java.util.List;
 
-/** The size of an event store and the revision of its last chunk. */
+/**
+ * The size of an event store and the revision of its last chunk.
+ *
+ * @param freedBytes the size that the trimmed events had when they were appended, less the {@link Keys#RESIZED} bytes
+ */
 record Totals(long appendedBytes, long freedBytes, long lastRevision) {
 
     static final Totals EMPTY = new Totals(0, 0, 0);
-    static final Selection SELECTION = Selection.keys(Keys.APPENDED, Keys.TRIMMED);
+    static final List<String> KEYS = List.of(Keys.APPENDED, Keys.TRIMMED, Keys.RESIZED);
+    static final Selection SELECTION = Selection.keys(KEYS);
 
     static Totals of(List<MapEntry<byte[]>> entries) {
         Totals totals = EMPTY;
         for (MapEntry<byte[]> entry : entries) {
-            totals = entry.key().equals(Keys.APPENDED)
-                    ? totals.afterAppend(entry.versioned())
-                    : new Totals(
-                            totals.appendedBytes, TrimMark.of(entry.versioned()).freedBytes(), totals.lastRevision);
+            totals = switch (entry.key()) {
+                case Keys.APPENDED -> totals.afterAppend(entry.versioned());
+                case Keys.TRIMMED -> totals.less(TrimMark.of(entry.versioned()).freedBytes());
+                default -> totals.less(-Binary.sum(entry.value()));
+            };
         }
         return totals;
+    }
+
+    /** Adds the growth that a removal causes, which is usually negative. */
+    static void resize(CommitBuilder<byte[]> commit, long growth) {
+        if (growth != 0) {
+            commit.add(Keys.RESIZED, growth);
+        }
     }
 
     /** Applies a new value of {@link Keys#APPENDED}, which follows the last chunk and the index entry. */
@@ -28,7 +42,12 @@ record Totals(long appendedBytes, long freedBytes, long lastRevision) {
                 Binary.sum(appended.value()), freedBytes, appended.version().revision() - 2);
     }
 
+    private Totals less(long bytes) {
+        return new Totals(appendedBytes, freedBytes + bytes, lastRevision);
+    }
+
+    /** A trim by release 7b9415ca frees the original size of an erased event again, so the sum can be too low. */
     long bytes() {
-        return appendedBytes - freedBytes;
+        return Math.max(0, appendedBytes - freedBytes);
     }
 }

@@ -1,5 +1,6 @@
 package io.distsync.event;
 
+import io.distsync.SyncMap;
 import io.distsync.Versioned;
 import io.distsync.version.Version;
 
@@ -15,6 +16,10 @@ record TrimMark(Version position, long freedBytes) {
 
     static TrimMark of(Versioned<byte[]> stored) {
         return Binary.decode(Keys.TRIMMED, stored.value(), in -> new TrimMark(in.readVersion(), in.readNumber()));
+    }
+
+    static TrimMark read(SyncMap<byte[]> map) {
+        return map.get(Keys.TRIMMED).map(TrimMark::of).orElse(NONE);
     }
 
     byte[] encode() {

@@ -66,9 +66,12 @@ final class TrimmedGroups {
             return;
         }
         Map<String, byte[]> replacements = replacements(chunks);
-        List<MapEntry<byte[]>> memberships = topic.map()
-                .read(Selection.keys(List.copyOf(replacements.keySet())))
-                .entries();
+        // A stream that was deleted and trimmed starts again, so it can have a new entry under the same key.
+        List<MapEntry<byte[]>> memberships =
+                topic.map().read(Selection.keys(List.copyOf(replacements.keySet()))).entries().stream()
+                        .filter(entry -> Membership.matches(entry)
+                                && Membership.of(entry).group().equals(group.key()))
+                        .toList();
         topic.commit(commit -> {
             commit.expect(group.key(), group.version()).expect(Keys.TRIMMED, trimMark.version());
             memberships.forEach(

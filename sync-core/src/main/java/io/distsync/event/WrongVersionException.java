@@ -3,7 +3,7 @@ package io.distsync.event;
 import io.distsync.error.NotAppliedException;
 import io.distsync.log.Text;
 
-/** Thrown when a stream does not meet the expectation of an append. No event was appended. */
+/** Thrown when a stream does not meet the expectation of an append or a deletion. The stream is unchanged. */
 public final class WrongVersionException extends NotAppliedException {
 
     private static final long serialVersionUID = 1L;
@@ -11,7 +11,7 @@ public final class WrongVersionException extends NotAppliedException {
     private final long actual;
 
     public WrongVersionException(String stream, Expected expected, long actual) {
-        super("stream '" + Text.quote(stream) + "' has version " + actual + ", but the append expected " + expected);
+        super("stream '" + Text.quote(stream) + "' has version " + actual + ", but the caller expected " + expected);
         this.actual = actual;
     }
 

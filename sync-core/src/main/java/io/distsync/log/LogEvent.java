@@ -176,7 +176,7 @@ public enum LogEvent {
     SNAPSHOT_FAILED(
             "sync.snapshot.failed",
             Level.WARN,
-            "the snapshot of an event stream was not stored; the command succeeded"),
+            "the snapshot of an event stream was not stored; the command succeeded. At most one line per minute and decider"),
     CACHE_DEGRADED("sync.cache.degraded", Level.WARN, "the caches lost their feed or their store"),
     CACHE_RECOVERED("sync.cache.recovered", Level.INFO, "the caches are in normal mode again"),
     CACHE_UNDECODABLE(

@@ -65,7 +65,7 @@ abstract class EventAppendConformance extends EventTestBase {
         Node other = new Node();
 
         assertThatThrownBy(() -> store.append("a", Expected.exists(), booked(0)))
-                .hasMessage("stream 'a' has version 0, but the append expected version 1 or higher");
+                .hasMessage("stream 'a' has version 0, but the caller expected version 1 or higher");
         other.book("a", 1);
         assertThatThrownBy(() -> store.append("a", Expected.absent(), booked(0)))
                 .isInstanceOf(WrongVersionException.class);
@@ -342,7 +342,9 @@ abstract class EventAppendConformance extends EventTestBase {
         }
         assertThat(second.readAll(Version.ABSENT, 200)).hasSize(100);
         assertThat(second.trim(end)).isEqualTo(100);
-        eventually().until(() -> first.bytes() == IndexItem.ENTRY_OVERHEAD);
+        eventually()
+                .until(() ->
+                        first.bytes() == IndexItem.ENTRY_OVERHEAD + TrimmedStream.remainingBytes(Origin.none("a")));
         assertThat(first.append("a", Expected.any(), booked(1)).version()).isEqualTo(101);
     }
 }

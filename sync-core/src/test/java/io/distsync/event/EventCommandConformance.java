@@ -140,12 +140,16 @@ abstract class EventCommandConformance extends EventTestBase {
         InternalRawMap topic = node.topic();
         for (Aggregate<Long> invalid :
                 List.of(new Aggregate<>(99L, 3, last), new Aggregate<>(99L, 2, inOtherHistory(last)))) {
-            Version malformed =
-                    topic.map().put(Keys.snapshot("a"), new byte[] {1, 2, 3}).version();
+            topic.map().put(Keys.snapshot("a"), new byte[] {1, 2, 3});
             assertThat(withSnapshots(node, "1").load("a").state()).isEqualTo(3);
 
-            assertThat(new Snapshots<>(Long.class, "1", 1).store(topic, "a", invalid, malformed))
-                    .isTrue();
+            topic.map()
+                    .put(
+                            Keys.snapshot("a"),
+                            new Snapshots<Long>(Long.class, "1", 1)
+                                    .take(topic, invalid)
+                                    .encode());
+            assertThatThrownBy(() -> node.store.trim(last)).isInstanceOf(RejectedException.class);
             assertThat(withSnapshots(node, "1").load("a")).isEqualTo(new Aggregate<>(3L, 2, last));
         }
     }
@@ -156,7 +160,7 @@ abstract class EventCommandConformance extends EventTestBase {
         Node node = new Node();
         Aggregates<Long, Long, Event> accounts = withSnapshots(node, "1");
         node.book("covered", 1, 2);
-        assertThat(accounts.snapshot("covered")).isTrue();
+        accounts.saveSnapshot("covered");
         node.store.trim(node.book("uncovered", 1));
 
         assertThat(accounts.handle("covered", 4L).state()).isEqualTo(7);
@@ -222,7 +226,7 @@ abstract class EventCommandConformance extends EventTestBase {
         Version first = node.book("a", 1);
         node.book("a", 2, 4);
         node.store.erase("a", 2);
-        accounts.snapshot("a");
+        accounts.saveSnapshot("a");
         node.store.trim(first);
 
         assertThat(node.store.erase("a", 2)).isFalse();
@@ -237,7 +241,7 @@ abstract class EventCommandConformance extends EventTestBase {
         Aggregates<Long, Long, Event> accounts = withSnapshots(node, "1");
         Version first = node.book("a", 1);
         node.book("a", 2, 4);
-        accounts.snapshot("a");
+        accounts.saveSnapshot("a");
         new Node().store.trim(first);
 
         for (long number : List.of(1L, 2L)) {
@@ -261,7 +265,7 @@ abstract class EventCommandConformance extends EventTestBase {
         node.store.trim(node.book("trimmed", 1));
         node.book("trimmed", 2, 4);
         node.book("complete", 8, 16);
-        accounts.snapshot("complete");
+        accounts.saveSnapshot("complete");
 
         assertThat(node.store.erase("trimmed", 2)).isTrue();
         assertThat(node.store.erase("trimmed", 3)).isTrue();
@@ -277,7 +281,7 @@ abstract class EventCommandConformance extends EventTestBase {
         Aggregates<Long, Long, Event> accounts = withSnapshots(node, "1");
         Version first = node.book("a", 1);
         node.book("a", 2);
-        accounts.snapshot("a");
+        accounts.saveSnapshot("a");
         Pause committing = new Pause();
         Node operator = new Node(committing);
         CompletableFuture<Boolean> erasure = inBackground(() -> operator.store.erase("a", 2));

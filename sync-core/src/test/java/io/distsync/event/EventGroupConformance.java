@@ -161,7 +161,7 @@ abstract class EventGroupConformance extends EventTestBase {
         Node owner = busyNode();
         Node other = new Node();
         var accounts = other.store.aggregates(Accounts.BALANCE.withSnapshots(Long.class, "1", 100));
-        accounts.snapshot("b");
+        accounts.saveSnapshot("b");
 
         assertThat(other.store.trim(other.store.position())).isEqualTo(20);
         assertThat(accounts.load("b").state()).isEqualTo(15);

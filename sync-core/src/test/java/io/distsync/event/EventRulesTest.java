@@ -45,7 +45,14 @@ class EventRulesTest {
     @Test
     void storedFormatIsStable() {
         assertThat(Keys.chunk("order-7", 12)).isEqualTo("e7:order-7/b12");
-        assertThat(StoredEvent.encode(new EventId.Chosen("i"), "t", 5, Map.of("k", "v"), new byte[] {9}))
+        StoredEvent.Content content = new StoredEvent.Content("t", 5, Map.of("k", "v"), new byte[] {9});
+        assertThat(StoredEvent.commanded(new EventId.Chosen("i"), content))
+                .asHexString()
+                .startsWith("0243");
+        assertThat(new Snapshot("s", 3, new Version(4, 5, 6), new byte[] {9}, "h").encode())
+                .asHexString()
+                .isEqualTo("02" + "0173" + "03" + "040506" + "0109" + "0168");
+        assertThat(StoredEvent.appended(new EventId.Chosen("i"), content))
                 .asHexString()
                 .isEqualTo("024C" + "0169" + "0174" + "05" + "01" + "016B" + "0176" + "0109");
         List<Run> runs = List.of(new Run("a", 300, 7, List.of(new byte[] {9})));

@@ -42,6 +42,22 @@ public abstract class EventStoreConformance {
     }
 
     @Nested
+    class ChangedClasses extends SnapshotConformance {
+        @Override
+        protected ServiceFixture createFixture() throws Exception {
+            return EventStoreConformance.this.createFixture();
+        }
+    }
+
+    @Nested
+    class Removals extends RemovalConformance {
+        @Override
+        protected ServiceFixture createFixture() throws Exception {
+            return EventStoreConformance.this.createFixture();
+        }
+    }
+
+    @Nested
     class Projections extends ProjectionConformance {
         @Override
         protected ServiceFixture createFixture() throws Exception {

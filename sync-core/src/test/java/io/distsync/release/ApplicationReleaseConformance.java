@@ -2,6 +2,7 @@ package io.distsync.release;
 
 import static io.distsync.release.KilledApplication.BUSY_STREAMS;
 import static io.distsync.release.KilledApplication.COMMANDS;
+import static io.distsync.release.KilledApplication.handleCommands;
 import static io.distsync.release.ShardCommands.SHARDS;
 import static java.util.stream.Collectors.groupingBy;
 import static java.util.stream.Collectors.summingLong;
@@ -176,6 +177,48 @@ abstract class ApplicationReleaseConformance extends TwoReleases<KilledApplicati
         for (Node node : List.of(published, current)) {
             assertThat(node.load("commands", "account").sum()).isEqualTo(3L * commands);
         }
+    }
+
+    @ParameterizedTest
+    @MethodSource("directions")
+    void erasureDiscardsSnapshotOfOtherNode(Node writer, Node eraser, String direction) {
+        String store = "erased-" + direction;
+        handleCommands(writer, store);
+        assertThat(eraser.load(store, "account")).isEqualTo(new Loaded(10L * COMMANDS, COMMANDS, 2));
+
+        eraser.erase(store, "account", 1);
+
+        assertThat(writer.load(store, "account")).isEqualTo(new Loaded(10L * (COMMANDS - 1), COMMANDS, COMMANDS - 1));
+    }
+
+    @Test
+    void publishedNodeReadsRedactedEvent() {
+        handleCommands(published, "redacted");
+
+        current.redact("redacted", "account", 1, 0);
+
+        assertThat(published.allEvents("redacted")).isEqualTo(current.allEvents("redacted"));
+        assertThat(published.load("redacted", "account"))
+                .isEqualTo(new Loaded(10L * (COMMANDS - 1), COMMANDS, COMMANDS));
+    }
+
+    @Test
+    void publishedNodeContinuesDeletedStreams() {
+        handleCommands(published, "deleted");
+        published.appendEvents("deleted", "short", 0, 3);
+
+        current.deleteStream("deleted", "account");
+        current.deleteStream("deleted", "short");
+
+        assertThat(published.allEvents("deleted")).isEmpty();
+        assertThat(published.handle("deleted", "account", "command 1", 10)).isTrue();
+        assertThat(published.load("deleted", "account")).isEqualTo(new Loaded(0, COMMANDS, 0));
+
+        current.trim("deleted", published.appendOnce("deleted", "later", "later", 1));
+
+        assertThat(published.appendEvents("deleted", "short", 3, 1)).isFalse();
+        assertThat(published.appendEvents("deleted", "short", 0, 1)).isTrue();
+        assertThat(current.load("deleted", "short")).isEqualTo(new Loaded(1, 1, 1));
     }
 
     @ParameterizedTest

@@ -49,6 +49,12 @@ interface EventCommands {
 
     void erase(String store, String stream, long number);
 
+    /** Replaces an event by one with the given amount. Only the current build can redact. */
+    void redact(String store, String stream, long number, long amount);
+
+    /** Only the current build can delete. */
+    void deleteStream(String store, String stream);
+
     void trim(String store, Version position);
 
     void startProjection(String store, Duration lease);

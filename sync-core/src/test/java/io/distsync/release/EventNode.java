@@ -174,6 +174,17 @@ final class EventNode implements EventCommands {
     }
 
     @Override
+    public void redact(String store, String stream, long number, long amount) {
+        assertThat(open(store).events.redact(stream, number, document(amount), Map.of()))
+                .isTrue();
+    }
+
+    @Override
+    public void deleteStream(String store, String stream) {
+        assertThat(open(store).events.deleteStream(stream, Expected.exists())).isTrue();
+    }
+
+    @Override
     public void trim(String store, Version position) {
         assertThat(open(store).events.trim(position)).isPositive();
     }

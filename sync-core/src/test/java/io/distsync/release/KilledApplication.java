@@ -81,7 +81,7 @@ record KilledApplication(
         return node.allEvents(store);
     }
 
-    private static void handleCommands(Node node, String store) {
+    static void handleCommands(Node node, String store) {
         for (int i = 1; i <= COMMANDS; i++) {
             node.handle(store, "account", "command " + i, 10);
         }

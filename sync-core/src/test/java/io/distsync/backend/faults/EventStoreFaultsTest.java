@@ -340,6 +340,10 @@ class EventStoreFaultsTest {
                 List.of(NewEvent.of("1", new Noted(0, "secret text")).with(RecordedEvent.USER, "secret user")));
         assertThat(contentsOf(servers.redis())).containsOnlyOnce("secret text").containsOnlyOnce("secret user");
 
+        client.store.append("redacted", Expected.any(), List.of(new Noted(0, "secret address")));
+        client.store.append("deleted", Expected.any(), List.of(new Noted(0, "secret order")));
+        client.store.redact("redacted", 1, new Noted(0, ""), Map.of());
+        client.store.deleteStream("deleted", Expected.any());
         client.store.erase("a", 1);
 
         assertThat(contentsOf(servers.redis())).doesNotContain("secret");

@@ -10,6 +10,7 @@ import io.distsync.event.Accounts;
 import io.distsync.event.Accounts.Event;
 import io.distsync.event.CommitGate;
 import io.distsync.event.EventStore;
+import io.distsync.event.Expected;
 import io.distsync.testsupport.redis.RedisServer;
 import io.distsync.testsupport.redis.RedisServer.Durability;
 import io.distsync.testsupport.tier.ServerTest;
@@ -21,6 +22,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Compares the size that {@code maxBytes} limits with the memory of Redis. */
 @ServerTest
@@ -50,6 +52,31 @@ class RedisEventSizeTest {
             long estimate = await().until(store::bytes, bytes -> bytes > 0);
 
             assertThat(estimate).isCloseTo(memory(server, "kv") + memory(server, "keys"), withinPercentage(15));
+        }
+    }
+
+    @ParameterizedTest(name = "snapshots: {0}")
+    @ValueSource(booleans = {false, true})
+    @DisplayName("V8: the estimated size includes what remains in Redis after short streams were trimmed")
+    void trimmedStreams(boolean withSnapshots) {
+        try (RedisServer server = RedisServer.start(Durability.NONE);
+                RedisSyncBackend backend =
+                        RedisSyncBackend.builder(RedisURI.create(server.uri())).build();
+                SyncService service = SyncService.builder(backend)
+                        .timeout(Duration.ofSeconds(40))
+                        .build();
+                EventStore<Event> store = EventStore.open(service, "accounts", Accounts.TYPES)) {
+            var accounts = store.aggregates(Accounts.BALANCE.withSnapshots(Long.class, "v1", 100));
+            for (int i = 0; i < 300; i++) {
+                store.append("order-" + i, Expected.any(), booked(1, 2));
+                if (withSnapshots) {
+                    accounts.saveSnapshot("order-" + i);
+                }
+            }
+            store.trim(store.position());
+            long estimate = await().until(store::bytes, bytes -> bytes > 0);
+
+            assertThat(estimate).isCloseTo(memory(server, "kv") + memory(server, "keys"), withinPercentage(25));
         }
     }
 

@@ -16,6 +16,7 @@ import io.distsync.event.NewEvent;
 import io.distsync.event.Projection;
 import io.distsync.event.RecordedEvent;
 import io.distsync.event.SqlReadModel;
+import io.distsync.version.Version;
 import java.sql.Connection;
 import java.util.List;
 import java.util.Optional;
@@ -129,6 +130,16 @@ class EventExamplesTest {
         long left = accounts.handle("ada", "request-42", new Withdraw(300)).state();
 
         assertThat(left).isEqualTo(400);
+
+        Version archived = events.position();
+        List<String> page = events.streams(null, 1_000);
+        while (!page.isEmpty()) {
+            page.forEach(accounts::saveSnapshot);
+            page = events.streams(page.get(page.size() - 1), 1_000);
+        }
+        events.trim(archived);
+
+        assertThat(accounts.load("ada").state()).isEqualTo(400);
     }
 
     @Test

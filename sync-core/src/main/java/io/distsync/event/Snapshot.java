@@ -1,0 +1,68 @@
+package io.distsync.event;
+
+import io.distsync.error.UndecodableStateException;
+import io.distsync.version.Version;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The stored state of an aggregate.
+ *
+ * @param number the number of the last event in the state
+ * @param position the position of that event
+ * @param shape the shape of the state's type, or {@code null} if the writer has not checked that the bytes decode to the
+ *     state. Release 7b9415ca writes no shape, and ignores it when reading
+ */
+@SuppressWarnings("ArrayRecordComponent") // the array is never modified or compared
+record Snapshot(
+        String schema,
+        long number,
+        Version position,
+        byte[] state,
+        @Nullable String shape) {
+
+    /** Returns the entry that replaces a snapshot. Unlike a deletion, it defeats a snapshot that is about to be written. */
+    static byte[] discarded() {
+        return new byte[0];
+    }
+
+    /** Returns an entry without a state, which tells a trim that the stream is an aggregate. */
+    static byte[] placeholder() {
+        return Binary.encode(out -> {});
+    }
+
+    /** Returns {@code null} for an entry that holds no state or is malformed. */
+    static @Nullable Snapshot of(String key, byte[] entry) {
+        if (!holdsState(entry)) {
+            return null;
+        }
+        try {
+            return Binary.decode(
+                    key,
+                    entry,
+                    in -> new Snapshot(
+                            in.readText(),
+                            in.readNumber(),
+                            in.readVersion(),
+                            in.readBytes(),
+                            in.hasRemaining() ? in.readText() : null));
+        } catch (UndecodableStateException malformed) {
+            return null;
+        }
+    }
+
+    static boolean holdsState(byte[] entry) {
+        return entry.length > 1;
+    }
+
+    byte[] encode() {
+        return Binary.encode(state.length + 128, out -> {
+            out.writeText(schema);
+            out.writeNumber(number);
+            out.writeVersion(position);
+            out.writeBytes(state);
+            if (shape != null) {
+                out.writeText(shape);
+            }
+        });
+    }
+}

@@ -1,0 +1,128 @@
+package io.distsync.event;
+
+import io.distsync.CommitBuilder;
+import io.distsync.InternalRawMap;
+import io.distsync.error.DeadlineExceededException;
+import io.distsync.error.NotAppliedException;
+import io.distsync.error.OutcomeUnknownException;
+import io.distsync.event.StreamReader.Slice;
+import io.distsync.log.Text;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * Deletes one stream. The first commit writes the {@link Deletion} and erases the newest chunk, so every load notices the
+ * deletion from then on. Further commits erase the older chunks.
+ */
+record StreamDeleter(InternalRawMap topic, ProjectionRegistry projections, String stream) {
+
+    /** Returns whether the stream had events that were not deleted before. */
+    boolean delete(Expected expected) {
+        long deadlineNanos = topic.deadlineNanos();
+        do {
+            List<Slice> newest = reader().backwards(Long.MAX_VALUE, 1).slices();
+            long version = newest.isEmpty() ? 0 : newest.get(0).entry().number();
+            if (!expected.matches(version)) {
+                throw new WrongVersionException(stream, expected, version);
+            }
+            if (version == 0) {
+                return false;
+            }
+            Deletion earlier = Deletion.read(topic.map(), stream);
+            if (earlier.number() == version || tryMark(newest.get(0), earlier)) {
+                finish(version);
+                return earlier.number() < version;
+            }
+        } while (topic.time().nanos() - deadlineNanos < 0);
+        throw new DeadlineExceededException("stream '" + Text.quote(stream)
+                + "' was not deleted within the timeout; the store is slow or the stream is contended");
+    }
+
+    private boolean tryMark(Slice newest, Deletion earlier) {
+        Tail tail = newest.entry();
+        StoredEvent last = newest.events().get(newest.events().size() - 1);
+        projections.requireReceived(last);
+        String tailKey = Keys.chunk(stream, tail.first());
+        Tail.Shared shared = tail.shared();
+        boolean marked = topic.map()
+                .commit(commit -> {
+                    commit.expectAbsent(Keys.chunk(stream, tail.number() + 1))
+                            .expect(Keys.deletion(stream), earlier.version())
+                            .put(Keys.deletion(stream), Deletion.encode(last));
+                    if (shared != null) {
+                        // Like the rewritten chunk of a stream, this defeats a command that was decided before.
+                        commit.expect(shared.group(), shared.groupVersion())
+                                .expect(tailKey, tail.version())
+                                .put(tailKey, new Membership(shared.group(), shared.member()).encode());
+                    }
+                    long added = earlier.version().isAbsent() ? DeletedStreams.markBytes(stream) : 0;
+                    Totals.resize(commit, added + erase(commit, List.of(newest), last.number()));
+                })
+                .isCommitted();
+        if (!marked && shared != null) {
+            // Appends to the other members could defeat every retry.
+            var unused =
+                    topic.map().commitAsync(commit -> Group.seal(commit.expectExists(shared.group()), shared.group()));
+        }
+        return marked;
+    }
+
+    private void finish(long version) {
+        try {
+            long next = version;
+            while (next > 0) {
+                next = eraseThrough(next);
+            }
+            DeletedStreams.remove(topic, stream);
+        } catch (NotAppliedException e) {
+            throw new OutcomeUnknownException(
+                    "stream '" + Text.quote(stream)
+                            + "' is deleted, but some of its events may remain; repeat the call",
+                    e);
+        }
+    }
+
+    /** Erases some chunks up to the number, and returns the number at which to continue, or 0. */
+    private long eraseThrough(long number) {
+        StreamReader.Page page = reader().backwards(number, Integer.MAX_VALUE);
+        List<Slice> batch = new ArrayList<>();
+        long bytes = 0;
+        long next = number;
+        for (Slice slice : page.slices()) {
+            if (slice.events().stream().anyMatch(StoredEvent::isLive)) {
+                bytes += slice.chunk().size();
+                if (!batch.isEmpty() && bytes > topic.limits().maxPayloadBytes() / 2) {
+                    break;
+                }
+                batch.add(slice);
+            }
+            next = slice.events().isEmpty() ? 0 : slice.events().get(0).number() - 1;
+        }
+        if (page.slices().isEmpty()) {
+            return 0;
+        }
+        return batch.isEmpty()
+                        || topic.commit(commit -> Totals.resize(commit, erase(commit, batch, number)))
+                                .isCommitted()
+                ? next
+                : number;
+    }
+
+    /** Returns the growth of the chunks. A node of release 7b9415ca can store a snapshot of the remaining events. */
+    private long erase(CommitBuilder<byte[]> commit, List<Slice> slices, long through) {
+        commit.put(Keys.snapshot(stream), Snapshot.discarded());
+        long growth = 0;
+        for (Slice slice : slices) {
+            growth += slice.chunk()
+                    .rewrite(
+                            commit,
+                            event -> event.stream().equals(stream) && event.number() <= through && event.isLive(),
+                            StoredEvent::erased);
+        }
+        return growth;
+    }
+
+    private StreamReader reader() {
+        return new StreamReader(topic.map(), stream);
+    }
+}
