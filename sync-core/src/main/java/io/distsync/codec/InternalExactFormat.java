@@ -105,6 +105,11 @@ public final class InternalExactFormat<T> {
                 () -> PropertyPaths.missing(reading.form(), reading.value(), bytes));
     }
 
+    /** Returns the paths of the value's fields that the JSON codec does not store, such as those without a getter. */
+    public List<String> unstoredFields(T value) {
+        return json == null ? List.of() : PropertyPaths.unstored(json.usualForm(), value);
+    }
+
     /** Returns a hash of the stored properties and their types, or an empty string for another codec. */
     public String shape() {
         return json == null ? "" : json.inspection().shape();

@@ -67,7 +67,7 @@ final class JsonFormat<T> implements PayloadFormat<T> {
                 () -> new JsonForm<>(type, module -> MapperSettings.omittingNothing(settings.copy(mapper, module))));
     }
 
-    private JsonForm<T> usualForm() {
+    JsonForm<T> usualForm() {
         return writers.get(0).get();
     }
 

@@ -46,6 +46,16 @@ final class PropertyPaths {
         return List.copyOf(paths);
     }
 
+    /** Returns the paths of the fields that no JSON holds, although the application does not ignore them. */
+    static <T> List<String> unstored(JsonForm<T> form, T value) {
+        return form.outline(value).root().flattened().stream()
+                .filter(part -> part.isBean() && form.layout(part.type()).hidesFields())
+                .flatMap(part ->
+                        form.layout(part.type()).hiddenFields().stream().map(field -> part.pathOf(field.getName())))
+                .distinct()
+                .toList();
+    }
+
     private static void findMissing(JsonForm<?> form, Part part, Names stored, Set<String> paths) {
         Map<Object, Names> renamed = new HashMap<>();
         for (ClassLayout.Property property :

@@ -5,6 +5,7 @@ import io.distsync.codec.InternalExactFormat;
 import io.distsync.error.UndecodableStateException;
 import java.lang.reflect.Type;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -46,6 +47,10 @@ record Snapshots<S>(Type type, String schema, int everyEvents) {
         if (!decoded.unknown().isEmpty() || !decoded.missing().isEmpty()) {
             return new Unfit<>(
                     "it has the unknown properties " + decoded.unknown() + " and lacks " + decoded.missing());
+        }
+        List<String> unstored = snapshot.shape() == null ? format.unstoredFields(decoded.value()) : List.of();
+        if (!unstored.isEmpty()) {
+            return new Unfit<>("it lacks the fields " + unstored + ", which must be transient if they hold no state");
         }
         Aggregate<S> aggregate = new Aggregate<>(decoded.value(), snapshot.number(), snapshot.position());
         return isTrusted(snapshot, decoded.value(), format) ? new Trusted<>(aggregate) : new Doubtful<>(aggregate);

@@ -275,10 +275,9 @@ class AggregateModelTest {
                 }
             }
 
-            /** Skips the lossy class, because its snapshot shows no loss once it is the only copy. */
             private void storeUnchecked(String stream) {
                 Account account = account(stream);
-                if (!account.current().isEmpty() && account.isComplete() && !release.equals(States.HIDDEN)) {
+                if (!account.current().isEmpty() && account.isComplete()) {
                     int version = account.bookings.size();
                     AppendResult last = new AppendResult(version, account.bookings.get(version - 1).position);
                     States.storeUnchecked(

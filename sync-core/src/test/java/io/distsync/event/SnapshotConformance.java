@@ -142,12 +142,14 @@ abstract class SnapshotConformance extends EventTestBase {
     }
 
     @Test
-    @DisplayName("V4: after a trim, a snapshot fails if it would lose a fraction")
+    @DisplayName("V4: after a trim, a snapshot fails if it has lost a field or would lose a fraction")
     void lossyOnlyCopy() {
         Node node = new Node();
+        storeUnchecked(node.topic(), "a", node.store.append("a", Expected.any(), booked(5)), "{\"currency\":\"EUR\"}");
         States.EUROS.on(node.store, 1).handle("b", 12L);
         node.store.trimAcceptingLoss(node.store.position());
 
+        assertThatThrownBy(() -> counting(node, States.HIDDEN).load("a")).isInstanceOf(UndecodableStateException.class);
         assertThatThrownBy(() -> counting(node, States.BALANCE).load("b"))
                 .isInstanceOf(UndecodableStateException.class);
     }
