@@ -216,7 +216,11 @@ public final class MapReadModel<E, V> extends ReadModel<E> {
         for (RecordedEvent<E> event : events) {
             row = update.apply(key, row, event);
         }
-        return Optional.ofNullable(row).map(format::encode);
+        if (row == null) {
+            return Optional.empty();
+        }
+        return Optional.of(
+                stored != null && format.dependsOnStored() ? format.encodeUpdate(row, stored.value()) : format.encode(row));
     }
 
     @Override

@@ -56,7 +56,7 @@ class OperationsTest {
             redis(
                     SERVER,
                     (redis, manual) -> RedisProcedures.upgradeWithJacksonSettings(redis),
-                    "Upgrading from 0.1.0 with Jackson settings"),
+                    "Upgrading with Jackson settings"),
             raft("upgrade", RaftProcedures::upgrade, "Restarting or upgrading the members"),
             raft("restart", RaftProcedures::restart, "Restarting or upgrading the members"),
             raft("three voters", RaftProcedures::backUpAndRestore, "Backing up the cluster", "Restoring the cluster"),
