@@ -209,6 +209,19 @@ public final class CacheOptions {
         return values.maxValueBytes;
     }
 
+    /**
+     * Sets whether each read returns a new copy, so that callers may modify the values that they store or receive. The
+     * default is false. Each hit then decodes the value. A value that cannot be encoded within {@link #maxValueBytes()}
+     * is copied with Java serialization and stays in memory. If that fails too, it is not cached.
+     */
+    public CacheOptions withCopyValues(boolean value) {
+        return with(copy -> copy.copyValues = value);
+    }
+
+    public boolean copyValues() {
+        return values.copyValues;
+    }
+
     /** Sets how reads behave while the feed is down. The default is {@link FeedLossPolicy#BYPASS_MEMORY}. */
     public CacheOptions withFeedLossPolicy(FeedLossPolicy value) {
         Objects.requireNonNull(value, "feedLossPolicy");
@@ -290,6 +303,7 @@ public final class CacheOptions {
         Duration settlingTime = Duration.ofSeconds(10);
         Duration settlingTimeToLive = Duration.ofSeconds(1);
         int maxValueBytes = Limits.DEFAULT_MAX_PAYLOAD_BYTES;
+        boolean copyValues = false;
         FeedLossPolicy feedLossPolicy = FeedLossPolicy.BYPASS_MEMORY;
         UnaryOperator<Object> keyMapper = UnaryOperator.identity();
 
@@ -309,6 +323,7 @@ public final class CacheOptions {
             copy.settlingTime = settlingTime;
             copy.settlingTimeToLive = settlingTimeToLive;
             copy.maxValueBytes = maxValueBytes;
+            copy.copyValues = copyValues;
             copy.feedLossPolicy = feedLossPolicy;
             copy.keyMapper = keyMapper;
             return copy;
@@ -330,6 +345,7 @@ public final class CacheOptions {
             all.put("settlingTime", settlingTime);
             all.put("settlingTimeToLive", settlingTimeToLive);
             all.put("maxValueBytes", maxValueBytes);
+            all.put("copyValues", copyValues);
             all.put("feedLossPolicy", feedLossPolicy);
             all.put("keyMapper", keyMapper);
             return all;

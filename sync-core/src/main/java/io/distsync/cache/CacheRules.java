@@ -20,6 +20,9 @@ final class CacheRules {
      * @param random a number from 0 to 1 that chooses the jitter
      */
     static Duration timeToLive(CacheOptions options, @Nullable Object value, double random) {
+        if (value instanceof Snapshot.Absent) {
+            return Duration.ZERO;
+        }
         Duration full = value == null ? min(options.timeToLive(), options.negativeTimeToLive()) : options.timeToLive();
         long millis = full.toMillis();
         return Duration.ofMillis(millis - (long) (millis * options.jitter() * random));

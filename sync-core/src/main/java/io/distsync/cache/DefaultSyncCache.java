@@ -1,8 +1,6 @@
 package io.distsync.cache;
 
 import io.distsync.backend.CacheStore;
-import io.distsync.backend.CacheStore.Address;
-import io.distsync.backend.PayloadFormat;
 import io.distsync.cache.CacheLookup.Hit;
 import io.distsync.cache.Levels.Answer;
 import io.distsync.cache.Levels.Intent;
@@ -36,7 +34,7 @@ final class DefaultSyncCache<K, V> implements SyncCache<K, V> {
      */
 
     private final String name;
-    private final String storedName;
+    private final CacheKeys keyEncoder;
     private final CacheContext context;
     private final Levels<V> levels;
     private final Claims<V> claims;
@@ -46,9 +44,9 @@ final class DefaultSyncCache<K, V> implements SyncCache<K, V> {
     private final Set<CompletableFuture<Void>> writesInFlight = ConcurrentHashMap.newKeySet();
 
     DefaultSyncCache(
-            String name, String storedName, PayloadFormat<V> format, CacheOptions options, CacheContext context) {
+            String name, String storedName, InternalCacheFormat<V> format, CacheOptions options, CacheContext context) {
         this.name = name;
-        this.storedName = storedName;
+        keyEncoder = new CacheKeys(name, storedName, context.store().stripes(), options.keyMapper());
         this.context = context;
         levels = new Levels<>(storedName, format, options, context);
         claims = new Claims<>(levels);
@@ -158,7 +156,7 @@ final class DefaultSyncCache<K, V> implements SyncCache<K, V> {
     private @Nullable MemoryEntry<V> fromMemory(K key) {
         MemoryEntry<V> entry = table.fresh(Objects.requireNonNull(key, "key"));
         if (entry == null && table.hasCollisions()) {
-            entry = table.freshById(id(key));
+            entry = table.freshById(keyEncoder.encode(key));
         }
         if (entry != null) {
             memoryHits.increment();
@@ -182,12 +180,18 @@ final class DefaultSyncCache<K, V> implements SyncCache<K, V> {
 
     @Override
     public void put(K key, @Nullable V value) {
-        levels.put(encode(key), value).join();
+        startPut(encode(key), value).join();
     }
 
     @Override
     public CompletableFuture<Void> putAsync(K key, @Nullable V value) {
-        return writeAsync(() -> levels.put(encode(key), value));
+        return writeAsync(() -> startPut(encode(key), value));
+    }
+
+    private CompletableFuture<Void> startPut(CacheKey key, @Nullable V value) {
+        return key.unstable()
+                ? CacheContext.resumeOn(context::execute, startClear()).thenCompose(done -> levels.put(key, value))
+                : levels.put(key, value);
     }
 
     @Override
@@ -233,17 +237,22 @@ final class DefaultSyncCache<K, V> implements SyncCache<K, V> {
     }
 
     private CompletableFuture<Void> startEviction(K key) {
-        Address address = encode(key).address();
+        CacheKey encoded = encode(key);
         levels.counters.removals.increment();
-        return levels.invalidations.evict(List.of(address));
+        return encoded.unstable() ? startClear() : levels.invalidations.evict(List.of(encoded.address()));
     }
 
     @Override
     public void evictAll(Collection<? extends K> keys) {
-        List<Address> addresses =
-                keys.stream().map(key -> encode(key).address()).toList();
-        levels.counters.removals.add(addresses.size());
-        levels.invalidations.evictAll(addresses).join();
+        List<CacheKey> encoded = keys.stream().map(this::encode).toList();
+        levels.counters.removals.add(encoded.size());
+        if (encoded.stream().anyMatch(CacheKey::unstable)) {
+            clear();
+        } else {
+            levels.invalidations
+                    .evictAll(encoded.stream().map(CacheKey::address).toList())
+                    .join();
+        }
     }
 
     @Override
@@ -276,6 +285,11 @@ final class DefaultSyncCache<K, V> implements SyncCache<K, V> {
         return "SyncCache[" + Text.printable(name) + "]";
     }
 
+    /** Removes a key from the memory of this node only. */
+    void forget(K key) {
+        levels.memory.discard(encode(key).address());
+    }
+
     Levels<V> levels() {
         return levels;
     }
@@ -291,15 +305,7 @@ final class DefaultSyncCache<K, V> implements SyncCache<K, V> {
     private CacheKey encode(K key) {
         context.requireOpen();
         CacheKey known = table.knownKey(Objects.requireNonNull(key, "key"));
-        if (known != null) {
-            return known;
-        }
-        String id = id(key);
-        return new CacheKey(key, new Address(storedName, KeyIds.stripe(id, levels.memory.stripes.size()), id));
-    }
-
-    private String id(K key) {
-        return KeyIds.of(Objects.requireNonNull(levels.options.keyMapper().apply(key), "the key mapper returned null"));
+        return known != null ? known : keyEncoder.encode(key);
     }
 
     private CacheKey forRead(K key) {
@@ -355,7 +361,8 @@ final class DefaultSyncCache<K, V> implements SyncCache<K, V> {
 
         @Override
         public CompletableFuture<Void> putAsync(@Nullable V value) {
-            return writeAsync(() -> levels.fillOrPut(ticket, value));
+            return writeAsync(
+                    () -> ticket.key().unstable() ? startPut(ticket.key(), value) : levels.fillOrPut(ticket, value));
         }
 
         @Override

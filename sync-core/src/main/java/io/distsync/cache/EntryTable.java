@@ -83,16 +83,18 @@ final class EntryTable<V> {
 
     /** Also finds an entry whose key has the same id without being equal, as arrays do. */
     @Nullable
-    MemoryEntry<V> freshById(String id) {
-        MemoryEntry<V> entry = retained(id);
+    MemoryEntry<V> freshById(CacheKey key) {
+        MemoryEntry<V> entry = retained(key);
         return entry != null && clock.nanos() < entry.expiresAtNanos ? entry : null;
     }
 
     /** Returns the entry if it may replace a failed load. */
     @Nullable
-    MemoryEntry<V> retained(String id) {
-        MemoryEntry<V> entry = byId.getIfPresent(id);
-        return entry != null && clock.nanos() < entry.generation.trustedUntilNanos ? entry : null;
+    MemoryEntry<V> retained(CacheKey key) {
+        MemoryEntry<V> entry = byId.getIfPresent(key.id());
+        return entry != null && entry.key.matches(key) && clock.nanos() < entry.generation.trustedUntilNanos
+                ? entry
+                : null;
     }
 
     void put(MemoryEntry<V> entry) {

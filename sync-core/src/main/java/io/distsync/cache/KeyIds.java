@@ -4,9 +4,7 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import java.io.File;
 import java.lang.reflect.Array;
-import java.lang.reflect.Field;
 import java.lang.reflect.Method;
-import java.lang.reflect.Modifier;
 import java.net.InetAddress;
 import java.net.URI;
 import java.net.URL;
@@ -15,13 +13,14 @@ import java.nio.file.Path;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.time.Instant;
+import java.util.AbstractMap;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.BitSet;
 import java.util.Collection;
-import java.util.Comparator;
 import java.util.Currency;
 import java.util.Date;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
@@ -36,10 +35,13 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Encodes a key as the id that all nodes use for it. Different keys have different ids. A string stands for itself, and
- * any other key has the form {@code type(content)}. The encoding is part of the stored format.
+ * Encodes a key as the id that all nodes use for it. A string stands for itself, and any other key has the form
+ * {@code type(content)}. The encoding is part of the stored format. An instance encodes one key.
  */
 final class KeyIds {
+
+    static final String REMEDY = "use strings, numbers or records as keys, for example with key = \"#product.id\" or a"
+            + " KeyGenerator in Spring, or with CacheOptions.withKeyMapper";
 
     private static final int MAX_LENGTH = 200;
     private static final int MAX_DEPTH = 16;
@@ -65,24 +67,22 @@ final class KeyIds {
             Class.class,
             Method.class);
 
-    private static final ClassValue<Shape> SHAPES = new ClassValue<>() {
-        @Override
-        protected Shape computeValue(Class<?> type) {
-            return new Shape(overrides(type, "equals", Object.class) ? "" : IDENTITY, identifyingFields(type));
-        }
-    };
-
-    private record Shape(String marker, List<Field> fields) {}
+    private boolean ambiguous;
+    private boolean unstable;
+    private @Nullable Class<?> suspect;
+    /** The number of parts so far whose hash code differs between JVMs. */
+    private int identityHashes;
 
     private KeyIds() {}
 
     /** Returns the id, or throws {@link IllegalArgumentException} if other nodes could not identify the key. */
-    static String of(Object key) {
-        String id = (key.getClass().isArray() ? IDENTITY : "") + encode(key, 0);
-        if (id.length() <= MAX_LENGTH) {
-            return id;
+    static KeyId identify(Object key) {
+        KeyIds encoder = new KeyIds();
+        String id = (key.getClass().isArray() ? IDENTITY : "") + encoder.encode(key, 0);
+        if (id.length() > MAX_LENGTH) {
+            id = (hasIdentityEquals(id) ? IDENTITY : "") + "sha256(" + digest(id) + ")";
         }
-        return (hasIdentityEquals(id) ? IDENTITY : "") + "sha256(" + digest(id) + ")";
+        return new KeyId(id, encoder.ambiguous, encoder.unstable, encoder.suspect);
     }
 
     /** Returns whether only the id can compare the key, because its equals ignores some of its content. */
@@ -94,7 +94,10 @@ final class KeyIds {
         return ((id.hashCode() * 0x9E3779B9) >>> 16) % stripes; // Fibonacci hashing spreads similar ids
     }
 
-    private static String encode(@Nullable Object key, int depth) {
+    private String encode(@Nullable Object key, int depth) {
+        if (key instanceof Enum || key instanceof Class) {
+            identityHashes++;
+        }
         if (key == null) {
             return "null()";
         } else if (depth > MAX_DEPTH) {
@@ -118,7 +121,10 @@ final class KeyIds {
         return composite(key, part -> encode(part, depth + 1));
     }
 
-    private static String composite(Object key, Function<@Nullable Object, String> encoder) {
+    private String composite(Object key, Function<@Nullable Object, String> encoder) {
+        if (!Fields.isJdkClass(key.getClass())) {
+            checkContainer(key);
+        }
         if (key instanceof Set<?> set) {
             return join("Set", set.stream().map(encoder).sorted());
         } else if (key instanceof Collection<?> list) {
@@ -133,9 +139,45 @@ final class KeyIds {
             return join(
                     "array", IntStream.range(0, Array.getLength(key)).mapToObj(i -> encoder.apply(Array.get(key, i))));
         }
-        Shape shape = SHAPES.get(key.getClass());
-        return shape.marker()
-                + join(key.getClass().getName(), shape.fields().stream().map(field -> encoder.apply(read(field, key))));
+        byte[] message = Protobuf.serialize(key);
+        return message != null
+                ? scalar(key.getClass().getName(), HexFormat.of().formatHex(message))
+                : object(key, encoder);
+    }
+
+    private String object(Object key, Function<@Nullable Object, String> encoder) {
+        KeyAnalysis analysis = new KeyAnalysis(key);
+        int before = identityHashes;
+        String id = join(key.getClass().getName(), analysis.parts().stream().map(encoder));
+        boolean hashVaries = analysis.includesHashCode() && identityHashes > before;
+        doubt(key, analysis.isAmbiguous(), analysis.isUnstable() || hashVaries);
+        return (Fields.hasEquals(key.getClass()) ? "" : IDENTITY) + id;
+    }
+
+    private void doubt(Object key, boolean isAmbiguous, boolean isUnstable) {
+        ambiguous |= isAmbiguous;
+        unstable |= isUnstable;
+        if (isAmbiguous || isUnstable) {
+            suspect = key.getClass();
+        }
+    }
+
+    /** Checks a subtype that is encoded by its contents, because its {@code equals} may compare more or less. */
+    private void checkContainer(Object key) {
+        Object plain = key;
+        if (key instanceof Set<?> set) {
+            plain = new HashSet<>(set);
+        } else if (key instanceof Collection<?> list) {
+            plain = new ArrayList<>(list);
+        } else if (key instanceof Map<?, ?> map) {
+            plain = new HashMap<>(map);
+        } else if (key instanceof Map.Entry<?, ?> entry) {
+            plain = new AbstractMap.SimpleEntry<>(entry);
+        }
+        boolean ignoresOrder = key instanceof Collection && !(key instanceof List || key instanceof Set);
+        if (plain != key && Fields.hasEquals(key.getClass()) && !key.equals(plain)) {
+            doubt(key, true, ignoresOrder);
+        }
     }
 
     @SuppressWarnings("JavaUtilDate") // applications choose their keys
@@ -180,43 +222,9 @@ final class KeyIds {
         return escaped.length() == text.length() ? text : escaped.toString();
     }
 
-    private static List<Field> identifyingFields(Class<?> type) {
-        if (!overrides(type, "equals", Object.class) && !overrides(type, "toString")) {
-            throw unsuitable(type, "it does not override equals or toString");
-        }
-        List<Field> fields = new ArrayList<>();
-        for (Class<?> owner = type; owner != null; owner = owner.getSuperclass()) {
-            Arrays.stream(owner.getDeclaredFields())
-                    .filter(field -> !field.isSynthetic()
-                            && (field.getModifiers() & (Modifier.STATIC | Modifier.TRANSIENT)) == 0)
-                    .sorted(Comparator.comparing(Field::getName))
-                    .forEach(fields::add);
-        }
-        if ((fields.isEmpty() && !type.isRecord()) || !fields.stream().allMatch(Field::trySetAccessible)) {
-            throw unsuitable(type, "its fields are not accessible");
-        }
-        return fields;
-    }
-
-    private static boolean overrides(Class<?> type, String method, Class<?>... parameters) {
-        try {
-            return type.getMethod(method, parameters).getDeclaringClass() != Object.class;
-        } catch (NoSuchMethodException hiddenFromReflection) {
-            return false;
-        }
-    }
-
-    private static @Nullable Object read(Field field, Object key) {
-        try {
-            return field.get(key);
-        } catch (IllegalAccessException e) {
-            throw new IllegalStateException("cannot read " + field, e);
-        }
-    }
-
-    private static IllegalArgumentException unsuitable(Class<?> type, String reason) {
-        return new IllegalArgumentException(type.getName() + " cannot be part of a cache key, because " + reason
-                + "; use a string, a number or a record, or set a key mapper");
+    static IllegalArgumentException unsuitable(Class<?> type, String reason) {
+        return new IllegalArgumentException(
+                type.getName() + " cannot be part of a cache key, because " + reason + "; " + REMEDY);
     }
 
     private static String digest(String id) {

@@ -5,11 +5,9 @@ import io.distsync.backend.CacheStore.Address;
 import io.distsync.backend.CacheStore.Claim;
 import io.distsync.backend.CacheStore.Fill;
 import io.distsync.backend.CacheStore.Reply;
-import io.distsync.backend.PayloadFormat;
 import io.distsync.cache.CacheLookup.Hit;
 import io.distsync.cache.MemoryEntry.Content;
 import io.distsync.cache.MemoryStripe.Stamp;
-import io.distsync.cache.MemoryStripe.Watch;
 import io.distsync.version.Limits;
 import io.distsync.version.TopicName;
 import java.time.Duration;
@@ -20,7 +18,6 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Function;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Makes single requests to the store and applies their replies to memory. An outage is a result, not a failure. */
@@ -38,11 +35,11 @@ final class Levels<V> {
     final Counters counters = new Counters();
     final MemoryLevel<V> memory;
     final Invalidations invalidations;
+    final ValueEncoding<V> encoding;
+    final long refreshWindowNanos;
     private final CacheStore store;
-    private final ValueEncoding<V> encoding;
-    private final long refreshWindowNanos;
 
-    Levels(String cache, PayloadFormat<V> format, CacheOptions options, CacheContext context) {
+    Levels(String cache, InternalCacheFormat<V> format, CacheOptions options, CacheContext context) {
         this.context = context;
         this.options = options;
         store = context.store();
@@ -71,6 +68,7 @@ final class Levels<V> {
      *
      * @param granted whether the caller should load now, instead of waiting for another load
      * @param first whether the token was created for this caller
+     * @param foreign whether the store has a value that this node cannot use, such as one of another release
      * @param failure the reason why the store did not answer
      */
     record Ticket(
@@ -80,6 +78,7 @@ final class Levels<V> {
             boolean granted,
             boolean first,
             boolean settling,
+            boolean foreign,
             Stamp stamp,
             long issuedAtNanos,
             @Nullable Throwable failure) {}
@@ -88,29 +87,32 @@ final class Levels<V> {
     record Answer<V>(@Nullable Hit<V> hit, Ticket ticket) {}
 
     CompletableFuture<Answer<V>> read(CacheKey key, Intent intent, Executor executor) {
-        Hit<V> unindexed = KeyIds.hasIdentityEquals(key.id()) ? memory.table.freshById(key.id()) : null;
+        Hit<V> unindexed = KeyIds.hasIdentityEquals(key.id()) ? memory.table.freshById(key) : null;
         if (unindexed != null) {
             return CompletableFuture.completedFuture(
-                    new Answer<>(unindexed, ticket(key, intent, null, new Reply(0, false), null)));
+                    new Answer<>(unindexed, ticket(key, intent, null, new Reply(0, false), false, null)));
         }
         Duration window = intent == Intent.REFRESH ? Duration.ofNanos(refreshWindowNanos) : Duration.ZERO;
         return read(key, intent, window, executor);
     }
 
+    /** A value that this node cannot use needs a second request, which claims the token in spite of the value. */
     @SuppressWarnings("FutureReturnValueIgnored") // thenCompose flattens the nested future
     private CompletableFuture<Answer<V>> read(CacheKey key, Intent intent, Duration window, Executor executor) {
-        Exchange exchange = new Exchange(key);
+        Exchange<V> exchange = new Exchange<>(this, key);
         Claim claim = claim(intent, window);
+        boolean second = window.equals(ANY_TIME_TO_LIVE);
         return exchange.query(() -> store.read(key.address(), claim), executor, (reply, failure) -> {
                     if (reply == null) {
-                        return CompletableFuture.completedFuture(
-                                new Answer<V>(null, ticket(key, intent, claim, new Reply(0, true), failure)));
+                        Ticket ticket = ticket(key, intent, claim, new Reply(0, true), false, failure);
+                        return CompletableFuture.completedFuture(new Answer<V>(null, ticket));
                     }
-                    Ticket ticket = ticket(key, intent, claim, reply, null);
-                    boolean replaces = reply.granted() && !window.isZero();
-                    Hit<V> hit = replaces ? null : exchange.current(reply);
-                    boolean undecodable = hit == null && reply.value() != null;
-                    if (undecodable && intent != Intent.READ && window.isZero()) {
+                    Found<V> decoded = second && reply.granted() ? null : exchange.decode(reply);
+                    boolean foreign = decoded == null && reply.value() != null;
+                    Ticket ticket = ticket(key, intent, claim, reply, foreign, null);
+                    boolean reloads = intent == Intent.REFRESH && (reply.granted() || foreign);
+                    Hit<V> hit = reloads ? null : exchange.current(reply, decoded);
+                    if (foreign && hit == null && !reply.granted() && intent != Intent.READ && !second) {
                         return read(key, intent, ANY_TIME_TO_LIVE, executor);
                     }
                     if (hit != null) {
@@ -122,7 +124,12 @@ final class Levels<V> {
     }
 
     private Ticket ticket(
-            CacheKey key, Intent intent, @Nullable Claim claim, Reply reply, @Nullable Throwable failure) {
+            CacheKey key,
+            Intent intent,
+            @Nullable Claim claim,
+            Reply reply,
+            boolean foreign,
+            @Nullable Throwable failure) {
         if (failure == null && reply.granted() && reply.token() == CacheStore.NO_TOKEN) {
             counters.storeFailures.increment();
         }
@@ -133,6 +140,7 @@ final class Levels<V> {
                 reply.granted(),
                 claim != null && claim.token() == reply.token(),
                 reply.settling(),
+                foreign,
                 memory.stripe(key.address()).stamp(key.id()),
                 context.nanos(),
                 failure);
@@ -188,9 +196,16 @@ final class Levels<V> {
 
     CompletableFuture<Filled<V>> fill(Ticket ticket, @Nullable V value, boolean exclusive, Executor executor) {
         Duration timeToLive = timeToLive(ticket, value);
-        CompletableFuture<Filled<V>> confirmed = ticket.token() == CacheStore.NO_TOKEN
-                ? CompletableFuture.completedFuture(new Filled<>(false, null, ticket.failure()))
-                : sendFill(ticket, value, timeToLive, exclusive, executor);
+        CompletableFuture<Filled<V>> confirmed;
+        if (ticket.token() == CacheStore.NO_TOKEN) {
+            confirmed = CompletableFuture.completedFuture(new Filled<>(false, null, ticket.failure()));
+        } else {
+            // Encoding also precedes keepBeside, because a format may learn from it to decode the stored value.
+            Fill fill = new Fill(ticket.token(), encode(ticket.key(), value, timeToLive), timeToLive, exclusive, false);
+            confirmed = ticket.foreign() && options.maximumSize() > 0
+                    ? keepBeside(ticket, value, fill, executor)
+                    : sendFill(ticket, value, fill, executor);
+        }
         return confirmed.thenApply(filled -> {
             Address address = ticket.key().address();
             if (filled.failure() != null && store.holdsValues()) {
@@ -209,24 +224,45 @@ final class Levels<V> {
 
     /** Stores a value that no loader has read, so the settling time does not apply. */
     CompletableFuture<Filled<V>> insert(Ticket ticket, @Nullable V value, Executor executor) {
-        return sendFill(ticket, value, timeToLive(value), false, executor);
-    }
-
-    private CompletableFuture<Filled<V>> sendFill(
-            Ticket ticket, @Nullable V value, Duration timeToLive, boolean exclusive, Executor executor) {
-        Fill fill = new Fill(ticket.token(), encode(value, timeToLive), timeToLive, exclusive, false);
+        Duration timeToLive = timeToLive(value);
+        Fill fill = new Fill(ticket.token(), encode(ticket.key(), value, timeToLive), timeToLive, false, false);
         return sendFill(ticket, value, fill, executor);
     }
 
+    /**
+     * Keeps a loaded value in memory and leaves the foreign value in the store, so that two releases do not displace
+     * each other. A write voids the token, so a read that still finds the token proves that the load is current.
+     */
+    @SuppressWarnings("FutureReturnValueIgnored") // thenCompose flattens the nested future
+    private CompletableFuture<Filled<V>> keepBeside(Ticket ticket, @Nullable V value, Fill fill, Executor executor) {
+        Exchange<V> exchange = new Exchange<>(this, ticket.key());
+        return exchange.query(() -> store.read(ticket.key().address(), null), executor, (reply, failure) -> {
+                    if (reply == null) {
+                        return CompletableFuture.completedFuture(new Filled<V>(false, null, failure));
+                    }
+                    if (reply.token() != ticket.token() || reply.value() == null) {
+                        return sendFill(ticket, value, fill, executor);
+                    }
+                    Hit<V> earlier = ticket.intent() == Intent.REFRESH ? null : memory.table.freshById(ticket.key());
+                    if (earlier == null) {
+                        exchange.keep(reply, value, fill.timeToLive(), ticket.settling());
+                    }
+                    hold(ticket, Duration.ZERO);
+                    return CompletableFuture.completedFuture(
+                            new Filled<V>(earlier == null, earlier == null ? new Found<>(value) : earlier, null));
+                })
+                .thenCompose(Function.identity());
+    }
+
     private CompletableFuture<Filled<V>> sendFill(Ticket ticket, @Nullable V value, Fill fill, Executor executor) {
-        Exchange exchange = new Exchange(ticket.key());
+        Exchange<V> exchange = new Exchange<>(this, ticket.key());
         return exchange.query(() -> store.fill(ticket.key().address(), fill), executor, (reply, failure) -> {
             if (reply == null) {
                 return new Filled<>(false, null, failure);
             }
             if (!reply.granted()) {
                 counters.rejectedFills.increment();
-                Hit<V> current = exchange.current(reply);
+                Hit<V> current = exchange.current(reply, exchange.decode(reply));
                 boolean same = fill.value() != null && Arrays.equals(fill.value(), reply.value());
                 return new Filled<>(false, same ? new Found<>(value) : current, null); // V may lack equals
             }
@@ -259,7 +295,7 @@ final class Levels<V> {
             return put(ticket.key(), value, shortTimeToLive(value));
         }
         Duration timeToLive = timeToLive(ticket, value);
-        Fill fill = new Fill(ticket.token(), encode(value, timeToLive), timeToLive, false, true);
+        Fill fill = new Fill(ticket.token(), encode(ticket.key(), value, timeToLive), timeToLive, false, true);
         return sendFill(ticket, value, fill, context::execute).thenCompose(filled -> {
             if (!filled.has(value)) {
                 return put(ticket.key(), value, shortTimeToLive(value));
@@ -277,11 +313,11 @@ final class Levels<V> {
 
     private CompletableFuture<Void> put(CacheKey key, @Nullable V value, Duration timeToLive) {
         Address address = key.address();
-        byte[] encoded = encode(value, timeToLive);
+        byte[] encoded = encode(key, value, timeToLive);
         counters.puts.increment();
         memory.loads.remove(address);
         memory.stripe(address).remove(key.id());
-        Exchange exchange = new Exchange(key);
+        Exchange<V> exchange = new Exchange<>(this, key);
         CompletionStage<Reply> sent = encoded == null
                 ? store.evict(List.of(address), options.settlingTime())
                 : store.put(address, encoded, timeToLive);
@@ -312,78 +348,7 @@ final class Levels<V> {
         return CacheRules.min(timeToLive(value), options.settlingTimeToLive());
     }
 
-    private byte @Nullable [] encode(@Nullable V value, Duration timeToLive) {
-        return store.holdsValues() && !timeToLive.isZero() ? encoding.encode(value) : null;
-    }
-
-    /** Receives either a reply or the reason for its absence. */
-    private interface ReplyHandler<R> {
-        R apply(@Nullable Reply reply, @Nullable Throwable failure);
-    }
-
-    /** One request, which watches its key from its creation until its reply is handled. */
-    private final class Exchange {
-
-        private final CacheKey key;
-        private final MemoryStripe<V> stripe;
-        private final Watch watch;
-        private final long sentAtNanos = context.nanos();
-
-        Exchange(CacheKey key) {
-            this.key = key;
-            stripe = memory.stripe(key.address());
-            watch = stripe.watch(key.id());
-        }
-
-        <R> CompletableFuture<R> query(
-                Supplier<CompletionStage<Reply>> request, Executor executor, ReplyHandler<R> handler) {
-            if (store.holdsValues()) {
-                CompletionStage<Reply> sent = invalidations.afterPending(key.address(), request);
-                return handle(CacheContext.resumeOn(executor, sent.toCompletableFuture()), handler);
-            }
-            synchronized (stripe) { // memory has the only copy, so no reader may come between the token and the value
-                return handle(request.get().toCompletableFuture(), handler);
-            }
-        }
-
-        <R> CompletableFuture<R> handle(CompletableFuture<Reply> sent, ReplyHandler<R> handler) {
-            return sent.handle((reply, failure) -> {
-                try {
-                    if (failure != null) {
-                        invalidations.countFailure(failure);
-                    }
-                    return handler.apply(reply, failure);
-                } finally {
-                    stripe.release(key.id(), watch);
-                }
-            });
-        }
-
-        /** Returns and keeps the value of the reply. Without one, returns the value in memory. */
-        @Nullable
-        Hit<V> current(Reply reply) {
-            byte[] stored = reply.value();
-            if (stored == null) {
-                return memory.table.freshById(key.id());
-            }
-            Found<V> found = encoding.decode(stored);
-            if (found != null) {
-                keep(reply, found.value(), reply.timeToLive(), reply.settling());
-            }
-            return found;
-        }
-
-        void keep(Reply reply, @Nullable V value, Duration timeToLive, boolean settling) {
-            if (timeToLive.isZero()) {
-                stripe.discard(key.id());
-                return;
-            }
-            long expiresAt = sentAtNanos + timeToLive.toNanos();
-            // An entry with a shortened time to live would be due for a refresh from the start.
-            boolean refreshes = refreshWindowNanos > 0 && value != null && !settling;
-            long refreshAt = refreshes ? expiresAt - refreshWindowNanos : Long.MAX_VALUE;
-            long retainedUntil = expiresAt + options.staleIfError().toNanos();
-            stripe.keep(key, watch, reply.position(), new Content<>(value, refreshAt, expiresAt, retainedUntil));
-        }
+    private byte @Nullable [] encode(CacheKey key, @Nullable V value, Duration timeToLive) {
+        return store.holdsValues() && !key.ambiguous() && !timeToLive.isZero() ? encoding.encode(value) : null;
     }
 }

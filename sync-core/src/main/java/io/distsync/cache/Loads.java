@@ -66,7 +66,7 @@ final class Loads<V> {
     Hit<V> get(CacheKey key, Loader<V> loader) {
         requireNoRecursion(key);
         boolean mayTimeOut = !options.hardTimeout().isZero()
-                || (!options.softTimeout().isZero() && memory.table.retained(key.id()) != null);
+                || (!options.softTimeout().isZero() && memory.table.retained(key) != null);
         return context.await(
                 caller -> new Call(key, loader, caller, mayTimeOut ? context::executeBlocking : Runnable::run).start());
     }
@@ -106,7 +106,7 @@ final class Loads<V> {
                     .thenCompose(found -> levels.fill(ticket, found.value(), context::execute))
                     .thenRun(() -> {});
         }
-        MemoryEntry<V> reread = memory.table.freshById(ticket.key().id());
+        MemoryEntry<V> reread = memory.table.freshById(ticket.key());
         if (reread != null) {
             postponeRefresh(reread);
         }
@@ -199,14 +199,15 @@ final class Loads<V> {
         }
 
         private CompletableFuture<Hit<V>> joinOrLead() {
-            SharedLoad<V> own = new SharedLoad<>();
+            SharedLoad<V> own = new SharedLoad<>(key);
             SharedLoad<V> load = memory.loads.computeIfAbsent(key.address(), absent -> own);
             awaited = load;
             if (load == own) {
                 lead(own);
             }
             return CacheContext.resumeOn(executor, load.result).thenCompose(loaded -> {
-                Hit<V> hit = loaded.currentAt() > beganAt ? loaded.hit() : memory.table.freshById(key.id());
+                boolean usable = loaded.currentAt() > beganAt && load.key.matches(key);
+                Hit<V> hit = usable ? loaded.hit() : memory.table.freshById(key);
                 return hit == null ? joinOrLead() : CompletableFuture.completedFuture(hit);
             });
         }
@@ -271,7 +272,7 @@ final class Loads<V> {
         }
 
         private void serveStale() {
-            Hit<V> stale = options.staleIfError().isZero() ? null : memory.table.retained(key.id());
+            Hit<V> stale = options.staleIfError().isZero() ? null : memory.table.retained(key);
             if (stale != null && end(counters.misses)) {
                 counters.staleHits.increment();
                 result.complete(stale);

@@ -61,6 +61,15 @@ final class OpenCaches implements CacheStore.Listener {
     }
 
     synchronized <V> SyncCache<?, V> open(String name, PayloadFormat<V> format, CacheOptions options) {
+        InternalCacheFormat<V> exact = CheckedFormat.of(format);
+        if (!options.copyValues()) {
+            return register(name, exact, options);
+        }
+        Snapshots<V> snapshots = new Snapshots<>(name, exact, options.maxValueBytes());
+        return new CopyingCache<>(register(name, snapshots, options), snapshots);
+    }
+
+    private <V> DefaultSyncCache<?, V> register(String name, InternalCacheFormat<V> format, CacheOptions options) {
         String storedName = TopicName.of("", name);
         DefaultSyncCache<?, V> cache = new DefaultSyncCache<>(name, storedName, format, options, context);
         Levels<V> levels = cache.levels();

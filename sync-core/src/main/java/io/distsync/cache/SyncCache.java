@@ -22,11 +22,13 @@ import org.jspecify.annotations.Nullable;
  * store answers. {@link #mode()} reports both conditions.
  *
  * <p><b>Keys</b> are compared by value: strings, numbers, enums, value types of the JDK, records, collections, and
- * other classes that override {@code equals} or {@code toString}. Nodes identify an object of such a class by its
- * non-transient fields. Other keys cause an {@link IllegalArgumentException}; see {@link CacheOptions#withKeyMapper}.
+ * other classes that override {@code equals} or {@code toString}. Nodes identify an object of such a class by the
+ * non-transient fields that its {@code equals} compares. Other keys cause an {@link IllegalArgumentException}; see
+ * {@link CacheOptions#withKeyMapper}. Keys must not be modified.
  *
- * <p><b>Values</b> may be {@code null}. All readers of a node receive the same object, so neither keys nor values may
- * be modified. A value that is too large or cannot be encoded stays in the memory of its node, with a warning.
+ * <p><b>Values</b> may be {@code null}. All readers of a node receive the same object and must not modify it, unless
+ * the cache {@linkplain CacheOptions#withCopyValues returns copies}. A value that is too large, or that another node
+ * could not decode exactly, stays in the memory of its node, with a warning.
  *
  * @param <K> the type of the keys
  * @param <V> the type of the values

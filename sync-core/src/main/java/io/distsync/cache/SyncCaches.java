@@ -76,7 +76,7 @@ public final class SyncCaches implements AutoCloseable {
 
     /**
      * Returns a cache whose values have a custom format, such as {@code codec.format(genericType)}. The format never
-     * receives null, and only a store with a shared level uses it.
+     * receives null. Only a store with a shared level, or a cache that returns copies, uses it.
      */
     public <K, V> SyncCache<K, V> cache(String name, PayloadFormat<V> format, CacheOptions options) {
         return findOrOpen(name, Objects.requireNonNull(format, "format"), () -> format, options);

@@ -1,6 +1,5 @@
 package io.distsync.cache;
 
-import io.distsync.backend.PayloadFormat;
 import io.distsync.log.LogEvent;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
@@ -9,7 +8,10 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Converts between values and their stored form: one byte that distinguishes null, followed by the encoded value. */
+/**
+ * Converts between values and their stored form: one byte that distinguishes null, followed by the encoded value. A
+ * conversion runs code of the application, such as a recursive {@code hashCode}, so it also expects errors.
+ */
 final class ValueEncoding<V> {
 
     private static final Logger log = LoggerFactory.getLogger(ValueEncoding.class);
@@ -17,13 +19,13 @@ final class ValueEncoding<V> {
     private static final byte PRESENT = 1;
 
     private final String cache;
-    private final PayloadFormat<V> format;
+    private final InternalCacheFormat<V> format;
     private final int maxBytes;
     private final Counters counters;
     private final AtomicBoolean loggedUnshared = new AtomicBoolean();
     private final AtomicBoolean loggedUndecodable = new AtomicBoolean();
 
-    ValueEncoding(String cache, PayloadFormat<V> format, int maxBytes, Counters counters) {
+    ValueEncoding(String cache, InternalCacheFormat<V> format, int maxBytes, Counters counters) {
         this.cache = cache;
         this.format = format;
         this.maxBytes = maxBytes;
@@ -36,7 +38,7 @@ final class ValueEncoding<V> {
             return new byte[] {NULL};
         }
         try {
-            byte[] encoded = format.encode(value);
+            byte[] encoded = format.encode(value, maxBytes);
             if (encoded.length <= maxBytes) {
                 return ByteBuffer.allocate(1 + encoded.length)
                         .put(PRESENT)
@@ -44,7 +46,7 @@ final class ValueEncoding<V> {
                         .array();
             }
             reportUnshared("it has " + encoded.length + " bytes, and the limit is " + maxBytes);
-        } catch (RuntimeException e) {
+        } catch (Exception | LinkageError | AssertionError | StackOverflowError e) {
             reportUnshared(e.toString());
         }
         return null;
@@ -65,7 +67,7 @@ final class ValueEncoding<V> {
         try {
             boolean isNull = stored.length == 1 && stored[0] == NULL;
             return new Found<>(isNull ? null : format.decode(Arrays.copyOfRange(stored, 1, stored.length)));
-        } catch (RuntimeException e) {
+        } catch (Exception | LinkageError | AssertionError | StackOverflowError e) {
             counters.undecodable.increment();
             if (!loggedUndecodable.getAndSet(true)) {
                 LogEvent.CACHE_UNDECODABLE

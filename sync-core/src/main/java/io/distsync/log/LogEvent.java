@@ -189,6 +189,14 @@ public enum LogEvent {
             "a node closed before the store received its invalidations; clear the cache"),
     CACHE_EVICTION_POLICY(
             "sync.cache.eviction_policy", Level.WARN, "caches can fill the Redis that holds shared state"),
+    CACHE_KEY_INEXACT(
+            "sync.cache.key_inexact",
+            Level.WARN,
+            "the fields of a key do not determine its equality, which costs hits; logged once per cache"),
+    CACHE_UNCOPYABLE(
+            "sync.cache.uncopyable",
+            Level.WARN,
+            "a cache with `copy-values` cannot copy a value, so it does not cache it; logged once per cache"),
     CACHE_UNSHARED(
             "sync.cache.unshared",
             Level.WARN,

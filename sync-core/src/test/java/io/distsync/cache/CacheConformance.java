@@ -58,6 +58,30 @@ public abstract class CacheConformance {
     }
 
     @Nested
+    class Keys extends KeyCases {
+        @Override
+        CacheNodes nodes() {
+            return nodes;
+        }
+    }
+
+    @Nested
+    class Values extends ValueCases {
+        @Override
+        CacheNodes nodes() {
+            return nodes;
+        }
+    }
+
+    @Nested
+    class Copies extends CopyCases {
+        @Override
+        CacheNodes nodes() {
+            return nodes;
+        }
+    }
+
+    @Nested
     class Entries extends EntryCases {
         @Override
         CacheNodes nodes() {

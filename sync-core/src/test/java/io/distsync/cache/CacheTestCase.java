@@ -46,6 +46,11 @@ abstract class CacheTestCase {
         return nodes().start(options);
     }
 
+    /** Starts a node with a cache for another type of values. */
+    <V> SyncCache<Object, V> cacheOf(Class<V> type, CacheOptions options) {
+        return node().caches.cache(nodes().cacheName + " typed", type, options);
+    }
+
     String load(Object key) {
         loads.incrementAndGet();
         return rows.getOrDefault(key, "old");

@@ -60,7 +60,7 @@ abstract class EntryCases extends CacheTestCase {
     }
 
     @Test
-    @DisplayName("N9: a value that cannot be decoded is a counted miss, and the next load replaces it")
+    @DisplayName("N9: a value that cannot be decoded is a counted miss, and a node without a memory level replaces it")
     void undecodableValueIsAMiss() {
         nodes().requireSharedLevel();
         String name = nodes().cacheName + "2";

@@ -18,11 +18,15 @@ class KeyIdsTest {
 
     record Point(int y, int x) {}
 
+    private static String id(Object key) {
+        return KeyIds.identify(key).text();
+    }
+
     @Test
     void idsAndStripesAreAStoredFormat() {
-        assertThat(KeyIds.of("user:42")).isEqualTo("user:42");
-        assertThat(KeyIds.of(List.of(42L, "a,b", 0.5))).isEqualTo("List(Long(42),a%002cb,Double(0x1.0p-1))");
-        assertThat(KeyIds.of(new Point(2, 1))).isEqualTo(Point.class.getName() + "(Integer(1),Integer(2))");
+        assertThat(id("user:42")).isEqualTo("user:42");
+        assertThat(id(List.of(42L, "a,b", 0.5))).isEqualTo("List(Long(42),a%002cb,Double(0x1.0p-1))");
+        assertThat(id(new Point(2, 1))).isEqualTo(Point.class.getName() + "(Integer(1),Integer(2))");
         assertThat(KeyIds.stripe("a", 256)).isEqualTo(5);
     }
 
@@ -62,12 +66,12 @@ class KeyIdsTest {
                 "x".repeat(300),
                 "x".repeat(301));
 
-        assertThat(keys.map(KeyIds::of)).doesNotHaveDuplicates().allMatch(id -> id.matches("[ -~]{1,200}"));
+        assertThat(keys.map(KeyIdsTest::id)).doesNotHaveDuplicates().allMatch(id -> id.matches("[ -~]{1,200}"));
     }
 
     @Test
     void equalSetsHaveOneIdInAnyOrder() {
-        assertThat(KeyIds.of(new LinkedHashSet<>(List.of(2, 1)))).isEqualTo(KeyIds.of(new TreeSet<>(List.of(1, 2))));
+        assertThat(id(new LinkedHashSet<>(List.of(2, 1)))).isEqualTo(id(new TreeSet<>(List.of(1, 2))));
     }
 
     @Test
@@ -76,8 +80,8 @@ class KeyIdsTest {
         cycle[0] = cycle;
 
         assertThatIllegalArgumentException()
-                .isThrownBy(() -> KeyIds.of(List.of(new Object())))
-                .withMessageContaining("does not override equals");
-        assertThatIllegalArgumentException().isThrownBy(() -> KeyIds.of(cycle)).withMessageContaining("16 levels");
+                .isThrownBy(() -> id(List.of(new Object())))
+                .withMessageContainingAll("does not override equals", "key = \"#product.id\"", "KeyGenerator");
+        assertThatIllegalArgumentException().isThrownBy(() -> id(cycle)).withMessageContaining("16 levels");
     }
 }

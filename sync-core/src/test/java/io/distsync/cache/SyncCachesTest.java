@@ -3,6 +3,7 @@ package io.distsync.cache;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
+import com.fasterxml.jackson.annotation.JsonProperty;
 import io.distsync.SyncService;
 import io.distsync.backend.CacheStore.Address;
 import io.distsync.backend.local.LocalSyncBackend;
@@ -56,6 +57,24 @@ class SyncCachesTest {
         assertThatIllegalArgumentException().isThrownBy(() -> caches.cache("a", String.class, DEFAULTS.withJitter(0)));
         assertThatIllegalArgumentException().isThrownBy(() -> caches.cache("", String.class));
         assertThat(opened).containsExactly("a", "b");
+    }
+
+    @Test
+    void aTypeThatTheCodecCannotInspectIsCachedInMemory() {
+        SyncCache<String, Conflicting> cache = caches.cache("a", Conflicting.class);
+        Conflicting value = new Conflicting();
+
+        cache.put("key", value);
+
+        assertThat(cache.getIfPresent("key")).isSameAs(value);
+    }
+
+    static final class Conflicting {
+        @JsonProperty("name")
+        int first;
+
+        @JsonProperty("name")
+        int second;
     }
 
     @Test

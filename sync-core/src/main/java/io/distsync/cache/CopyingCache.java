@@ -1,0 +1,267 @@
+package io.distsync.cache;
+
+import io.distsync.cache.CacheLookup.Hit;
+import io.distsync.cache.CacheLookup.Miss;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A cache with {@link CacheOptions#copyValues()}. It takes a snapshot of each value before the call that supplied the
+ * value returns, and gives each reader a new copy. A caller that receives no copy loads the value for itself.
+ */
+final class CopyingCache<K, V> implements SyncCache<K, V>, InternalCopier<V> {
+
+    private final DefaultSyncCache<K, Snapshot<V>> cache;
+    private final Snapshots<V> snapshots;
+
+    CopyingCache(DefaultSyncCache<K, Snapshot<V>> cache, Snapshots<V> snapshots) {
+        this.cache = cache;
+        this.snapshots = snapshots;
+    }
+
+    @Override
+    public Optional<V> copy(V value) {
+        return Optional.ofNullable(snapshots.restore(snapshots.take(value))).map(Found::value);
+    }
+
+    @Override
+    public @Nullable V getIfPresent(K key) {
+        Hit<V> hit = getEntry(key);
+        return hit == null ? null : hit.value();
+    }
+
+    @Override
+    public @Nullable Hit<V> getEntry(K key) {
+        Hit<Snapshot<V>> hit = cache.getEntry(key);
+        return hit == null ? null : restore(key, hit.value());
+    }
+
+    @Override
+    public @Nullable V get(K key, Function<? super K, ? extends @Nullable V> loader) {
+        Objects.requireNonNull(loader, "loader");
+        OwnLoad own = new OwnLoad();
+        Hit<V> hit = own.resolve(key, cache.get(key, missing -> own.capture(loader.apply(missing))));
+        return hit != null ? hit.value() : loader.apply(key);
+    }
+
+    @Override
+    public CompletableFuture<@Nullable V> getAsync(
+            K key, Function<? super K, ? extends CompletionStage<? extends @Nullable V>> loader) {
+        Objects.requireNonNull(loader, "loader");
+        OwnLoad own = new OwnLoad();
+        return cache.getAsync(key, missing -> loader.apply(missing).<@Nullable Snapshot<V>>thenApply(own::capture))
+                .<@Nullable V>thenCompose(snapshot -> {
+                    Hit<V> hit = own.resolve(key, snapshot);
+                    return hit != null
+                            ? CompletableFuture.<@Nullable V>completedFuture(hit.value())
+                            : loader.apply(key).<@Nullable V>thenApply(value -> value);
+                });
+    }
+
+    @Override
+    public Map<K, V> getAll(
+            Collection<? extends K> keys, Function<? super Set<K>, ? extends Map<? extends K, ? extends V>> loader) {
+        Objects.requireNonNull(loader, "loader");
+        Map<K, OwnLoad> own = new HashMap<>();
+        Map<K, @Nullable V> values = new LinkedHashMap<>();
+        Set<K> uncopied = new LinkedHashSet<>();
+        cache.getAll(keys, missing -> captureAll(missing, loader, own)).forEach((key, snapshot) -> {
+            Hit<V> hit = own.getOrDefault(key, new OwnLoad()).resolve(key, snapshot);
+            values.put(key, hit == null ? null : hit.value());
+            if (hit == null) {
+                uncopied.add(key);
+            }
+        });
+        if (!uncopied.isEmpty()) {
+            Map<? extends K, ? extends V> loaded = loader.apply(Collections.unmodifiableSet(uncopied));
+            uncopied.forEach(key -> values.put(key, loaded.get(key)));
+            values.values().removeIf(Objects::isNull);
+        }
+        return Collections.unmodifiableMap(values);
+    }
+
+    private Map<K, Snapshot<V>> captureAll(
+            Set<K> keys,
+            Function<? super Set<K>, ? extends Map<? extends K, ? extends V>> loader,
+            Map<K, OwnLoad> own) {
+        Map<? extends K, ? extends V> loaded = Objects.requireNonNull(loader.apply(keys), "the loader returned null");
+        Map<K, Snapshot<V>> captured = new HashMap<>();
+        for (K key : keys) {
+            Snapshot<V> snapshot =
+                    own.computeIfAbsent(key, absent -> new OwnLoad()).capture(loaded.get(key));
+            if (snapshot != null) {
+                captured.put(key, snapshot);
+            }
+        }
+        return captured;
+    }
+
+    @Override
+    public CacheLookup<V> lookup(K key) {
+        CacheLookup<V> found = restoreLookup(key, cache.lookup(key));
+        return found != null ? found : lookup(key);
+    }
+
+    @Override
+    public CompletableFuture<CacheLookup<V>> lookupAsync(K key) {
+        return cache.lookupAsync(key).thenCompose(lookup -> {
+            CacheLookup<V> found = restoreLookup(key, lookup);
+            return found != null ? CompletableFuture.completedFuture(found) : lookupAsync(key);
+        });
+    }
+
+    @Override
+    public CacheLookup<V> lookupNow(K key) {
+        CacheLookup<V> found = restoreLookup(key, cache.lookupNow(key));
+        return found != null ? found : lookupNow(key);
+    }
+
+    @Override
+    public void put(K key, @Nullable V value) {
+        cache.put(key, snapshots.take(value));
+    }
+
+    @Override
+    public CompletableFuture<Void> putAsync(K key, @Nullable V value) {
+        return cache.putAsync(key, snapshots.take(value));
+    }
+
+    @Override
+    public @Nullable Hit<V> putIfAbsent(K key, @Nullable V value) {
+        Hit<Snapshot<V>> existing = cache.putIfAbsent(key, snapshots.take(value));
+        if (existing == null) {
+            return null;
+        }
+        Hit<V> hit = restore(key, existing.value());
+        return hit != null ? hit : putIfAbsent(key, value);
+    }
+
+    @Override
+    public void evict(K key) {
+        cache.evict(key);
+    }
+
+    @Override
+    public CompletableFuture<Void> evictAsync(K key) {
+        return cache.evictAsync(key);
+    }
+
+    @Override
+    public void evictAll(Collection<? extends K> keys) {
+        cache.evictAll(keys);
+    }
+
+    @Override
+    public void clear() {
+        cache.clear();
+    }
+
+    @Override
+    public CompletableFuture<Void> clearAsync() {
+        return cache.clearAsync();
+    }
+
+    @Override
+    public String name() {
+        return cache.name();
+    }
+
+    @Override
+    public CacheOptions options() {
+        return cache.options();
+    }
+
+    @Override
+    public CacheMode mode() {
+        return cache.mode();
+    }
+
+    @Override
+    public CacheStatistics statistics() {
+        return cache.statistics();
+    }
+
+    @Override
+    public String toString() {
+        return cache.toString();
+    }
+
+    private @Nullable CacheLookup<V> restoreLookup(K key, CacheLookup<Snapshot<V>> lookup) {
+        return lookup instanceof Hit<Snapshot<V>> hit
+                ? restore(key, hit.value())
+                : new CopyingMiss((Miss<Snapshot<V>>) lookup);
+    }
+
+    /** Returns a copy. If that fails, removes the snapshot from memory, so that the next read is a miss. */
+    private @Nullable Hit<V> restore(K key, @Nullable Snapshot<V> snapshot) {
+        Found<V> copy = snapshots.restore(snapshot);
+        if (copy == null) {
+            cache.forget(key);
+        }
+        return copy;
+    }
+
+    /** The value that the loader of one call has returned. That call may keep the instance, because no other sees it. */
+    private final class OwnLoad {
+
+        private @Nullable V value;
+        private volatile @Nullable Snapshot<V> snapshot;
+
+        @Nullable
+        Snapshot<V> capture(@Nullable V loaded) {
+            value = loaded;
+            snapshot = snapshots.take(loaded);
+            return snapshot;
+        }
+
+        @Nullable
+        Hit<V> resolve(K key, @Nullable Snapshot<V> result) {
+            return result != null && result == snapshot ? new Found<V>(value) : restore(key, result);
+        }
+    }
+
+    private final class CopyingMiss implements Miss<V> {
+
+        private final Miss<Snapshot<V>> miss;
+
+        CopyingMiss(Miss<Snapshot<V>> miss) {
+            this.miss = miss;
+        }
+
+        @Override
+        public boolean fill(@Nullable V value) {
+            return miss.fill(snapshots.take(value));
+        }
+
+        @Override
+        public CompletableFuture<Boolean> fillAsync(@Nullable V value) {
+            return miss.fillAsync(snapshots.take(value));
+        }
+
+        @Override
+        public CompletableFuture<Void> fillOrEvictAsync(@Nullable V value) {
+            return miss.fillOrEvictAsync(snapshots.take(value));
+        }
+
+        @Override
+        public CompletableFuture<Void> putAsync(@Nullable V value) {
+            return miss.putAsync(snapshots.take(value));
+        }
+
+        @Override
+        public void abandon() {
+            miss.abandon();
+        }
+    }
+}

@@ -1,0 +1,188 @@
+package io.distsync.cache;
+
+import java.lang.reflect.Constructor;
+import java.lang.reflect.Field;
+import java.math.BigDecimal;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Locale;
+import java.util.Objects;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Finds the field values that identify a key of an application's class.
+ *
+ * <p>The analysis builds twins of the key with single fields changed, and asks {@code equals} about them. A field that
+ * {@code equals} ignores counts as unassigned, so equal keys have the same parts. If a twin that has only these parts
+ * equals the key, then all keys with the same parts are equal, because {@code equals} is transitive.
+ */
+final class KeyAnalysis {
+
+    private final Object key;
+    private final Class<?> type;
+    private final List<Field> fields;
+    private final List<@Nullable Object> values = new ArrayList<>();
+    private boolean ambiguous;
+    private boolean unstable;
+    private boolean includesHashCode;
+
+    /**
+     * Analyzes a key.
+     *
+     * @throws IllegalArgumentException if the key has no readable identity
+     */
+    KeyAnalysis(Object key) {
+        this.key = key;
+        type = key.getClass();
+        if (!Fields.hasEquals(type) && !Fields.overrides(type, "toString")) {
+            throw KeyIds.unsuitable(type, "it does not override equals or toString");
+        }
+        fields = Fields.of(type).stream()
+                .filter(field -> field.trySetAccessible() || isPart(field))
+                .toList();
+        if ((!type.isRecord() && fields.stream().noneMatch(KeyAnalysis::isPart))
+                || !fields.stream().allMatch(Field::trySetAccessible)) {
+            throw KeyIds.unsuitable(type, "its fields are not accessible");
+        }
+        int hashCode = key.hashCode(); // comes first, because it may assign a field
+        fields.forEach(field -> values.add(Fields.read(field, key)));
+        if (!Twins.hasGeneratedEquals(type)) {
+            analyze(hashCode);
+        }
+    }
+
+    /** Returns the values that form the id. */
+    List<@Nullable Object> parts() {
+        List<@Nullable Object> parts = new ArrayList<>();
+        for (int i = 0; i < fields.size(); i++) {
+            if (isPart(fields.get(i))) {
+                parts.add(values.get(i));
+            }
+        }
+        return parts;
+    }
+
+    /** Returns whether an unequal key may have the same parts. */
+    boolean isAmbiguous() {
+        return ambiguous;
+    }
+
+    /** Returns whether an equal key may have other parts. */
+    boolean isUnstable() {
+        return unstable;
+    }
+
+    /** Returns whether one of the parts is the hash code of the key. */
+    boolean includesHashCode() {
+        return includesHashCode;
+    }
+
+    private void analyze(int hashCode) {
+        List<Integer> ignored = new ArrayList<>();
+        List<@Nullable Object> reduced = new ArrayList<>(values);
+        boolean comparable = Fields.hasEquals(type) && isSame(values);
+        for (int i = 0; i < fields.size(); i++) {
+            Field field = fields.get(i);
+            if (Fields.isHashCode(field) && Objects.equals(values.get(i), hashCode)) {
+                includesHashCode |= isPart(field);
+            } else if (!isPart(field)) {
+                ambiguous |= !isUnassigned(i) && !reset(reduced, i);
+            } else if (comparable && !isUnassigned(i)) {
+                if (reset(reduced, i)) {
+                    ignored.add(i);
+                } else {
+                    unstable |= acceptsOtherSpelling(i);
+                }
+            }
+        }
+        ambiguous |= Fields.hasEquals(type) && !comparable && Twins.of(type, fields, values) != null;
+        for (int i : ignored) {
+            if (mayBeDerived(fields.get(i), ignored.size())) {
+                unstable = true;
+            } else {
+                values.set(i, reduced.get(i));
+            }
+        }
+    }
+
+    /** Resets one value, unless a twin without it differs from the key. */
+    private boolean reset(List<@Nullable Object> state, int index) {
+        Object before = state.set(index, Fields.initialValue(fields.get(index)));
+        if (isSame(state)) {
+            return true;
+        }
+        state.set(index, before);
+        return false;
+    }
+
+    /** Detects an {@code equals} that ignores the case of a text, the scale of a number or the order of a list. */
+    private boolean acceptsOtherSpelling(int index) {
+        Object value = values.get(index);
+        Object other = value;
+        if (value instanceof String text) {
+            String upper = text.toUpperCase(Locale.ROOT);
+            other = upper.equals(text) ? text.toLowerCase(Locale.ROOT) : upper;
+        } else if (value instanceof BigDecimal number) {
+            other = number.setScale(number.scale() + 1);
+        } else if (value instanceof List<?> list) {
+            List<?> rotated = new ArrayList<>(list);
+            Collections.rotate(rotated, 1);
+            other = rotated;
+        }
+        if (Objects.equals(value, other)) {
+            return false;
+        }
+        List<@Nullable Object> state = new ArrayList<>(values);
+        state.set(index, other);
+        Object twin = Twins.of(type, fields, state);
+        // The constructor of a record may have restored the original spelling.
+        return twin != null && !Objects.equals(value, Fields.read(fields.get(index), twin)) && isSame(twin);
+    }
+
+    /**
+     * Returns whether the constructor may compute an ignored field from the compared ones. The key then has a valid id
+     * with that field, which nodes of earlier releases use.
+     */
+    private boolean mayBeDerived(Field field, int ignored) {
+        long compared = fields.stream()
+                        .filter(each -> isPart(each) && !Fields.isHashCode(each))
+                        .count()
+                - ignored;
+        return Fields.isFinal(field)
+                && Stream.of(type.getDeclaredConstructors())
+                        .filter(constructor -> !constructor.isSynthetic())
+                        .allMatch(constructor -> declaredParameters(constructor) <= compared);
+    }
+
+    private long declaredParameters(Constructor<?> constructor) {
+        return constructor.getParameterCount()
+                - fields.stream().filter(Field::isSynthetic).count();
+    }
+
+    private boolean isSame(List<@Nullable Object> state) {
+        Object twin = Twins.of(type, fields, state);
+        return twin != null && isSame(twin);
+    }
+
+    private boolean isSame(Object twin) {
+        try {
+            return Fields.hasEquals(type)
+                    ? key.equals(twin) && twin.equals(key)
+                    : key.toString().equals(twin.toString());
+        } catch (RuntimeException | AssertionError needsTheField) {
+            return false;
+        }
+    }
+
+    private boolean isUnassigned(int index) {
+        Object initial = Fields.initialValue(fields.get(index));
+        return initial == null ? values.get(index) == null : initial.equals(values.get(index));
+    }
+
+    /** Excludes transient fields, and those that the compiler adds for an enclosing instance or a captured variable. */
+    private static boolean isPart(Field field) {
+        return !field.isSynthetic() && !Fields.isTransient(field);
+    }
+}

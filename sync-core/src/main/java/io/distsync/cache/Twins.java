@@ -1,0 +1,82 @@
+package io.distsync.cache;
+
+import java.lang.reflect.Constructor;
+import java.lang.reflect.Field;
+import java.lang.reflect.Modifier;
+import java.lang.reflect.RecordComponent;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** Creates objects with given field values. Only a record has its constructor called. */
+final class Twins {
+
+    private static final ClassValue<Optional<Constructor<?>>> CONSTRUCTORS = new ClassValue<>() {
+        @Override
+        protected Optional<Constructor<?>> computeValue(Class<?> type) {
+            try {
+                return Optional.<Constructor<?>>of(type.isRecord() ? canonical(type) : allocator(type))
+                        .filter(Constructor::trySetAccessible);
+            } catch (ReflectiveOperationException | RuntimeException | LinkageError unavailable) {
+                return Optional.empty();
+            }
+        }
+    };
+
+    private static final ClassValue<Boolean> GENERATED_EQUALS = new ClassValue<>() {
+        @Override
+        protected Boolean computeValue(Class<?> type) {
+            try {
+                return type.isRecord()
+                        && Modifier.isFinal(
+                                type.getMethod("equals", Object.class).getModifiers());
+            } catch (NoSuchMethodException hiddenFromReflection) {
+                return true;
+            }
+        }
+    };
+
+    private Twins() {}
+
+    /** Returns whether the class is a record whose {@code equals} comes from the compiler, which declares it final. */
+    static boolean hasGeneratedEquals(Class<?> type) {
+        return GENERATED_EQUALS.get(type);
+    }
+
+    /** Returns an object with these values in these accessible fields, or {@code null} if there can be none. */
+    static @Nullable Object of(Class<?> type, List<Field> fields, List<@Nullable Object> values) {
+        Constructor<?> constructor = CONSTRUCTORS.get(type).orElse(null);
+        if (constructor == null) {
+            return null;
+        }
+        try {
+            if (type.isRecord()) {
+                List<String> names = fields.stream().map(Field::getName).toList();
+                return constructor.newInstance(Stream.of(type.getRecordComponents())
+                        .map(component -> values.get(names.indexOf(component.getName())))
+                        .toArray());
+            }
+            Object twin = constructor.newInstance();
+            for (int i = 0; i < fields.size(); i++) {
+                fields.get(i).set(twin, values.get(i));
+            }
+            return twin;
+        } catch (ReflectiveOperationException | IllegalArgumentException rejected) {
+            return null;
+        }
+    }
+
+    private static Constructor<?> canonical(Class<?> type) throws NoSuchMethodException {
+        return type.getDeclaredConstructor(Stream.of(type.getRecordComponents())
+                .map(RecordComponent::getType)
+                .toArray(Class<?>[]::new));
+    }
+
+    /** Uses the factory that the JDK keeps for serialization libraries (JEP 260). A custom runtime may lack it. */
+    private static Constructor<?> allocator(Class<?> type) throws ReflectiveOperationException {
+        Class<?> factory = Class.forName("sun.reflect.ReflectionFactory");
+        return (Constructor<?>) factory.getMethod("newConstructorForSerialization", Class.class, Constructor.class)
+                .invoke(factory.getMethod("getReflectionFactory").invoke(null), type, Object.class.getConstructor());
+    }
+}

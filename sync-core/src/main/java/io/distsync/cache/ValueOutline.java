@@ -1,0 +1,142 @@
+package io.distsync.cache;
+
+import com.fasterxml.jackson.annotation.JsonIgnore;
+import java.lang.reflect.Array;
+import java.lang.reflect.Field;
+import java.util.Arrays;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.IdentityHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.Spliterator;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The least size of a value in JSON, and those of its traits that a comparison of stored fields does not cover:
+ * constants, omitted fields, objects that occur twice, and comparators. The outline visits each object once.
+ */
+final class ValueOutline {
+
+    /** The quotes, the colon and one letter of a property name. */
+    private static final int BYTES_PER_FIELD = 4;
+
+    private final InternalConstants constants = new InternalConstants(List.of());
+    private final IdentityHashMap<Object, Long> sizes = new IdentityHashMap<>();
+    private final Set<Trait> traits = new HashSet<>();
+    private final Set<Field> assigned = new HashSet<>();
+    private final long minBytes;
+    private boolean mayCopyAConstant;
+
+    /**
+     * Something that the copy of a value must have too.
+     *
+     * @param detail is compared, but never logged
+     */
+    record Trait(String description, @Nullable Object detail) {}
+
+    ValueOutline(Object value) {
+        minBytes = visit(value);
+        assigned.forEach(field -> traits.add(new Trait("the value of the field '" + field.getName() + "'", field)));
+    }
+
+    /** Counts an object as often as it occurs, because JSON repeats it. */
+    long minBytes() {
+        return minBytes;
+    }
+
+    Set<Trait> traits() {
+        return traits;
+    }
+
+    /** Returns whether an object is no constant, but has the class of one. */
+    boolean mayCopyAConstant() {
+        return mayCopyAConstant;
+    }
+
+    private long visit(@Nullable Object value) {
+        if (value == null || value instanceof Enum) {
+            return 1;
+        } else if (value instanceof String text) {
+            return 2L + text.length();
+        } else if (value instanceof Optional<?> optional) {
+            return visit(optional.orElse(null));
+        }
+        Class<?> type = value.getClass();
+        boolean container = value instanceof Collection || value instanceof Map || type.isArray();
+        if (!container && Fields.isJdkClass(type)) {
+            return 1;
+        }
+        Long known = sizes.putIfAbsent(value, 1L);
+        if (known != null) {
+            if (!container && !Fields.hasEquals(type)) {
+                traits.add(new Trait("the identity of a " + type.getName() + " that occurs twice", null));
+            }
+            return known;
+        }
+        long size = Math.min(container ? visitContainer(value) : visitObject(value), Integer.MAX_VALUE);
+        sizes.put(value, size);
+        return size;
+    }
+
+    private long visitContainer(Object container) {
+        if (container instanceof Map<?, ?> map) {
+            return visitAll(map.keySet()) + visitAll(map.values());
+        } else if (container instanceof Object[] array) {
+            return visitAll(Arrays.asList(array));
+        }
+        return container instanceof Collection<?> items ? visitAll(items) : Array.getLength(container);
+    }
+
+    private long visitAll(Collection<?> items) {
+        Spliterator<?> spliterator = items.spliterator(); // reveals a comparator even through a wrapper
+        Comparator<?> comparator =
+                spliterator.hasCharacteristics(Spliterator.SORTED) ? spliterator.getComparator() : null;
+        if (comparator != null) {
+            traits.add(new Trait("the comparator of a set or map", comparator.getClass()));
+        }
+        long size = 1;
+        for (Object item : items) {
+            size += visit(item);
+        }
+        return size;
+    }
+
+    private long visitObject(Object object) {
+        Field constant = constants.fieldOf(object);
+        if (constant != null || InternalConstants.mayBeUnnamed(object.getClass())) {
+            String name = constant == null ? "a " + object.getClass().getName() : "the constant '" + constant + "'";
+            traits.add(new Trait("the identity of " + name, System.identityHashCode(object)));
+            return 1;
+        }
+        mayCopyAConstant |= constants.candidates(object.getClass()).stream()
+                .map(InternalConstants::valueOf)
+                .anyMatch(object.getClass()::isInstance);
+        long size = 1;
+        for (Field field : Fields.of(object.getClass())) {
+            if (!field.trySetAccessible() || Fields.isHashCode(field)) {
+                continue;
+            }
+            Object content = Fields.read(field, object);
+            if (Fields.isTransient(field) || field.isAnnotationPresent(JsonIgnore.class)) {
+                traits.add(new Trait("the value of the field '" + field + "'", summary(content)));
+            } else if (!Objects.equals(Fields.initialValue(field), content)) {
+                assigned.add(field);
+                size += BYTES_PER_FIELD + visit(content);
+            }
+        }
+        return size;
+    }
+
+    /** Reduces an object without {@code equals}, such as a lock, to its class. */
+    private static @Nullable Object summary(@Nullable Object content) {
+        if (content != null && content.getClass().isArray()) {
+            return Arrays.deepHashCode(new Object[] {content});
+        }
+        return content == null || Fields.hasEquals(content.getClass()) ? content : content.getClass();
+    }
+}
