@@ -30,12 +30,12 @@ class CacheExamplesTest {
     void annotationsCacheAndEvict() {
         new ApplicationContextRunner()
                 .withConfiguration(AutoConfigurations.of(SyncAutoConfiguration.class, SyncCacheAutoConfiguration.class))
-                .withPropertyValues("sync.cache.enabled=true")
+                .withPropertyValues("sync.cache.enabled=true", "sync.cache.caches.products.copy-values=true")
                 .withBean(Catalog.class, repository)
                 .run(context -> {
                     Catalog catalog = context.getBean(Catalog.class);
-                    catalog.find(1);
-                    catalog.find(1);
+                    Product first = catalog.find(1).orElseThrow();
+                    assertThat(catalog.find(1).orElseThrow()).isEqualTo(first).isNotSameAs(first);
                     assertThat(repository.queries).isEqualTo(1);
 
                     catalog.save(new Product(1, "green tea"));

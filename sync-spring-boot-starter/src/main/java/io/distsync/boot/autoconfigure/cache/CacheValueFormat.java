@@ -1,8 +1,10 @@
 package io.distsync.boot.autoconfigure.cache;
 
-import io.distsync.backend.PayloadFormat;
+import io.distsync.cache.InternalCacheFormat;
 import io.distsync.error.UndecodableStateException;
-import java.util.Objects;
+import java.io.ByteArrayOutputStream;
+import java.lang.reflect.Field;
+import tools.jackson.core.JsonGenerator;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
@@ -10,22 +12,28 @@ import tools.jackson.databind.json.JsonMapper;
  * Strings, booleans, integers and null are plain JSON. Every other value is an array:
  *
  * <pre>
- * ["Long", "7"]                               a {@link Scalar}
- * ["LIST", 1, 2]                              a {@link Container}
+ * ["Long", "7"]                                        a {@link Scalar}
+ * ["LIST", 1, 2]                                       a {@link Container}
  * ["enum", "shop.Size", "LARGE"]
+ * ["constant", "shop.Access", "shop.Access.DENIED"]    the value of a static field
  * ["array", "int", 1, 2]
  * ["optional", 1]
- * [["shop.Item", "id", "name"], 7, "tea"]     the first object of a class
- * [0, 8, "milk"]                              another object of the first class
- * ["ref", 0]                                  the first object again; records do not count
+ * [["shop.Item", "int id", "boolean sold"], 7, true]   the first object of a class
+ * [0, 8, false]                                        another object of the first class
+ * ["ref", 0]                                           the first object again; records do not count
+ * ["same", 0]                                          the first record, container, array or mutable scalar again
  * </pre>
+ *
+ * <p>The encoder decodes each result once, so a value that fails to decode never reaches another node.
  */
-final class CacheValueFormat implements PayloadFormat<Object> {
+final class CacheValueFormat implements InternalCacheFormat<Object> {
 
     static final String ENUM = "enum";
+    static final String CONSTANT = "constant";
     static final String ARRAY = "array";
     static final String OPTIONAL = "optional";
     static final String REFERENCE = "ref";
+    static final String SAME = "same";
 
     private final TrustedClasses trusted;
 
@@ -33,28 +41,59 @@ final class CacheValueFormat implements PayloadFormat<Object> {
         this.trusted = trusted;
     }
 
+    static String nameOf(Field constant) {
+        return constant.getDeclaringClass().getName() + "." + constant.getName();
+    }
+
     @Override
-    public byte[] encode(Object value) {
+    public byte[] encode(Object value, int maxBytes) {
         try {
-            return JsonMapper.shared().writeValueAsBytes(new ValueEncoder(trusted).encode(value));
-        } catch (RuntimeException e) {
+            ByteArrayOutputStream buffer = new LimitedBuffer(maxBytes);
+            JsonGenerator json = JsonMapper.shared().createGenerator(buffer);
+            new ValueEncoder(trusted, json).write(value);
+            json.close(); // After a failure, closing would write to the buffer again.
+            byte[] bytes = buffer.toByteArray();
+            var unused = read(bytes);
+            return bytes;
+        } catch (RuntimeException | LinkageError | StackOverflowError e) {
             throw new IllegalArgumentException(
-                    "Cannot encode a " + value.getClass().getName() + ": " + e.getMessage(), e);
+                    "Cannot encode a " + value.getClass().getName() + ": " + reason(e), e);
         }
     }
 
     @Override
     public Object decode(byte[] bytes) {
         try {
-            return Objects.requireNonNull(
-                    new ValueDecoder(trusted).decode(JsonMapper.shared().readValue(bytes, Object.class)), "it is null");
-        } catch (RuntimeException | LinkageError e) {
-            throw new UndecodableStateException("Cannot decode a cached value: " + e.getMessage(), e);
+            return read(bytes);
+        } catch (RuntimeException | LinkageError | StackOverflowError e) {
+            throw new UndecodableStateException("Cannot decode a cached value: " + reason(e), e);
         }
     }
 
-    @Override
-    public boolean accepts(Object value) {
-        return true;
+    private Object read(byte[] bytes) {
+        return new ValueDecoder(trusted).read(JsonMapper.shared().readValue(bytes, Object.class));
+    }
+
+    private static String reason(Throwable failure) {
+        return failure instanceof StackOverflowError
+                ? "its hashCode or equals follows a cycle"
+                : String.valueOf(failure.getMessage());
+    }
+
+    private static final class LimitedBuffer extends ByteArrayOutputStream {
+
+        private final int maxBytes;
+
+        LimitedBuffer(int maxBytes) {
+            this.maxBytes = maxBytes;
+        }
+
+        @Override
+        public synchronized void write(byte[] bytes, int offset, int length) {
+            if (length > maxBytes - count) {
+                throw new IllegalArgumentException("it exceeds the max-value-size of " + maxBytes + " bytes");
+            }
+            super.write(bytes, offset, length);
+        }
     }
 }

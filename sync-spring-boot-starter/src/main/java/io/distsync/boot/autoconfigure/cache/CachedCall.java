@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import org.springframework.core.KotlinDetector;
 import org.springframework.core.ReactiveAdapterRegistry;
@@ -27,6 +28,7 @@ final class CachedCall {
     private final List<Load> unfilled = new ArrayList<>();
     private CompletableFuture<?> writes = NO_WRITES;
     private boolean ended;
+    private UnaryOperator<Object> elementCopier = UnaryOperator.identity();
 
     CachedCall(boolean asynchronous, @Nullable CachedCall outer) {
         this.outer = outer;
@@ -91,6 +93,15 @@ final class CachedCall {
         return writes;
     }
 
+    /** Spring caches the elements of a {@code Flux} at its end, when the subscriber may already have modified them. */
+    synchronized void copyElementsWith(UnaryOperator<Object> copier) {
+        elementCopier = copier;
+    }
+
+    private synchronized UnaryOperator<Object> elementCopier() {
+        return elementCopier;
+    }
+
     /** Ends the call together with its result. An asynchronous result completes only after the writes of the call. */
     @SuppressWarnings("FutureReturnValueIgnored") // The caller of the cached method receives the future.
     @Nullable
@@ -133,7 +144,8 @@ final class CachedCall {
                         .doFinally(signal -> call.end());
             }
             if (result instanceof Flux<?> flux) {
-                return Flux.<Object>concat(flux, writes).doFinally(signal -> call.end());
+                return Flux.<Object>concat(flux.map(call.elementCopier()), writes)
+                        .doFinally(signal -> call.end());
             }
             return result;
         }

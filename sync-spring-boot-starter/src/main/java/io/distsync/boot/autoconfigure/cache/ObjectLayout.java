@@ -9,6 +9,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.BeanUtils;
@@ -16,7 +17,7 @@ import org.springframework.core.NativeDetector;
 import org.springframework.objenesis.SpringObjenesis;
 import org.springframework.util.ReflectionUtils;
 
-/** The state of a record or plain class: its fields that are neither static nor transient, in a stable order. */
+/** The state of a record or plain class: its instance fields, in a stable order. */
 final class ObjectLayout {
 
     private static final Set<String> SERIALIZATION_HOOKS =
@@ -32,6 +33,7 @@ final class ObjectLayout {
     private final Class<?> type;
     private final List<Field> fields;
     private final List<String> signature;
+    private final @Nullable List<String> untypedSignature;
     private final boolean hasSerializationHooks;
     private final @Nullable Constructor<?> recordConstructor;
     private final SpringObjenesis allocator = new SpringObjenesis();
@@ -52,9 +54,9 @@ final class ObjectLayout {
             // All instances would look alike.
             throw new IllegalArgumentException(type.getName() + " has no fields with reflection hints");
         }
-        this.signature = Stream.concat(
-                        Stream.of(type.getName()), fields.stream().map(ObjectLayout::describe))
-                .toList();
+        this.signature = signature(ObjectLayout::describe);
+        this.untypedSignature =
+                fields.stream().anyMatch(ObjectLayout::isTransient) ? null : signature(ObjectLayout::describeUntyped);
         this.hasSerializationHooks = Stream.of(ReflectionUtils.getAllDeclaredMethods(type))
                 .anyMatch(method -> SERIALIZATION_HOOKS.contains(method.getName()));
         this.recordConstructor = type.isRecord() ? canonicalConstructor(type, fields) : null;
@@ -78,9 +80,26 @@ final class ObjectLayout {
         return fields;
     }
 
-    /** Returns the class name, followed by the field names. */
+    /** Returns the class name, followed by the type and name of each field. */
     List<String> signature() {
         return signature;
+    }
+
+    /**
+     * Returns the signature that earlier releases write, or {@code null} if the class has transient fields. Those
+     * releases share an object whatever such a field holds.
+     */
+    @Nullable
+    List<String> untypedSignature() {
+        return untypedSignature;
+    }
+
+    /** Returns whether two objects of this class agree in all fields that have a scalar type. */
+    boolean haveEqualScalars(Object first, Object second) {
+        return fields.stream()
+                .filter(field -> isScalar(field.getType()))
+                .allMatch(field -> Objects.deepEquals(
+                        ReflectionUtils.getField(field, first), ReflectionUtils.getField(field, second)));
     }
 
     /** Returns whether the class customizes Java serialization. Its fields may then not hold all of its state. */
@@ -115,14 +134,25 @@ final class ObjectLayout {
         }
         // Scalars come first, so an object in a cycle has its id before a set asks for its hash code.
         return fields.stream()
-                .filter(field -> !Modifier.isTransient(field.getModifiers()))
                 .sorted(Comparator.comparing((Field field) -> !isScalar(field.getType()))
                         .thenComparing(Field::getName))
                 .toList();
     }
 
-    /** Includes a generic type, because an assignment by reflection does not check type arguments. */
+    private List<String> signature(Function<Field, String> description) {
+        return Stream.concat(Stream.of(type.getName()), fields.stream().map(description))
+                .toList();
+    }
+
     private static String describe(Field field) {
+        return (isTransient(field) ? "transient " : "") + field.getGenericType().getTypeName() + " " + field.getName();
+    }
+
+    private static boolean isTransient(Field field) {
+        return Modifier.isTransient(field.getModifiers());
+    }
+
+    private static String describeUntyped(Field field) {
         return field.getGenericType() instanceof Class
                 ? field.getName()
                 : field.getName() + ":" + field.getGenericType().getTypeName();

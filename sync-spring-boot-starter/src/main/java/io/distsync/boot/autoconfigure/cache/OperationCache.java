@@ -52,9 +52,9 @@ final class OperationCache extends SpringCache {
     @Override
     public void put(Object key, @Nullable Object value) {
         if (!hasRead) {
-            write(new CacheWrite.Put(key, value, null));
+            write(new CacheWrite.Put(key, fromSpring(value), null));
         } else if (miss != null && call.claim(miss)) {
-            write(new CacheWrite.Fill(key, value, miss));
+            write(new CacheWrite.Fill(key, fromSpring(value), miss));
         }
     }
 

@@ -26,6 +26,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
@@ -107,8 +108,14 @@ record Scalar<T>(String tag, Class<T> type, Function<T, String> printer, Functio
         return known.orElse(null);
     }
 
+    /** Returns the text, or throws if it denotes another value, as that of a path in a ZIP file does. */
     String print(Object value) {
-        return printer.apply(type.cast(value));
+        String text = printer.apply(type.cast(value));
+        if (!Objects.deepEquals(value, parser.apply(text))) {
+            throw new IllegalArgumentException(
+                    "the text of a " + value.getClass().getName() + " denotes another value");
+        }
+        return text;
     }
 
     private static <T> Scalar<T> of(Class<T> type, Function<String, T> parser) {

@@ -36,7 +36,7 @@ final class SharedCache extends SpringCache {
     public void put(Object key, @Nullable Object value) {
         CacheLookup.Miss<Object> own = misses.remove(new Reader(key, Thread.currentThread()));
         CacheLookup.Miss<Object> anonymous = misses.remove(new Reader(key, null));
-        write(new CacheWrite.Put(key, value, own != null ? own : anonymous));
+        write(new CacheWrite.Put(key, fromSpring(value), own != null ? own : anonymous));
     }
 
     @Override

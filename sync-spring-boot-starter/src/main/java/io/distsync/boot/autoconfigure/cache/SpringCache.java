@@ -1,12 +1,15 @@
 package io.distsync.boot.autoconfigure.cache;
 
 import io.distsync.cache.CacheLookup;
+import io.distsync.cache.InternalCopier;
 import io.distsync.cache.SyncCache;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.springframework.cache.Cache;
+import org.springframework.cache.support.NullValue;
 import org.springframework.cache.support.SimpleValueWrapper;
 import org.springframework.util.ClassUtils;
 
@@ -39,7 +42,7 @@ abstract sealed class SpringCache implements Cache permits SharedCache, Operatio
     @Override
     public @Nullable ValueWrapper get(Object key) {
         DeferredWrites deferred = transactions.affecting(key);
-        return deferred != null ? deferred.read(key) : read(key);
+        return deferred != null ? readOwn(deferred, key) : read(key);
     }
 
     @Override
@@ -62,7 +65,7 @@ abstract sealed class SpringCache implements Cache permits SharedCache, Operatio
     public <T> @Nullable T get(Object key, Callable<T> loader) {
         DeferredWrites deferred = transactions.affecting(key);
         if (deferred != null) {
-            ValueWrapper own = deferred.read(key);
+            ValueWrapper own = readOwn(deferred, key);
             return own != null ? (T) own.get() : call(key, loader);
         }
         return (T)
@@ -90,7 +93,7 @@ abstract sealed class SpringCache implements Cache permits SharedCache, Operatio
     @Override
     public CompletableFuture<@Nullable ValueWrapper> retrieve(Object key) {
         DeferredWrites deferred = transactions.affecting(key);
-        return deferred != null ? CompletableFuture.completedFuture(deferred.read(key)) : readAsync(key);
+        return deferred != null ? CompletableFuture.completedFuture(readOwn(deferred, key)) : readAsync(key);
     }
 
     @Override
@@ -101,12 +104,13 @@ abstract sealed class SpringCache implements Cache permits SharedCache, Operatio
             ValueWrapper entry = get(key);
             return entry != null ? CompletableFuture.completedFuture((T) entry.get()) : loader.get();
         }
-        return (CompletableFuture<T>) cache.getAsync(key, missing -> loader.get());
+        return (CompletableFuture<T>)
+                cache.getAsync(key, missing -> loader.get().thenApply(SpringCache::fromSpring));
     }
 
     @Override
     public @Nullable ValueWrapper putIfAbsent(Object key, @Nullable Object value) {
-        return wrap(cache.putIfAbsent(key, value));
+        return wrap(cache.putIfAbsent(key, fromSpring(value)));
     }
 
     @Override
@@ -139,9 +143,50 @@ abstract sealed class SpringCache implements Cache permits SharedCache, Operatio
     abstract void apply(CacheWrite write);
 
     final void write(CacheWrite write) {
-        if (!transactions.defer(write)) {
-            apply(write);
+        CacheWrite detached = detach(write);
+        if (detached != null && !transactions.defer(detached)) {
+            apply(detached);
         }
+    }
+
+    /** Returns a copy if this cache returns copies and can make one, or else the value itself. */
+    final Object copyIfPossible(Object value) {
+        return copy(value).orElse(value);
+    }
+
+    /**
+     * Copies the value of a write, because its caller may modify the value before the write is applied. Without a copy,
+     * a put becomes an eviction, and a loaded value is dropped.
+     */
+    private @Nullable CacheWrite detach(CacheWrite write) {
+        if (write instanceof CacheWrite.Put put && put.value() != null) {
+            Object copy = copy(put.value()).orElse(null);
+            return copy == null ? new CacheWrite.Evict(put.key()) : new CacheWrite.Put(put.key(), copy, put.miss());
+        }
+        if (write instanceof CacheWrite.Fill fill && fill.value() != null) {
+            Object copy = copy(fill.value()).orElse(null);
+            if (copy == null) {
+                fill.discard();
+            }
+            return copy == null ? null : new CacheWrite.Fill(fill.key(), copy, fill.miss());
+        }
+        return write;
+    }
+
+    private @Nullable ValueWrapper readOwn(DeferredWrites deferred, Object key) {
+        ValueWrapper own = deferred.read(key);
+        Object value = own == null ? null : own.get();
+        return value == null ? own : copy(value).map(SimpleValueWrapper::new).orElse(null);
+    }
+
+    @SuppressWarnings("unchecked") // The cache copies its own type of values.
+    private Optional<Object> copy(Object value) {
+        return cache instanceof InternalCopier ? ((InternalCopier<Object>) cache).copy(value) : Optional.of(value);
+    }
+
+    /** Replaces the object that stands for null in Spring's caches. */
+    static <T> @Nullable T fromSpring(@Nullable T value) {
+        return value instanceof NullValue ? null : value;
     }
 
     /** Repeats the removal, because other callers load the old value again until the transaction commits. */
@@ -156,7 +201,7 @@ abstract sealed class SpringCache implements Cache permits SharedCache, Operatio
 
     private static <T> @Nullable T call(Object key, Callable<T> loader) {
         try {
-            return loader.call();
+            return fromSpring(loader.call());
         } catch (Exception e) {
             if (e instanceof InterruptedException) {
                 Thread.currentThread().interrupt();

@@ -15,7 +15,9 @@ import org.springframework.cache.interceptor.CacheInterceptor;
 import org.springframework.cache.interceptor.CacheOperation;
 import org.springframework.cache.interceptor.CacheOperationInvocationContext;
 import org.springframework.cache.interceptor.CacheOperationInvoker;
+import org.springframework.cache.interceptor.CachePutOperation;
 import org.springframework.cache.interceptor.CacheResolver;
+import org.springframework.cache.interceptor.CacheableOperation;
 import org.springframework.core.PriorityOrdered;
 
 /** Extends Spring's interceptor to give each annotation of each call its own {@link OperationCache}. */
@@ -52,13 +54,21 @@ final class SyncCacheInterceptor extends CacheInterceptor {
         List<Cache> views = new ArrayList<>(caches.size());
         for (Cache cache : caches) {
             if (cache instanceof SpringCache shared) {
-                shared.trusted.trust(context.getMethod().getGenericReturnType());
+                shared.trusted.trustResultOf(context.getMethod());
                 views.add(new OperationCache(shared, call));
+                if (shared.cache.options().copyValues() && putsResult(context.getOperation())) {
+                    call.copyElementsWith(shared::copyIfPossible);
+                }
             } else {
                 views.add(cache);
             }
         }
         return views;
+    }
+
+    private static boolean putsResult(CacheOperation operation) {
+        return operation instanceof CachePutOperation
+                || (operation instanceof CacheableOperation cacheable && !cacheable.isSync());
     }
 
     private boolean isAsynchronous(Method method) {

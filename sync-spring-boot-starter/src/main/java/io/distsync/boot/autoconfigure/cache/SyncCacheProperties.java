@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.ConfigurationProperties;
+import org.springframework.boot.context.properties.bind.ConstructorBinding;
 import org.springframework.boot.context.properties.bind.DefaultValue;
 import org.springframework.util.unit.DataSize;
 
@@ -82,6 +83,7 @@ public record SyncCacheProperties(
      * @param settlingTimeToLive Longest lifetime of a value that is loaded during the settling time.
      * @param maxValueSize Largest encoded value in Redis; a larger value stays in memory only.
      * @param feedLossPolicy Behaviour of reads while the node receives no invalidations.
+     * @param copyValues Whether each read returns a new copy, so that callers may modify cached values.
      */
     public record Options(
             @Nullable Duration timeToLive,
@@ -98,7 +100,53 @@ public record SyncCacheProperties(
             @Nullable Duration settlingTime,
             @Nullable Duration settlingTimeToLive,
             @Nullable DataSize maxValueSize,
-            @Nullable FeedLossPolicy feedLossPolicy) {
+            @Nullable FeedLossPolicy feedLossPolicy,
+            @Nullable Boolean copyValues) {
+
+        @ConstructorBinding
+        public Options {}
+
+        /**
+         * Creates options that leave {@code copyValues} unset.
+         *
+         * @deprecated use the canonical constructor
+         */
+        @Deprecated
+        @SuppressWarnings("InlineMeSuggester") // Applications do not have Error Prone's annotations.
+        public Options(
+                @Nullable Duration timeToLive,
+                @Nullable Double jitter,
+                @Nullable Long maximumSize,
+                @Nullable Duration maxStale,
+                @Nullable Duration negativeTimeToLive,
+                @Nullable Double refreshAhead,
+                @Nullable Duration staleIfError,
+                @Nullable Duration softTimeout,
+                @Nullable Duration hardTimeout,
+                @Nullable Duration loadWait,
+                @Nullable Duration reloadInterval,
+                @Nullable Duration settlingTime,
+                @Nullable Duration settlingTimeToLive,
+                @Nullable DataSize maxValueSize,
+                @Nullable FeedLossPolicy feedLossPolicy) {
+            this(
+                    timeToLive,
+                    jitter,
+                    maximumSize,
+                    maxStale,
+                    negativeTimeToLive,
+                    refreshAhead,
+                    staleIfError,
+                    softTimeout,
+                    hardTimeout,
+                    loadWait,
+                    reloadInterval,
+                    settlingTime,
+                    settlingTimeToLive,
+                    maxValueSize,
+                    feedLossPolicy,
+                    null);
+        }
 
         private CacheOptions applyTo(CacheOptions inherited, String prefix) {
             return new Overrides(inherited, prefix)
@@ -117,6 +165,7 @@ public record SyncCacheProperties(
                     .set("settling-time-to-live", settlingTimeToLive, CacheOptions::withSettlingTimeToLive)
                     .set("max-value-size", maxValueSize, Options::withMaxValueSize)
                     .set("feed-loss-policy", feedLossPolicy, CacheOptions::withFeedLossPolicy)
+                    .set("copy-values", copyValues, CacheOptions::withCopyValues)
                     .options();
         }
 

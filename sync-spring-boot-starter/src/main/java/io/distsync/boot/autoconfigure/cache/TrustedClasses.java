@@ -1,5 +1,7 @@
 package io.distsync.boot.autoconfigure.cache;
 
+import io.distsync.cache.InternalConstants;
+import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
 import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.Type;
@@ -26,10 +28,24 @@ final class TrustedClasses {
     private final @Nullable ClassLoader loader;
     private final Map<String, Class<?>> classes = new ConcurrentHashMap<>();
     private final Set<Type> visited = ConcurrentHashMap.newKeySet();
+    private final Set<Class<?>> services = ConcurrentHashMap.newKeySet();
 
     TrustedClasses(Collection<String> packages, @Nullable ClassLoader loader) {
         this.prefixes = packages.stream().map(name -> name + ".").toList();
         this.loader = loader;
+    }
+
+    /** Trusts the result type of a cached method, and the constants of its class. */
+    void trustResultOf(Method method) {
+        trust(method.getGenericReturnType());
+        if (!services.contains(method.getDeclaringClass())) {
+            services.add(method.getDeclaringClass());
+        }
+    }
+
+    /** Starts a search for the constants in one value. */
+    InternalConstants constants() {
+        return new InternalConstants(services);
     }
 
     /** Trusts a type that comes from the application's code, with its type arguments and its field types. */

@@ -1,95 +1,193 @@
 package io.distsync.boot.autoconfigure.cache;
 
+import io.distsync.cache.InternalConstants;
+import java.lang.reflect.Array;
 import java.lang.reflect.Field;
-import java.util.ArrayList;
+import java.lang.reflect.Modifier;
 import java.util.Collection;
 import java.util.Collections;
+import java.util.Comparator;
+import java.util.Date;
 import java.util.HashMap;
 import java.util.IdentityHashMap;
-import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
-import java.util.stream.Stream;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
-import org.springframework.util.ObjectUtils;
 import org.springframework.util.ReflectionUtils;
+import tools.jackson.core.JsonGenerator;
 
-/** Converts one value to the nested lists of {@link CacheValueFormat}. */
+/** Writes one value in the form of {@link CacheValueFormat}. A value that a copy would change causes an exception. */
 final class ValueEncoder {
 
     private static final int MAX_DEPTH = 200;
 
     private final TrustedClasses trusted;
+    private final JsonGenerator json;
+    private final InternalConstants constants;
     private final Map<Class<?>, Integer> classNumbers = new HashMap<>();
     private final IdentityHashMap<Object, Integer> objectNumbers = new IdentityHashMap<>();
+    private final IdentityHashMap<Object, Integer> partNumbers = new IdentityHashMap<>();
+    private final Set<Object> openRecords = Collections.newSetFromMap(new IdentityHashMap<>());
     private int depth;
 
-    ValueEncoder(TrustedClasses trusted) {
+    ValueEncoder(TrustedClasses trusted, JsonGenerator json) {
         this.trusted = trusted;
+        this.json = json;
+        constants = trusted.constants();
     }
 
-    @Nullable
-    Object encode(@Nullable Object value) {
-        return encode(value, Object.class);
+    void write(@Nullable Object value) {
+        write(value, Object.class);
     }
 
-    private @Nullable Object encode(@Nullable Object value, Class<?> declared) {
-        if (value == null || value instanceof String || value instanceof Boolean || value instanceof Integer) {
-            return value;
-        }
-        if (++depth > MAX_DEPTH) {
+    private void write(@Nullable Object value, Class<?> declared) {
+        if (value == null) {
+            json.writeNull();
+        } else if (value instanceof String text) {
+            json.writeString(text);
+        } else if (value instanceof Boolean flag) {
+            json.writeBoolean(flag);
+        } else if (value instanceof Integer number) {
+            json.writeNumber(number);
+        } else if (++depth > MAX_DEPTH) {
             throw new IllegalArgumentException("it has more than " + MAX_DEPTH + " levels");
+        } else {
+            json.writeStartArray();
+            describe(value, declared);
+            json.writeEndArray();
+            depth--;
         }
-        List<@Nullable Object> node = new ArrayList<>();
-        describe(value, declared, node);
-        depth--;
-        return node;
     }
 
-    private void describe(Object value, Class<?> declared, List<@Nullable Object> node) {
+    private void describe(Object value, Class<?> declared) {
         Scalar<?> scalar = Scalar.forClass(value.getClass());
         if (scalar != null) {
-            Collections.addAll(node, scalar.tag(), scalar.print(value));
+            if (!isMutableScalar(value) || isNewPart(value)) {
+                json.writeString(scalar.tag()).writeString(scalar.print(value));
+            }
         } else if (value instanceof Enum<?> constant) {
-            Collections.addAll(node, CacheValueFormat.ENUM, trustedName(constant.getDeclaringClass()), constant.name());
+            head(CacheValueFormat.ENUM, constant.getDeclaringClass()).writeString(constant.name());
         } else if (value instanceof Optional<?> optional) {
-            Collections.addAll(node, CacheValueFormat.OPTIONAL, encode(optional.orElse(null)));
+            json.writeString(CacheValueFormat.OPTIONAL);
+            write(optional.orElse(null));
         } else if (value.getClass().isArray()) {
-            Collections.addAll(
-                    node, CacheValueFormat.ARRAY, trustedName(value.getClass().getComponentType()));
-            Stream.of(ObjectUtils.toObjectArray(value)).forEach(item -> node.add(encode(item)));
-        } else if (value instanceof Collection<?> items) {
-            node.add(Container.of(value, declared).name());
-            items.forEach(item -> node.add(encode(item)));
-        } else if (value instanceof Map<?, ?> map) {
-            node.add(Container.of(value, declared).name());
-            map.forEach((key, item) -> Collections.addAll(node, encode(key), encode(item)));
+            describeArray(value);
+        } else if (value instanceof Collection || value instanceof Map) {
+            describeContainer(value, Container.of(value, declared));
         } else if (objectNumbers.containsKey(value)) {
-            Collections.addAll(node, CacheValueFormat.REFERENCE, objectNumbers.get(value));
+            json.writeString(CacheValueFormat.REFERENCE).writeNumber(objectNumbers.get(value));
         } else {
-            describeObject(value, node);
+            describeObject(value);
         }
     }
 
-    private void describeObject(Object value, List<@Nullable Object> node) {
+    /** Returns whether the identity of a scalar matters, so that it counts as a part. */
+    static boolean isMutableScalar(Object scalar) {
+        return scalar instanceof byte[] || scalar instanceof Date;
+    }
+
+    /** Numbers a record, container, array or mutable scalar. If it has a number already, writes a reference to it. */
+    private boolean isNewPart(Object part) {
+        Integer number = partNumbers.putIfAbsent(part, partNumbers.size());
+        if (number != null) {
+            json.writeString(CacheValueFormat.SAME).writeNumber(number);
+        }
+        return number == null;
+    }
+
+    private void describeArray(Object array) {
+        if (isNewPart(array)) {
+            head(CacheValueFormat.ARRAY, array.getClass().getComponentType());
+            for (int i = 0; i < Array.getLength(array); i++) {
+                write(Array.get(array, i));
+            }
+        }
+    }
+
+    private void describeContainer(Object container, Container kind) {
+        if (!isNewPart(container)) {
+            return;
+        }
+        json.writeString(kind.name());
+        if (kind.hasComparator()) {
+            write(Container.comparatorOf(container));
+        }
+        if (container instanceof Map<?, ?> map) {
+            map.forEach((key, item) -> {
+                write(key);
+                write(item);
+            });
+        } else {
+            ((Collection<?>) container).forEach(this::write);
+        }
+    }
+
+    private void describeObject(Object value) {
         Class<?> type = value.getClass();
+        Field constant = type.isHidden() ? null : constants.fieldOf(value);
+        if (constant != null) {
+            if (!Modifier.isFinal(constant.getModifiers())) {
+                throw new IllegalArgumentException("the field '" + constant + "' holds it, but is not final");
+            }
+            head(CacheValueFormat.CONSTANT, type).writeString(CacheValueFormat.nameOf(constant));
+            return;
+        }
         ObjectLayout layout = ObjectLayout.of(type);
         if (layout.hasSerializationHooks()) {
             throw new IllegalArgumentException(type.getName() + " customizes its serialization");
-        }
-        trusted.trust(type);
-        if (!layout.isRecord()) {
+        } else if (InternalConstants.mayBeUnnamed(type) && !(value instanceof Comparator)) {
+            throw new IllegalArgumentException(type.getName() + " lacks equals, and its instances may be constants");
+        } else if (!layout.isRecord()) {
             objectNumbers.put(value, objectNumbers.size());
-        }
-        Integer number = classNumbers.putIfAbsent(type, classNumbers.size());
-        node.add(number == null ? layout.signature() : number);
-        for (Field field : layout.fields()) {
-            node.add(encode(ReflectionUtils.getField(field, value), field.getType()));
+            describeFields(value, layout);
+        } else if (!openRecords.add(value)) {
+            throw new IllegalArgumentException("a record of " + type.getName() + " contains itself");
+        } else {
+            if (isNewPart(value)) {
+                describeFields(value, layout);
+            }
+            openRecords.remove(value);
         }
     }
 
-    private String trustedName(Class<?> type) {
+    private void describeFields(Object value, ObjectLayout layout) {
+        trusted.trust(value.getClass());
+        Integer number = classNumbers.putIfAbsent(value.getClass(), classNumbers.size());
+        if (number == null) {
+            json.writeStartArray();
+            layout.signature().forEach(json::writeString);
+            json.writeEndArray();
+        } else {
+            json.writeNumber(number);
+        }
+        for (Field field : layout.fields()) {
+            Object content = ReflectionUtils.getField(field, value);
+            if (!Modifier.isTransient(field.getModifiers())) {
+                write(content, field.getType());
+            } else {
+                describeTransient(field, content);
+            }
+        }
+    }
+
+    /** Stores no data of a transient field. Null stands for an unassigned field, and an empty container for itself. */
+    private void describeTransient(Field field, @Nullable Object content) {
+        Class<?> type = field.getType();
+        Object unassigned = type.isPrimitive() ? Array.get(Array.newInstance(type, 1), 0) : null;
+        if (Objects.equals(unassigned, content)) {
+            json.writeNull();
+        } else if ((content instanceof Collection || content instanceof Map)
+                && Container.keysOf(content).isEmpty()) {
+            write(content, type);
+        } else {
+            throw new IllegalArgumentException("a copy would lose the value of the field '" + field + "'");
+        }
+    }
+
+    private JsonGenerator head(String tag, Class<?> type) {
         trusted.trust(type);
-        return type.getName();
+        return json.writeString(tag).writeString(type.getName());
     }
 }

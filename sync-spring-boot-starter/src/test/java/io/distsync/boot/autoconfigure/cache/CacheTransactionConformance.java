@@ -250,7 +250,7 @@ abstract class CacheTransactionConformance extends CachingNodes {
         }
     }
 
-    private void inTransaction(Consumer<TransactionStatus> work) {
+    void inTransaction(Consumer<TransactionStatus> work) {
         transaction(TransactionDefinition.PROPAGATION_REQUIRES_NEW).executeWithoutResult(work);
     }
 

@@ -72,7 +72,7 @@ class CacheValueFormatTest {
     void storedFormIsStable() {
         assertThat(writer.encode(List.of(new Item(7, "tea"), new Item(8, "milk"))))
                 .asString(StandardCharsets.UTF_8)
-                .isEqualTo("['LIST',[['%s','id','name'],7,'tea'],[0,8,'milk']]"
+                .isEqualTo("['LIST',[['%s','int id','java.lang.String name'],7,'tea'],[0,8,'milk']]"
                         .formatted(Item.class.getName())
                         .replace('\'', '"'));
     }
@@ -139,8 +139,8 @@ class CacheValueFormatTest {
 
     @Test
     void valuesThatACopyWouldChangeAreRejected() {
-        List<Object> cycle = new ArrayList<>();
-        cycle.add(new Box<>(cycle));
+        Box<List<Object>> cycle = new Box<>(new ArrayList<>());
+        cycle.content().add(cycle);
         for (Object value : List.of(
                 Thread.currentThread(),
                 new TreeSet<>(String.CASE_INSENSITIVE_ORDER),

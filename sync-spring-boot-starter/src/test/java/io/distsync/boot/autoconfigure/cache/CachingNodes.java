@@ -42,7 +42,7 @@ abstract class CachingNodes {
     @BeforeAll
     void startAll() throws Exception {
         start();
-        for (String name : List.of(Prices.STRICT, Prices.SETTLING)) {
+        for (String name : List.of(Prices.STRICT, Prices.SETTLING, Drafts.CACHE)) {
             nodes.forEach(node -> node.getBean(SyncCacheManager.class).getCache(name));
         }
         nodes.forEach(node -> eventually(
@@ -72,6 +72,8 @@ abstract class CachingNodes {
                             "sync.cache.defaults.negative-time-to-live=1h",
                             "sync.cache.defaults.load-wait=3m",
                             "sync.cache.defaults.max-stale=3m",
+                            "sync.cache.caches.drafts.copy-values=true",
+                            "sync.cache.caches.drafts.settling-time=0",
                             "sync.cache.caches.strict.settling-time=0",
                             "sync.cache.caches.strict.settling-time-to-live=1h",
                             "sync.cache.caches.settling.settling-time=5m",
@@ -79,7 +81,12 @@ abstract class CachingNodes {
                     .and(properties)
                     .applyTo(node);
             backend.accept(node);
-            node.register(Caching.class, Prices.class, SyncAutoConfiguration.class, SyncCacheAutoConfiguration.class);
+            node.register(
+                    Caching.class,
+                    Prices.class,
+                    Drafts.class,
+                    SyncAutoConfiguration.class,
+                    SyncCacheAutoConfiguration.class);
             node.refresh();
             nodes.add(node);
         }

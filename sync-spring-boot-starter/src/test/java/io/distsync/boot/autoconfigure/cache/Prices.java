@@ -19,6 +19,8 @@ class Prices {
     /** A cache whose settling time outlasts the test. */
     static final String SETTLING = "settling";
 
+    static final SampleValues.Unit UNDECIDED = new SampleValues.Unit("?");
+
     @Cacheable(cacheNames = STRICT, key = "#key", unless = "#result?.cents == 0")
     public Price plain(Object key, Supplier<Price> body) {
         return body.get();
@@ -62,6 +64,11 @@ class Prices {
     @Cacheable(cacheNames = STRICT, key = "#key")
     public Object any(Object key, Supplier<?> body) {
         return body.get();
+    }
+
+    @Cacheable(cacheNames = STRICT, key = "#key")
+    public SampleValues.Unit verdict(Object key) {
+        return UNDECIDED;
     }
 
     @CachePut(cacheNames = STRICT, key = "#key")

@@ -25,12 +25,13 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.springframework.cache.Cache;
 import org.springframework.cache.interceptor.SimpleKey;
+import org.springframework.cache.support.NullValue;
 import org.springframework.cache.support.SimpleValueWrapper;
 import org.springframework.data.domain.PageRequest;
 import org.springframework.data.domain.Sort;
 
 /** The cases for Spring's cache annotations and its {@link Cache} interface. Every backend passes them. */
-abstract class SpringCacheConformance extends CacheTransactionConformance {
+abstract class SpringCacheConformance extends CacheCopyConformance {
 
     @ParameterizedTest
     @EnumSource
@@ -260,6 +261,29 @@ abstract class SpringCacheConformance extends CacheTransactionConformance {
         cache.put(key, OLD);
         assertThat(cache.get(key, Price.class)).isEqualTo(OLD);
         assertThatIllegalStateException().isThrownBy(() -> cache.get(key, String.class));
+    }
+
+    @Test
+    @DisplayName("N12: Spring's NullValue reads as null")
+    void nullValueReadsAsNull() {
+        Cache cache = cache(0);
+        cache.put(List.of(key, 0), NullValue.INSTANCE);
+        cache.putIfAbsent(List.of(key, 1), NullValue.INSTANCE);
+        cache.get(List.of(key, 2), () -> NullValue.INSTANCE);
+        cache.retrieve(List.of(key, 3), () -> CompletableFuture.completedFuture(NullValue.INSTANCE))
+                .join();
+        prices(0).any(List.of(key, 4), () -> NullValue.INSTANCE);
+
+        assertThat(IntStream.range(0, 5).mapToObj(i -> cache.get(List.of(key, i))))
+                .allSatisfy(
+                        entry -> assertThat(Objects.requireNonNull(entry).get()).isNull());
+    }
+
+    @Test
+    @DisplayName("N12: a constant of the class with the cached method is the same object on all nodes")
+    void constantOfTheServiceKeepsItsIdentity() {
+        assertThat(prices(0).verdict(key)).isSameAs(Prices.UNDECIDED);
+        assertThat(prices(1).verdict(key)).isSameAs(Prices.UNDECIDED);
     }
 
     @Test

@@ -1,0 +1,119 @@
+package io.distsync.boot.autoconfigure.cache;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.distsync.backend.PayloadFormat;
+import io.distsync.boot.autoconfigure.cache.SampleValues.Access;
+import io.distsync.boot.autoconfigure.cache.ValueGraphs.Difficulty;
+import io.distsync.error.UndecodableStateException;
+import io.distsync.testsupport.random.RandomTrials;
+import java.io.IOException;
+import java.lang.reflect.Constructor;
+import java.net.URL;
+import java.net.URLClassLoader;
+import java.nio.charset.StandardCharsets;
+import java.util.Collection;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.springframework.beans.BeanUtils;
+
+/** Exchanges generated values between the format of this build and that of release 7b9415ca. */
+class CacheValueReleaseTest {
+
+    private static final List<String> PACKAGES = List.of("io.distsync", "java");
+
+    private final ReleaseLoader loader = new ReleaseLoader();
+    private final PayloadFormat<Object> released = releasedFormat();
+    private final PayloadFormat<Object> current = new CacheValueFormat(new TrustedClasses(PACKAGES, null));
+
+    CacheValueReleaseTest() throws ReflectiveOperationException {}
+
+    @AfterEach
+    void closeJar() throws IOException {
+        loader.close();
+    }
+
+    @Test
+    void releasedBytesOpenUnlessTheyWouldGiveAnotherValue() {
+        RandomTrials.run(1_500, random -> {
+            ValueGraphs graphs = new ValueGraphs(random);
+            Object value = graphs.next();
+
+            Optional<String> read = exchange(value, released, current);
+
+            if (read.isPresent() || graphs.difficulty() == Difficulty.ORDINARY) {
+                assertThat(read).contains(ValueGraphs.describeLoosely(value));
+            }
+        });
+    }
+
+    @Test
+    void releasedNodeReadsNewBytesAsTheSameValueOrAsAMiss() {
+        RandomTrials.run(1_500, random -> {
+            Object value = ((SampleValues.Cell) new ValueGraphs(random).next()).content;
+
+            if (value != null) {
+                exchange(value, current, released)
+                        .ifPresent(read -> assertThat(read).isEqualTo(ValueGraphs.describeLoosely(value)));
+            }
+        });
+    }
+
+    @Test
+    void releasedNodeStillHitsValuesWithoutObjects() {
+        Object value = List.of("tea", 1L, Optional.of(0.5));
+
+        assertThat(released.decode(current.encode(value))).isEqualTo(value);
+    }
+
+    @Test
+    void releasedBytesOfARetypedFieldAreAMiss() {
+        String stored = new String(released.encode(new Access.Granted(7)), StandardCharsets.UTF_8);
+
+        for (String earlierValue : List.of("null", "[\"Short\",\"7\"]")) {
+            byte[] earlier = stored.replace("7]", earlierValue + "]").getBytes(StandardCharsets.UTF_8);
+            assertThatThrownBy(() -> current.decode(earlier)).isInstanceOf(UndecodableStateException.class);
+        }
+    }
+
+    private static Optional<String> exchange(Object value, PayloadFormat<Object> writer, PayloadFormat<Object> reader) {
+        Object read;
+        try {
+            read = reader.decode(writer.encode(value));
+        } catch (IllegalArgumentException | UndecodableStateException miss) {
+            return Optional.empty();
+        }
+        return Optional.of(ValueGraphs.describeLoosely(read));
+    }
+
+    @SuppressWarnings("unchecked") // The released class implements this type.
+    private PayloadFormat<Object> releasedFormat() throws ReflectiveOperationException {
+        Class<?> trust = loader.loadClass(TrustedClasses.class.getName());
+        Constructor<?> trusting = trust.getDeclaredConstructor(Collection.class, ClassLoader.class);
+        return (PayloadFormat<Object>) BeanUtils.instantiateClass(
+                loader.loadClass(CacheValueFormat.class.getName()).getDeclaredConstructor(trust),
+                BeanUtils.instantiateClass(trusting, PACKAGES, getClass().getClassLoader()));
+    }
+
+    /** Prefers the classes of the released jar to those of this build. */
+    private static final class ReleaseLoader extends URLClassLoader {
+
+        ReleaseLoader() {
+            super(
+                    new URL[] {ReleaseLoader.class.getResource("/releases/cache-format-7b9415ca.jar")},
+                    ReleaseLoader.class.getClassLoader());
+        }
+
+        @Override
+        protected synchronized Class<?> loadClass(String name, boolean resolve) throws ClassNotFoundException {
+            if (findResource(name.replace('.', '/') + ".class") == null) {
+                return super.loadClass(name, resolve);
+            }
+            Class<?> loaded = findLoadedClass(name);
+            return loaded != null ? loaded : findClass(name);
+        }
+    }
+}
