@@ -42,4 +42,9 @@ record BindingPolicy(KeyRule keys, DocumentSources sources, PropertiesBinder bin
     public Map<String, String> overridden(String profile, ConfigSnapshot candidate) {
         return binder.overridden(profile, candidate);
     }
+
+    /** Returns the keys of the profile's document that nothing on this node binds. The candidate may be invalid. */
+    List<String> unboundKeys(String profile, ConfigSnapshot candidate) {
+        return binder.unboundKeys(profile, candidate);
+    }
 }

@@ -3,9 +3,11 @@ package io.distsync.boot.autoconfigure.config;
 import io.distsync.config.ConfigSnapshot;
 import io.distsync.config.InvalidConfigException;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Supplier;
@@ -18,12 +20,14 @@ import org.springframework.boot.context.properties.bind.BindException;
 import org.springframework.boot.context.properties.bind.BindHandler;
 import org.springframework.boot.context.properties.bind.Bindable;
 import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.boot.context.properties.bind.BoundPropertiesTrackingBindHandler;
 import org.springframework.boot.context.properties.bind.PropertySourcesPlaceholdersResolver;
 import org.springframework.boot.context.properties.bind.handler.IgnoreErrorsBindHandler;
 import org.springframework.boot.context.properties.bind.handler.IgnoreTopLevelConverterNotFoundBindHandler;
 import org.springframework.boot.context.properties.bind.handler.NoUnboundElementsBindHandler;
 import org.springframework.boot.context.properties.bind.validation.ValidationBindHandler;
 import org.springframework.boot.context.properties.source.ConfigurationPropertyCaching;
+import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
 import org.springframework.boot.context.properties.source.ConfigurationPropertySource;
 import org.springframework.boot.context.properties.source.ConfigurationPropertySources;
 import org.springframework.boot.context.properties.source.UnboundElementsSourceFilter;
@@ -145,6 +149,23 @@ final class PropertiesBinder {
     /** Returns the keys of a profile's document that a source of higher precedence defines, with that source's name. */
     Map<String, String> overridden(String profile, ConfigSnapshot candidate) {
         return withPreview(candidate, () -> sources.overridden(candidate.document(profile), adapted));
+    }
+
+    /** Returns the keys of a profile's document that nothing binds. For an inactive profile, these are all keys. */
+    List<String> unboundKeys(String profile, ConfigSnapshot candidate) {
+        Set<ConfigurationPropertyName> bound = new HashSet<>();
+        if (sources.profiles().contains(profile)) {
+            BindHandler tracker = new IgnoreErrorsBindHandler(
+                    new BoundPropertiesTrackingBindHandler(property -> bound.add(property.getName())));
+            withPreview(candidate, () -> {
+                Binder binder = new Binder(adapted, recorder);
+                types.forEach(type -> binder.bind(type.prefix(), type.bindable(), tracker));
+                return bound;
+            });
+        }
+        return candidate.document(profile).values().keySet().stream()
+                .filter(key -> !bound.contains(KeyRule.name(key)))
+                .toList();
     }
 
     private <R> R withPreview(ConfigSnapshot candidate, Supplier<R> task) {
