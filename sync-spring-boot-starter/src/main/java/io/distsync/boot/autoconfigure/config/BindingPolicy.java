@@ -9,10 +9,11 @@ import java.util.Map;
 record BindingPolicy(KeyRule keys, DocumentSources sources, PropertiesBinder binder) implements ConfigPolicy {
 
     static BindingPolicy of(List<String> prefixes, DocumentSources sources, PropertiesBinder binder) {
-        List<String> allowed = prefixes.isEmpty()
-                ? binder.types().stream().map(PropertiesType::prefix).toList()
-                : prefixes;
-        return new BindingPolicy(KeyRule.of(allowed), sources, binder);
+        KeyRule keys = prefixes.isEmpty()
+                ? KeyRule.of(binder.types().stream().map(PropertiesType::prefix).toList())
+                        .withLogging()
+                : KeyRule.of(prefixes);
+        return new BindingPolicy(keys, sources, binder);
     }
 
     @Override

@@ -22,6 +22,7 @@ record KeyRule(List<ConfigurationPropertyName> prefixes) {
             .toList();
 
     static final ConfigurationPropertyName LOG_LEVELS = name("logging.level");
+    static final ConfigurationPropertyName LOG_GROUPS = name("logging.group");
 
     /** The binder drops other characters, so different keys would become one property. */
     private static final Pattern SYNTAX = Pattern.compile("(?:[\\w.-]++|\\[[^\\[\\]]++])++");
@@ -30,12 +31,19 @@ record KeyRule(List<ConfigurationPropertyName> prefixes) {
         return new KeyRule(prefixes.stream().map(KeyRule::name).distinct().toList());
     }
 
+    /** Returns a rule that also allows log levels and log groups. */
+    KeyRule withLogging() {
+        return new KeyRule(Stream.concat(prefixes.stream(), Stream.of(LOG_LEVELS, LOG_GROUPS))
+                .distinct()
+                .toList());
+    }
+
     static ConfigurationPropertyName name(String key) {
         return ConfigurationPropertyName.adapt(key, '.');
     }
 
     static boolean isReserved(ConfigurationPropertyName name) {
-        return name.isEmpty() || (anyCovers(RESERVED, name) && !covers(LOG_LEVELS, name));
+        return name.isEmpty() || (anyCovers(RESERVED, name) && !covers(LOG_LEVELS, name) && !covers(LOG_GROUPS, name));
     }
 
     boolean allows(ConfigurationPropertyName name) {
