@@ -58,6 +58,7 @@
     <jmh.version>1.37</jmh.version>
     <embedded-redis.version>0.9.1</embedded-redis.version>
     <lincheck.version>3.7</lincheck.version>
+    <jasypt-spring-boot.version>4.0.4</jasypt-spring-boot.version>
     <shedlock.version>7.10.1</shedlock.version>
     <!-- Spring Boot manages 7.1.1, which Maven Central does not have. -->
     <spring-integration.version>7.1.0</spring-integration.version>

@@ -90,6 +90,7 @@ class ConfigurationMetadataTest {
             Map.entry("sync.cache.trusted-packages", "none"),
             Map.entry("sync.config.cache-file", "none"),
             Map.entry("sync.config.import-timeout", "none"),
+            Map.entry("sync.config.max-versions", "none"),
             Map.entry("sync.config.prefixes", "none"),
             Map.entry("sync.config.refresh-jitter", "1s"),
             Map.entry("sync.config.refresh-scope", "false"),

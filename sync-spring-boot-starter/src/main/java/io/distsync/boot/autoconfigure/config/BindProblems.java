@@ -1,5 +1,6 @@
 package io.distsync.boot.autoconfigure.config;
 
+import io.distsync.config.InvalidConfigException;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -13,6 +14,8 @@ import org.springframework.boot.context.properties.bind.BindException;
 import org.springframework.boot.context.properties.bind.PlaceholdersResolver;
 import org.springframework.boot.context.properties.bind.UnboundConfigurationPropertiesException;
 import org.springframework.boot.context.properties.bind.validation.BindValidationException;
+import org.springframework.core.NestedExceptionUtils;
+import org.springframework.util.PropertyPlaceholderHelper.PlaceholderResolver;
 import org.springframework.util.StringUtils;
 import org.springframework.validation.FieldError;
 import org.springframework.validation.ObjectError;
@@ -33,16 +36,16 @@ final class BindProblems implements PlaceholdersResolver {
 
     private static final Pattern WORD = Pattern.compile("[\\p{L}\\p{N}]{" + MIN_SECRET_LENGTH + ",}");
 
-    private final PlaceholdersResolver delegate;
+    private final PlaceholderResolver source;
     private final List<String> values = new ArrayList<>();
 
-    BindProblems(PlaceholdersResolver delegate) {
-        this.delegate = delegate;
+    BindProblems(PlaceholderResolver source) {
+        this.source = source;
     }
 
     @Override
     public @Nullable Object resolvePlaceholders(@Nullable Object value) {
-        Object resolved = delegate.resolvePlaceholders(value);
+        Object resolved = value instanceof String text ? Placeholders.LENIENT.replacePlaceholders(text, source) : value;
         values.add(String.valueOf(resolved));
         return resolved;
     }
@@ -55,11 +58,10 @@ final class BindProblems implements PlaceholdersResolver {
     List<String> describe(BindException failure) {
         Throwable cause = failure.getCause();
         if (cause instanceof BindValidationException invalid) {
-            return invalid.getValidationErrors().getAllErrors().stream()
-                    .limit(MAX_PROBLEMS)
-                    .map(this::describe)
-                    .sorted()
-                    .toList();
+            return describe(invalid.getValidationErrors().getAllErrors());
+        }
+        if (cause instanceof Violations violations) {
+            return describe(violations.errors);
         }
         if (cause instanceof UnboundConfigurationPropertiesException unbound) {
             return unbound.getUnboundProperties().stream()
@@ -67,14 +69,42 @@ final class BindProblems implements PlaceholdersResolver {
                     .map(property -> property.getName() + ": is unknown, or follows a gap in a list")
                     .toList();
         }
+        if (cause instanceof InvalidConfigException invalid) {
+            return invalid.problems();
+        }
         if (cause instanceof BeanInstantiationException && cause.getCause() != null) {
-            Throwable thrown = cause.getCause();
-            return List.of(failure.getName() + ": "
-                    + mask(Objects.requireNonNullElse(
-                            thrown.getMessage(), thrown.getClass().getName())));
+            return List.of(describeThrown(failure.getName().toString(), cause.getCause()));
         }
         return List.of(failure.getName() + ": cannot be bound to "
                 + failure.getTarget().getType());
+    }
+
+    /** Describes a failure to create the bean with this prefix. */
+    List<String> describe(String prefix, RuntimeException failure) {
+        for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
+            if (cause instanceof BindException unbindable) {
+                return describe(unbindable);
+            }
+            if (cause instanceof InvalidConfigException invalid) {
+                return invalid.problems();
+            }
+        }
+        return List.of(describeThrown(prefix, NestedExceptionUtils.getMostSpecificCause(failure)));
+    }
+
+    private String describeThrown(String name, Throwable thrown) {
+        return name + ": "
+                + mask(Objects.requireNonNullElse(
+                        thrown.getMessage(), thrown.getClass().getName()));
+    }
+
+    /** Describes a failure of a property source, whose message may quote the value. */
+    static String unreadable(RuntimeException failure) {
+        return "cannot be read: " + failure.getClass().getName();
+    }
+
+    private List<String> describe(List<ObjectError> errors) {
+        return errors.stream().map(this::describe).sorted().limit(MAX_PROBLEMS).toList();
     }
 
     private String describe(ObjectError error) {
@@ -103,5 +133,17 @@ final class BindProblems implements PlaceholdersResolver {
         return word.chars().allMatch(Character::isDigit)
                 ? Pattern.compile("(?<!\\d)" + word + "(?!\\d)").matcher(text).find()
                 : text.contains(word.toLowerCase(Locale.ROOT));
+    }
+
+    /** Thrown by a handler when a single value violates the constraints of its property. */
+    static final class Violations extends RuntimeException {
+
+        private static final long serialVersionUID = 1L;
+
+        private final transient List<ObjectError> errors;
+
+        Violations(List<ObjectError> errors) {
+            this.errors = errors;
+        }
     }
 }

@@ -53,6 +53,9 @@ final class CloudRefresh implements SmartLifecycle {
         try {
             context.publishEvent(new EnvironmentChangeEvent(context, keys));
         } finally {
+            // Spring Cloud writes back the levels that it has read, and Jasypt the sources. Both may miss a later
+            // change.
+            live.restore();
             if (properties.refreshScope() && refreshPending.compareAndSet(false, true)) {
                 long delayNanos = ThreadLocalRandom.current()
                         .nextLong(properties.refreshJitter().toNanos() + 1);

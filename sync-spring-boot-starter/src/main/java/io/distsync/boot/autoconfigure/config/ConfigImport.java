@@ -2,6 +2,7 @@ package io.distsync.boot.autoconfigure.config;
 
 import io.distsync.SyncService;
 import io.distsync.backend.SyncBackend;
+import io.distsync.boot.autoconfigure.InvalidSyncPropertyException;
 import io.distsync.boot.autoconfigure.StartupBackend;
 import io.distsync.boot.autoconfigure.raft.SyncRaftProperties;
 import io.distsync.codec.Codec;
@@ -16,10 +17,12 @@ import io.distsync.version.TopicName;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -30,12 +33,13 @@ import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.core.env.ConfigurableEnvironment;
 import org.springframework.util.StringUtils;
 
-/** Chooses the snapshot with which the application starts. Only the starting thread changes it. */
+/** Chooses the snapshot with which the application starts. Only the starting thread changes its fields. */
 final class ConfigImport {
 
     private static final Logger log = LoggerFactory.getLogger(ConfigImport.class);
     private static final Duration OPTIONAL_TIMEOUT = Duration.ofSeconds(1);
     private static final Duration MANDATORY_TIMEOUT = Duration.ofSeconds(10);
+    private static final String MAX_VERSIONS = SyncConfigProperties.PREFIX + ".max-versions";
 
     /** Part of the stored format of {@link SyncConfig}. */
     private static final String TOPIC_PREFIX = "config:";
@@ -46,6 +50,8 @@ final class ConfigImport {
     private final boolean optional;
     private final @Nullable Codec codec;
     private final DocumentSources sources;
+    private ConfigSnapshot loaded;
+    private @Nullable LogLevels logLevels;
     private @Nullable String skipReason;
     private boolean unreachable;
     private boolean caughtUp;
@@ -69,6 +75,13 @@ final class ConfigImport {
                 application,
                 KeyRule.of(properties.prefixes().isEmpty() ? List.of("") : properties.prefixes()),
                 ConfigSnapshot.empty(List.of(active.length > 0 ? active : environment.getDefaultProfiles())));
+        this.loaded = sources.installed();
+        if (!sources.profiles().containsAll(properties.maxVersions().keySet())) {
+            throw new InvalidSyncPropertyException(
+                    MAX_VERSIONS,
+                    properties.maxVersions().keySet(),
+                    "must only name the profiles " + sources.profiles());
+        }
     }
 
     String application() {
@@ -90,10 +103,51 @@ final class ConfigImport {
                 .map(file -> new CacheFile(Path.of(file), application));
     }
 
-    /** Adds the newest documents to the environment. The types that could validate them are not known yet. */
+    Optional<LogLevels> logLevels() {
+        return Optional.ofNullable(logLevels);
+    }
+
+    /** Puts a valid snapshot into the environment, and applies its log levels. */
+    void install(ConfigSnapshot snapshot) {
+        sources.install(snapshot);
+        logLevels().ifPresent(LogLevels::update);
+    }
+
+    /** Rejects the versions that the operator has excluded on this node. */
+    void checkVersions(ConfigSnapshot snapshot) {
+        List<String> problems = versionProblems(snapshot);
+        if (!problems.isEmpty()) {
+            throw new InvalidConfigException(problems);
+        }
+    }
+
+    private List<String> versionProblems(ConfigSnapshot snapshot) {
+        return snapshot.documents().stream()
+                .filter(document ->
+                        document.version() > properties.maxVersions().getOrDefault(document.profile(), Long.MAX_VALUE))
+                .map(document -> document + " exceeds " + MAX_VERSIONS + " of this node")
+                .toList();
+    }
+
+    /** Adds the newest documents that pass the early checks. The types that could validate them are not known yet. */
     void load() {
-        read(defaultTimeout(), config -> Optional.of(config.snapshot(sources.profiles())))
-                .ifPresent(sources::install);
+        EarlyChecks checks = new EarlyChecks(sources, new Preview(environment, List.of()));
+        loaded = read(defaultTimeout(), config -> newest(config, checks::problems));
+        sources.install(LogLevels.without(loaded));
+    }
+
+    /** Adds the stored log levels, which {@link #load} has withheld while Spring Boot initialized logging. */
+    void startLogging(@Nullable LogLevels levels) {
+        logLevels = levels;
+        startWith(loaded);
+    }
+
+    /** Logs the versions before they are used, because the operator needs them if the start fails. */
+    private void startWith(ConfigSnapshot snapshot) {
+        install(snapshot);
+        if (isStored(snapshot)) {
+            LogEvent.CONFIG_IMPORTED.on(log).log("Starting with configuration {}", snapshot);
+        }
     }
 
     /**
@@ -106,12 +160,7 @@ final class ConfigImport {
         }
         backends.ifUnique(member -> {
             try {
-                sources.install(read(
-                        member,
-                        timeoutOr(defaultTimeout()),
-                        config -> config.newest(sources.profiles(), binder::accepts)
-                                .filter(ConfigImport::isStored)
-                                .orElseGet(() -> config.snapshot(sources.profiles()))));
+                startWith(read(member, timeoutOr(defaultTimeout()), config -> newest(config, problemsOf(binder))));
                 caughtUp = true;
             } catch (BackendUnavailableException | DeadlineExceededException e) {
                 skipReason = String.valueOf(e.getMessage());
@@ -124,16 +173,14 @@ final class ConfigImport {
     /** Replaces invalid documents with the newest ones that bind. */
     void validate(PropertiesBinder binder) {
         try {
-            binder.bind(sources.installed());
-        } catch (InvalidConfigException e) {
-            sources.install(findEarlier(binder)
-                    .filter(binder::accepts)
-                    .filter(snapshot -> optional || isStored(snapshot))
-                    .orElseThrow(() -> new ImportException(
-                            "The configuration of '" + application + "' is invalid with " + sources.installed()
-                                    + ", and no earlier valid version is available",
-                            "Correct the properties in the store, or override them on the command line. The members of a new Raft cluster need local values for all required properties.",
-                            e)));
+            Function<ConfigSnapshot, List<String>> check = problemsOf(binder);
+            if (!check.apply(sources.installed()).isEmpty()) {
+                if (isStored(sources.installed()) && !caughtUp) {
+                    fallBack(check);
+                }
+                // Spring Boot fails the start if it creates a bean with one of these problems.
+                binder.tolerate(check.apply(sources.installed()));
+            }
         } finally {
             // Logging is not initialized while load() runs.
             if (skipReason != null) {
@@ -148,19 +195,63 @@ final class ConfigImport {
         }
     }
 
+    private void fallBack(Function<ConfigSnapshot, List<String>> check) {
+        ConfigSnapshot valid =
+                skipReason == null ? read(MANDATORY_TIMEOUT, config -> newest(config, check)) : sources.installed();
+        if (skipReason != null && !causesNoProblem(check).test(valid)) {
+            valid = empty(); // The cache file has no history.
+        }
+        if (!valid.equals(sources.installed())) {
+            startWith(valid);
+        }
+    }
+
+    private static Function<ConfigSnapshot, List<String>> problemsOf(PropertiesBinder binder) {
+        return snapshot -> binder.tryBind(snapshot).problems();
+    }
+
+    /**
+     * Returns the newest snapshot without problems, or else the newest one that adds none to those of the local values. A
+     * bean that is never created may have problems in every version.
+     */
+    private ConfigSnapshot newest(SyncConfig config, Function<ConfigSnapshot, List<String>> check) {
+        ConfigSnapshot found = config.newest(
+                        sources.profiles(),
+                        snapshot -> versionProblems(snapshot).isEmpty()
+                                && check.apply(snapshot).isEmpty())
+                .or(() -> config.newest(sources.profiles(), causesNoProblem(check)))
+                .orElseGet(this::empty);
+        if (!isStored(found) && !optional && !properties.maxVersions().containsValue(0L)) {
+            requireEmptyStore(config.snapshot(sources.profiles()), check);
+        }
+        return found;
+    }
+
+    private Predicate<ConfigSnapshot> causesNoProblem(Function<ConfigSnapshot, List<String>> check) {
+        List<String> local = check.apply(empty());
+        return snapshot -> versionProblems(snapshot).isEmpty() && local.containsAll(check.apply(snapshot));
+    }
+
     /** The history ends with the empty documents, but a mandatory import must not replace stored values with defaults. */
+    private void requireEmptyStore(ConfigSnapshot stored, Function<ConfigSnapshot, List<String>> check) {
+        List<String> problems = new ArrayList<>(versionProblems(stored));
+        problems.addAll(check.apply(stored));
+        if (isStored(stored) && !problems.isEmpty()) {
+            throw new ImportException(
+                    "The configuration of '" + application + "' is invalid with " + stored
+                            + ", and no earlier valid version is available",
+                    "Correct the properties in the store, or override them on the command line. To start a node without the stored values, set "
+                            + MAX_VERSIONS + ".PROFILE=0.",
+                    new InvalidConfigException(problems));
+        }
+    }
+
     private static boolean isStored(ConfigSnapshot snapshot) {
         return snapshot.documents().stream().anyMatch(document -> document.version() > 0);
     }
 
-    private Optional<ConfigSnapshot> findEarlier(PropertiesBinder binder) {
-        if (caughtUp) {
-            // catchUp has searched the history, and the running member now uses the directory.
-            return Optional.of(ConfigSnapshot.empty(sources.profiles()));
-        }
-        return skipReason == null
-                ? read(MANDATORY_TIMEOUT, config -> config.newest(sources.profiles(), binder::accepts))
-                : Optional.empty();
+    private ConfigSnapshot empty() {
+        return ConfigSnapshot.empty(sources.profiles());
     }
 
     private Duration defaultTimeout() {
@@ -189,8 +280,7 @@ final class ConfigImport {
         }
     }
 
-    private Optional<ConfigSnapshot> read(
-            Duration defaultTimeout, Function<SyncConfig, Optional<ConfigSnapshot>> reader) {
+    private ConfigSnapshot read(Duration defaultTimeout, Function<SyncConfig, ConfigSnapshot> reader) {
         // The import timeout limits the wait for other processes, not the reading of a copy in memory.
         Duration timeout = StartupBackend.readsOffline(environment) ? MANDATORY_TIMEOUT : timeoutOr(defaultTimeout);
         try {
@@ -201,9 +291,10 @@ final class ConfigImport {
                     backend -> read(backend, timeout, reader));
         } catch (SyncException | BeansException | UncheckedIOException e) {
             skipIfOptional(e);
-            return Optional.of(cacheFile()
+            return cacheFile()
                     .flatMap(file -> file.read(sources.profiles()))
-                    .orElseGet(() -> ConfigSnapshot.empty(sources.profiles())));
+                    .filter(snapshot -> versionProblems(snapshot).isEmpty())
+                    .orElseGet(this::empty);
         }
     }
 

@@ -3,20 +3,17 @@ package io.distsync.boot.autoconfigure.config;
 import io.distsync.config.ConfigDocument;
 import io.distsync.config.ConfigSnapshot;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.HashMap;
-import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
 import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
 import org.springframework.boot.context.properties.source.ConfigurationPropertySource;
 import org.springframework.boot.context.properties.source.ConfigurationPropertySources;
 import org.springframework.boot.context.properties.source.ConfigurationPropertyState;
-import org.springframework.boot.env.PropertySourceInfo;
-import org.springframework.core.env.MapPropertySource;
 import org.springframework.core.env.MutablePropertySources;
 import org.springframework.core.env.PropertySource;
 import org.springframework.util.Assert;
@@ -27,14 +24,19 @@ import org.springframework.util.Assert;
  */
 final class DocumentSources {
 
-    /* Threads. The starting thread and then the watch install snapshots, one at a time. Any thread may read. */
+    /* Threads. The monitor guards the maps and the changes of the environment. It is never held while a value is read. */
 
     private final MutablePropertySources environment;
     private final String marker;
     private final String namePrefix;
     private final KeyRule keys;
     /** The source that was last built for each active profile. Validation, binding and installation share it. */
-    private final Map<String, DocumentSource> recent = new ConcurrentHashMap<>();
+    private final Map<String, DocumentSource> recent = new HashMap<>();
+
+    /** The source that this class has last put into the environment for each active profile. */
+    private final Map<String, DocumentSource> placed = new HashMap<>();
+
+    private final Map<String, DocumentSource.Wrapper> wrappers = new HashMap<>();
 
     private volatile ConfigSnapshot installed;
 
@@ -50,6 +52,7 @@ final class DocumentSources {
         this.keys = keys;
         this.installed = initial;
         initial.documents().forEach(document -> recent.put(document.profile(), source(document)));
+        placed.putAll(recent);
         sources(initial).forEach(source -> environment.addBefore(marker, source));
     }
 
@@ -61,17 +64,50 @@ final class DocumentSources {
         return installed.profiles();
     }
 
-    void install(ConfigSnapshot snapshot) {
+    synchronized void install(ConfigSnapshot snapshot) {
+        adoptWrappers();
         for (ConfigDocument document : snapshot.documents()) {
             if (!document.equals(installed.document(document.profile()))) {
-                environment.replace(namePrefix + document.profile(), source(document));
+                place(document);
             }
         }
         installed = snapshot;
     }
 
+    /** Undoes a library's replacement of an installed source, which may have wrapped an older version. */
+    @SuppressWarnings("ReferenceEquality") // Sources with the same name are equal.
+    synchronized void restore() {
+        adoptWrappers();
+        for (DocumentSource own : placed.values()) {
+            if (environment.get(own.getName()) != own) {
+                environment.replace(own.getName(), own);
+            }
+        }
+    }
+
+    private void place(ConfigDocument document) {
+        DocumentSource source = source(document);
+        environment.replace(source.getName(), source);
+        placed.put(document.profile(), source);
+    }
+
+    /** Takes over the wrapper of each library once. Jasypt wraps the new sources again after some events. */
+    @SuppressWarnings("ReferenceEquality") // Sources with the same name are equal.
+    private void adoptWrappers() {
+        for (ConfigDocument document : installed.documents()) {
+            DocumentSource own = Objects.requireNonNull(placed.get(document.profile()));
+            PropertySource<?> found = environment.get(own.getName());
+            DocumentSource.Wrapper known = wrappers.get(document.profile());
+            if (found != null && found != own && (known == null || !known.includes(found))) {
+                wrappers.put(document.profile(), new DocumentSource.Wrapper(found, own));
+                place(document);
+            }
+        }
+    }
+
     /** Returns the sources that the environment would have with the candidate. */
-    List<PropertySource<?>> preview(ConfigSnapshot candidate) {
+    synchronized List<PropertySource<?>> preview(ConfigSnapshot candidate) {
+        adoptWrappers();
         Assert.state(environment.contains(marker), "the environment has lost the property source of the import");
         List<PropertySource<?>> preview = new ArrayList<>();
         for (PropertySource<?> source : environment) {
@@ -86,20 +122,26 @@ final class DocumentSources {
         return preview;
     }
 
-    /** Returns the stored keys that never enter the environment. */
-    List<String> ignoredKeys(ConfigSnapshot snapshot) {
-        Set<String> ignored = new LinkedHashSet<>();
-        snapshot.documents().forEach(document -> ignored.addAll(source(document).ignoredKeys));
-        return List.copyOf(ignored);
+    /** Returns the same sources as {@link #preview}, but with the values of the documents as they are stored. */
+    List<PropertySource<?>> unwrappedPreview(ConfigSnapshot candidate) {
+        List<PropertySource<?>> preview = preview(candidate);
+        preview.replaceAll(source -> source instanceof DocumentSource document ? document.unwrapped() : source);
+        return preview;
     }
 
-    boolean setsLogLevels(ConfigSnapshot snapshot) {
-        for (ConfigDocument document : snapshot.documents()) {
-            if (source(document).setsLogLevels) {
-                return true;
-            }
-        }
-        return false;
+    /** Returns the stored keys that never enter the environment. */
+    List<String> ignoredKeys(ConfigSnapshot snapshot) {
+        return collect(snapshot, DocumentSource::ignoredKeys);
+    }
+
+    List<String> keysWithPlaceholders(ConfigSnapshot snapshot) {
+        return collect(snapshot, DocumentSource::keysWithPlaceholders);
+    }
+
+    private synchronized List<String> collect(ConfigSnapshot snapshot, Function<DocumentSource, List<String>> part) {
+        Set<String> all = new LinkedHashSet<>();
+        snapshot.documents().forEach(document -> all.addAll(part.apply(source(document))));
+        return List.copyOf(all);
     }
 
     /** Returns the keys of a document that an earlier source of the preview defines, with that source's name. */
@@ -155,49 +197,13 @@ final class DocumentSources {
     }
 
     private DocumentSource source(ConfigDocument document) {
+        DocumentSource.Wrapper wrapper =
+                wrappers.getOrDefault(document.profile(), wrappers.get(ConfigDocument.DEFAULT_PROFILE));
         DocumentSource source = recent.get(document.profile());
-        if (source == null || !source.isFor(document)) {
-            source = new DocumentSource(namePrefix + document.profile(), document, keys, new LinkedHashMap<>());
+        if (source == null || !source.isFor(document, wrapper)) {
+            source = DocumentSource.of(namePrefix + document.profile(), document, keys, wrapper);
             recent.replace(document.profile(), source);
         }
         return source;
-    }
-
-    private static final class DocumentSource extends MapPropertySource implements PropertySourceInfo {
-
-        private final ConfigDocument document;
-        private final List<String> ignoredKeys = new ArrayList<>();
-        private boolean setsLogLevels;
-
-        /** @param allowed an empty map, which receives the allowed keys */
-        DocumentSource(String name, ConfigDocument document, KeyRule keys, Map<String, Object> allowed) {
-            super(name, Collections.unmodifiableMap(allowed));
-            this.document = document;
-            document.values().forEach((key, value) -> {
-                ConfigurationPropertyName parsed = KeyRule.name(key);
-                setsLogLevels |= KeyRule.LOG_LEVELS.isAncestorOf(parsed);
-                if (keys.allows(parsed)) {
-                    allowed.put(key, value);
-                } else {
-                    ignoredKeys.add(key);
-                }
-            });
-        }
-
-        @SuppressWarnings("ReferenceEquality") // Equal documents can order their keys differently.
-        boolean isFor(ConfigDocument other) {
-            return document == other;
-        }
-
-        @Override
-        public boolean isImmutable() {
-            return true;
-        }
-
-        /** The inherited method prints the values if debug logging is enabled. */
-        @Override
-        public String toString() {
-            return getName();
-        }
     }
 }

@@ -6,17 +6,23 @@ import io.distsync.boot.LiveProperties;
 import io.distsync.boot.autoconfigure.StoreResetListener;
 import io.distsync.config.ConfigSnapshot;
 import io.distsync.config.ConfigStatus;
+import io.distsync.config.InvalidConfigException;
 import io.distsync.config.LiveConfig;
 import io.distsync.config.SyncConfig;
 import io.distsync.log.LogEvent;
 import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.springframework.aop.scope.ScopedProxyUtils;
+import org.springframework.beans.factory.config.AutowireCapableBeanFactory;
+import org.springframework.beans.factory.config.NamedBeanHolder;
 
 /** Applies each valid snapshot to the environment, and then to all {@link LiveProperties} at once. */
 final class LiveEnvironment implements StoreResetListener, AutoCloseable {
@@ -25,17 +31,19 @@ final class LiveEnvironment implements StoreResetListener, AutoCloseable {
     private static final int RESET_WAIT_MILLIS = 30_000;
 
     private final SyncConfig config;
+    private final ConfigImport imported;
     private final DocumentSources sources;
     private final PropertiesBinder binder;
     private final ConfigSnapshot initial;
     private final LiveConfig<Bindings> live;
 
-    /** @param objects one object for each type of the binder */
-    private record Bindings(ConfigSnapshot snapshot, List<Object> objects, List<String> ignoredKeys) {}
+    /** @param objects the objects by bean name. One that is first needed after the binding is added later. */
+    private record Bindings(ConfigSnapshot snapshot, ConcurrentMap<String, Object> objects, List<String> ignoredKeys) {}
 
     LiveEnvironment(SyncService service, ConfigImport imported, PropertiesBinder binder) {
         // The SyncConfig bean is not used, because a test may replace it with a mock.
         this.config = SyncConfig.builder(service, imported.application()).build();
+        this.imported = imported;
         this.sources = imported.sources();
         this.binder = binder;
         this.initial = sources.installed();
@@ -44,8 +52,10 @@ final class LiveEnvironment implements StoreResetListener, AutoCloseable {
     }
 
     private Bindings apply(ConfigSnapshot snapshot) {
-        List<Object> objects = binder.bind(snapshot);
-        sources.install(snapshot);
+        imported.checkVersions(snapshot);
+        PropertiesBinder.Result result = binder.bind(snapshot);
+        imported.install(snapshot);
+        binder.installed(result);
         List<String> ignored = sources.ignoredKeys(snapshot);
         if (!ignored.isEmpty()) {
             LogEvent.CONFIG_KEYS_IGNORED
@@ -56,7 +66,7 @@ final class LiveEnvironment implements StoreResetListener, AutoCloseable {
                             snapshot,
                             ignored.get(0));
         }
-        return new Bindings(snapshot, objects, ignored);
+        return new Bindings(snapshot, new ConcurrentHashMap<>(result.objects()), ignored);
     }
 
     /** Returns the snapshot that the first beans have seen. */
@@ -76,18 +86,44 @@ final class LiveEnvironment implements StoreResetListener, AutoCloseable {
         return live.onChange(bindings -> listener.accept(bindings.snapshot()));
     }
 
-    <T> LiveProperties<T> properties(Class<T> type) {
-        int index = binder.types().stream()
-                .<Class<?>>map(PropertiesType::type)
-                .toList()
-                .indexOf(type);
-        if (index < 0) {
-            throw new IllegalStateException("LiveProperties cannot bind " + type.getName()
-                    + ". Give it a @ConfigurationProperties prefix outside " + KeyRule.RESERVED
-                    + ", and register it with @EnableConfigurationProperties or @ConfigurationPropertiesScan."
-                    + " It must not need injection or an initialization callback.");
+    /** Sets the sources and the recently changed log levels again, after other code may have set older ones. */
+    void restore() {
+        sources.restore();
+        imported.logLevels().ifPresent(LogLevels::repeat);
+    }
+
+    /** Follows the bean that the container would inject for the type. A bean that cannot be copied keeps its values. */
+    <T> LiveProperties<T> properties(Class<T> type, AutowireCapableBeanFactory beans) {
+        List<PropertiesType> exact =
+                binder.types().stream().filter(it -> it.type() == type).toList();
+        if (!exact.isEmpty()
+                && exact.stream().allMatch(PropertiesType::plain)
+                && live.get().objects().containsKey(exact.get(0).beanName())) {
+            return new View<>(type, exact.get(0));
         }
-        return new View<>(live, type, index);
+        NamedBeanHolder<T> bean = beans.resolveNamedBean(type);
+        try {
+            View<T> view = new View<>(type, typeOf(bean));
+            view.select(live.get());
+            return view;
+        } catch (InvalidConfigException e) {
+            LogEvent.CONFIG_NOT_LIVE
+                    .on(log)
+                    .log("LiveProperties<{}> keeps its values until a restart: {}", type.getName(), e.getMessage());
+            return LiveProperties.of(bean.getBeanInstance());
+        }
+    }
+
+    private PropertiesType typeOf(NamedBeanHolder<?> bean) {
+        if (BeanCopier.holdsResources(bean.getBeanInstance())) {
+            throw new InvalidConfigException(List.of("the bean holds resources"));
+        }
+        List<String> names = List.of(bean.getBeanName(), ScopedProxyUtils.getTargetBeanName(bean.getBeanName()));
+        return binder.allTypes().stream()
+                .filter(type -> names.contains(type.beanName()))
+                .findFirst()
+                .orElseThrow(() -> new InvalidConfigException(
+                        List.of("this context does not define it as a @ConfigurationProperties bean")));
     }
 
     /** Prevents a change of one test from arriving during the next test. */
@@ -115,7 +151,15 @@ final class LiveEnvironment implements StoreResetListener, AutoCloseable {
         config.close();
     }
 
-    private record View<T>(LiveConfig<Bindings> live, Class<T> type, int index) implements LiveProperties<T> {
+    private final class View<T> implements LiveProperties<T> {
+
+        private final Class<T> type;
+        private final PropertiesType bean;
+
+        View(Class<T> type, PropertiesType bean) {
+            this.type = type;
+            this.bean = bean;
+        }
 
         @Override
         public T get() {
@@ -135,7 +179,12 @@ final class LiveEnvironment implements StoreResetListener, AutoCloseable {
         }
 
         private T select(Bindings bindings) {
-            return type.cast(bindings.objects().get(index));
+            Object object = bindings.objects().get(bean.beanName());
+            if (object == null) {
+                Object copy = binder.follow(bean, bindings.snapshot());
+                object = Objects.requireNonNullElse(bindings.objects().putIfAbsent(bean.beanName(), copy), copy);
+            }
+            return type.cast(object);
         }
     }
 }

@@ -2,244 +2,252 @@ package io.distsync.boot.autoconfigure.config;
 
 import io.distsync.config.ConfigSnapshot;
 import io.distsync.config.InvalidConfigException;
+import java.lang.reflect.Proxy;
 import java.util.ArrayList;
-import java.util.HashSet;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
-import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
-import org.springframework.boot.context.properties.ConfigurationPropertiesBindHandlerAdvisor;
-import org.springframework.boot.context.properties.ConfigurationPropertiesBinding;
-import org.springframework.boot.context.properties.EnableConfigurationProperties;
-import org.springframework.boot.context.properties.bind.BindException;
+import org.springframework.beans.BeanUtils;
+import org.springframework.beans.BeansException;
 import org.springframework.boot.context.properties.bind.BindHandler;
+import org.springframework.boot.context.properties.bind.BindMethod;
 import org.springframework.boot.context.properties.bind.Bindable;
 import org.springframework.boot.context.properties.bind.Binder;
-import org.springframework.boot.context.properties.bind.BoundPropertiesTrackingBindHandler;
-import org.springframework.boot.context.properties.bind.PropertySourcesPlaceholdersResolver;
-import org.springframework.boot.context.properties.bind.handler.IgnoreErrorsBindHandler;
-import org.springframework.boot.context.properties.bind.handler.IgnoreTopLevelConverterNotFoundBindHandler;
-import org.springframework.boot.context.properties.bind.handler.NoUnboundElementsBindHandler;
-import org.springframework.boot.context.properties.bind.validation.ValidationBindHandler;
-import org.springframework.boot.context.properties.source.ConfigurationPropertyCaching;
-import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
-import org.springframework.boot.context.properties.source.ConfigurationPropertySource;
-import org.springframework.boot.context.properties.source.ConfigurationPropertySources;
-import org.springframework.boot.context.properties.source.UnboundElementsSourceFilter;
-import org.springframework.boot.convert.ApplicationConversionService;
-import org.springframework.boot.logging.LogLevel;
-import org.springframework.boot.validation.MessageInterpolatorFactory;
-import org.springframework.context.ApplicationContext;
+import org.springframework.boot.context.properties.bind.PlaceholdersResolver;
 import org.springframework.context.ConfigurableApplicationContext;
-import org.springframework.core.convert.ConversionService;
-import org.springframework.core.env.PropertySource;
-import org.springframework.format.support.FormattingConversionService;
-import org.springframework.util.ClassUtils;
-import org.springframework.validation.Validator;
-import org.springframework.validation.beanvalidation.LocalValidatorFactoryBean;
 
 /**
- * Binds new instances of the application's {@code @ConfigurationProperties} types to a candidate snapshot. It uses the
- * same converters, validators and advisors as Spring Boot's binder, which can only read the real environment.
+ * Validates a candidate snapshot as the application's next start would, and binds new instances of its
+ * {@code @ConfigurationProperties} types to it.
  */
 final class PropertiesBinder {
 
     /* Threads. Writers and the watch take turns under `lock`, because Spring Boot's binder changes the adapters. */
 
+    private final ConfigurableApplicationContext context;
     private final DocumentSources sources;
-    private final List<PropertiesType> types;
+    private final BindRules rules;
+    private final List<PropertiesType> all;
     private final List<TypeBinder> binders;
-    private final List<ConfigurationPropertiesBindHandlerAdvisor> advisors;
-    private final @Nullable Validator customValidator;
-    private final @Nullable Validator beanValidator;
+    private final InjectedValues injected;
+    private final Preview preview;
+    private final EarlyChecks early;
+    private final BindProblems recorder;
     private final Lock lock = new ReentrantLock();
-    private List<PropertySource<?>> preview = List.of();
 
-    /** Keeps the parsed names of unchanged sources, such as the environment variables, from one binding to the next. */
-    private final Iterable<ConfigurationPropertySource> adapters =
-            ConfigurationPropertySources.from(() -> preview.iterator());
+    /** The beans that are not plain, and that a {@code LiveProperties} follows. The others only get a dry run. */
+    private final Set<String> copied = ConcurrentHashMap.newKeySet();
 
-    /** The result of {@link #adapters} for the preview. A binder iterates over it several times for each property. */
-    private final List<ConfigurationPropertySource> adapted = new ArrayList<>();
+    /** The problems that the application has had since its start, and that the documents do not cause. */
+    private final Set<String> tolerated = ConcurrentHashMap.newKeySet();
 
-    private final BindProblems recorder =
-            new BindProblems(new PropertySourcesPlaceholdersResolver(() -> preview.iterator()));
+    /** @param objects the new objects by bean name */
+    record Result(Map<String, Object> objects, List<String> problems) {}
 
     PropertiesBinder(ConfigurableApplicationContext context, DocumentSources sources) {
+        this.context = context;
         this.sources = sources;
-        this.types = PropertiesType.findAll(context.getBeanFactory());
-        List<ConversionService> conversions = conversions(context.getBeanFactory());
-        Supplier<Binder> factory = () -> new Binder(
-                adapted, recorder, conversions, context.getBeanFactory()::copyRegisteredEditorsTo, null, null);
-        this.binders = types.stream().map(type -> new TypeBinder(type, factory)).toList();
-        this.advisors = context.getBeanProvider(ConfigurationPropertiesBindHandlerAdvisor.class)
-                .orderedStream()
+        this.rules = new BindRules(context);
+        this.all = PropertiesType.findAll(context.getBeanFactory());
+        this.injected = new InjectedValues(context.getBeanFactory());
+        this.preview = newPreview();
+        this.early = new EarlyChecks(sources, preview);
+        this.recorder = new BindProblems(preview::lookUp);
+        this.binders = all.stream()
+                .map(type -> new TypeBinder(type, () -> rules.binder(preview, recorder)))
                 .toList();
-        this.customValidator = context.containsBean(EnableConfigurationProperties.VALIDATOR_BEAN_NAME)
-                ? context.getBean(EnableConfigurationProperties.VALIDATOR_BEAN_NAME, Validator.class)
-                : null;
-        this.beanValidator = types.stream().anyMatch(PropertiesType::validated)
-                        && ClassUtils.isPresent("jakarta.validation.Validator", context.getClassLoader())
-                ? BeanValidation.validator(context)
-                : null;
     }
 
+    private Preview newPreview() {
+        return new Preview(context.getEnvironment(), rules.configuredSources());
+    }
+
+    /** Returns the types whose keys the store may set. */
     List<PropertiesType> types() {
-        return types;
+        return all.stream().filter(type -> !type.isReserved()).toList();
     }
 
-    boolean accepts(ConfigSnapshot candidate) {
-        try {
-            bind(candidate);
-            return true;
-        } catch (InvalidConfigException e) {
-            return false;
-        }
+    /** Returns all types, including those whose values can only change through placeholders. */
+    List<PropertiesType> allTypes() {
+        return all;
     }
 
-    /**
-     * Returns one object for each of the {@link #types()}.
-     *
-     * @throws InvalidConfigException with the problems of all types
-     */
-    List<Object> bind(ConfigSnapshot candidate) {
-        return withPreview(candidate, () -> {
-            if (sources.setsLogLevels(candidate)) {
-                checkLogLevels();
-            }
-            return bindPreview();
-        });
+    /** Accepts these problems from now on. They belong to beans that the container has not created. */
+    void tolerate(List<String> problems) {
+        tolerated.addAll(problems);
     }
 
-    /** An unknown level would fail the next startup before any fallback. */
-    private void checkLogLevels() {
-        recorder.clear();
-        try {
-            new Binder(adapted, recorder).bind(KeyRule.LOG_LEVELS, Bindable.mapOf(String.class, LogLevel.class));
-        } catch (BindException e) {
-            throw new InvalidConfigException(recorder.describe(e));
-        }
+    /** Stops accepting the problems that an installed result has solved. */
+    void installed(Result result) {
+        tolerated.retainAll(result.problems());
     }
 
-    private List<Object> bindPreview() {
-        List<Object> objects = new ArrayList<>();
-        List<String> problems = new ArrayList<>();
-        for (TypeBinder binder : binders) {
-            recorder.clear();
-            if (!advisors.isEmpty()) {
-                binder.reset(); // An advisor may have used the binder for other objects.
-            }
-            try {
-                objects.add(binder.bind(handler(binder.type())));
-            } catch (BindException e) {
-                problems.addAll(recorder.describe(e));
-            }
-        }
+    /** @throws InvalidConfigException with the problems that are not tolerated */
+    Result bind(ConfigSnapshot candidate) {
+        Result result = tryBind(candidate);
+        List<String> problems = result.problems().stream()
+                .filter(problem -> !tolerated.contains(problem))
+                .toList();
         if (!problems.isEmpty()) {
             throw new InvalidConfigException(problems);
         }
-        return List.copyOf(objects);
+        return result;
+    }
+
+    Result tryBind(ConfigSnapshot candidate) {
+        return exclusively(() -> early.placeholderProblem(candidate)
+                .map(problem -> new Result(Map.of(), List.of(problem)))
+                .orElseGet(() -> preview.with(sources.preview(candidate), () -> bindPreview(candidate))));
+    }
+
+    private Result bindPreview(ConfigSnapshot candidate) {
+        Map<String, Object> objects = new HashMap<>();
+        Set<String> problems = new LinkedHashSet<>(early.logLevelProblems());
+        for (TypeBinder binder : binders) {
+            PropertiesType type = binder.type();
+            recorder.clear();
+            if (rules.hasAdvisors()) {
+                binder.reset(); // An advisor may have used the binder for other objects.
+            }
+            try {
+                if (copied.contains(type.beanName())) {
+                    objects.put(type.beanName(), copy(type, candidate));
+                } else if (!type.isReserved()) {
+                    check(binder).ifPresent(object -> objects.put(type.beanName(), object));
+                }
+            } catch (RuntimeException e) {
+                problems.addAll(recorder.describe(type.prefix(), e));
+            } catch (StackOverflowError e) {
+                // Earlier releases have stored keys with any number of levels.
+                problems.add(type.prefix() + ": is nested too deeply");
+            }
+        }
+        problems.addAll(injected.problems(preview));
+        return new Result(objects, List.copyOf(problems));
+    }
+
+    /** Returns a new object if the type is plain. */
+    private Optional<Object> check(TypeBinder binder) {
+        PropertiesType type = binder.type();
+        if (isSelfContained(type)) {
+            Bindable<?> target = target(type);
+            return Optional.of(binder.bind(target, rules.handler(type, target))).filter(object -> type.plain());
+        }
+        blank(type).ifPresent(target -> binder.bind(target, new DryRun(rules.dryRunHandler(type))));
+        return Optional.empty();
+    }
+
+    private static boolean isSelfContained(PropertiesType type) {
+        return type.plain() || type.method() == BindMethod.VALUE_OBJECT;
+    }
+
+    private static Bindable<?> target(PropertiesType type) {
+        return type.bindable(type.method() == BindMethod.JAVA_BEAN ? BeanUtils.instantiateClass(type.type()) : null);
+    }
+
+    private Optional<Bindable<?>> blank(PropertiesType type) {
+        Class<?> actual = DeclaredBean.typeOf(type.beanName(), context.getBeanFactory())
+                .filter(it -> type.type().isAssignableFrom(it) && !Proxy.isProxyClass(it))
+                .orElseGet(type::type);
+        return Optional.ofNullable(DryRun.blank(actual)).map(type::bindable);
+    }
+
+    /**
+     * Returns an object for the snapshot, and includes the type in all later results.
+     *
+     * @throws InvalidConfigException if no further instance of the bean can be created
+     */
+    Object follow(PropertiesType type, ConfigSnapshot snapshot) {
+        Object object = copy(type, snapshot);
+        if (!type.plain() || type.isReserved()) {
+            copied.add(type.beanName());
+        }
+        return object;
+    }
+
+    /** Uses a preview of its own, because the copy may keep its environment. */
+    private Object copy(PropertiesType type, ConfigSnapshot snapshot) {
+        Preview own = newPreview();
+        BindProblems values = new BindProblems(own::lookUp);
+        TypeBinder binder = new TypeBinder(type, () -> rules.binder(own, values));
+        try {
+            return own.with(
+                    sources.preview(snapshot),
+                    () -> new BeanCopier(context.getBeanFactory()).copy(type, own, values, instance -> {
+                        Bindable<?> target = type.bindable(instance);
+                        return binder.bind(target, rules.handler(type, target));
+                    }));
+        } catch (BeansException e) {
+            throw new InvalidConfigException(values.describe(type.prefix(), e));
+        }
     }
 
     /** Returns the keys of a profile's document that a source of higher precedence defines, with that source's name. */
     Map<String, String> overridden(String profile, ConfigSnapshot candidate) {
-        return withPreview(candidate, () -> sources.overridden(candidate.document(profile), adapted));
+        return exclusively(() -> preview.with(
+                sources.unwrappedPreview(candidate),
+                () -> sources.overridden(candidate.document(profile), preview.adapters())));
     }
 
-    /** Returns the keys of a profile's document that nothing binds. For an inactive profile, these are all keys. */
+    /**
+     * Returns the keys of a profile's document that no type, {@code @Value}, placeholder or logger of this node reads. For
+     * an inactive profile, these are all keys. The candidate may be invalid.
+     */
     List<String> unboundKeys(String profile, ConfigSnapshot candidate) {
-        Set<ConfigurationPropertyName> bound = new HashSet<>();
-        if (sources.profiles().contains(profile)) {
-            BindHandler tracker = new IgnoreErrorsBindHandler(
-                    new BoundPropertiesTrackingBindHandler(property -> bound.add(property.getName())));
-            withPreview(candidate, () -> {
-                Binder binder = new Binder(adapted, recorder);
-                types.forEach(type -> binder.bind(type.prefix(), type.bindable(), tracker));
-                return bound;
-            });
+        List<String> keys = new ArrayList<>(candidate.document(profile).values().keySet());
+        if (!sources.profiles().contains(profile)) {
+            return keys;
         }
-        return candidate.document(profile).values().keySet().stream()
-                .filter(key -> !bound.contains(KeyRule.name(key)))
-                .toList();
+        return exclusively(() -> {
+            if (early.placeholderProblem(candidate).isPresent()) {
+                return List.of(); // Binding would exceed the limits.
+            }
+            keys.removeIf(preview.with(sources.preview(candidate), this::usedNames)::contains);
+            if (!keys.isEmpty()) {
+                keys.removeIf(overridden(profile, candidate)::containsKey);
+            }
+            return keys;
+        });
     }
 
-    private <R> R withPreview(ConfigSnapshot candidate, Supplier<R> task) {
+    private UsedNames usedNames() {
+        UsedNames used = new UsedNames(preview);
+        PlaceholdersResolver placeholders = new BindProblems(used);
+        Binder binder = rules.binder(preview, placeholders);
+        for (PropertiesType type : types()) {
+            BindHandler handler = rules.observingHandler(used);
+            try {
+                if (isSelfContained(type)) {
+                    binder.bind(type.prefix(), target(type), handler);
+                } else {
+                    blank(type)
+                            .ifPresentOrElse(
+                                    target -> binder.bind(type.prefix(), target, new DryRun(handler)),
+                                    () -> used.addAllBelow(KeyRule.name(type.prefix())));
+                }
+            } catch (RuntimeException | StackOverflowError ignored) {
+                // Validation reports the type.
+            }
+        }
+        LogLevels.Settings.bind(preview.adapters(), placeholders, used);
+        injected.texts().forEach(used::addPlaceholdersOf);
+        preview.localPlaceholders().forEach(used::addPlaceholdersOf);
+        return used;
+    }
+
+    private <R> R exclusively(Supplier<R> task) {
         lock.lock();
         try {
-            preview = sources.preview(candidate);
-            adapted.clear();
-            adapters.forEach(adapted::add);
-            // The override checks each mutable source for new names once, instead of for each lookup.
-            ConfigurationPropertyCaching.CacheOverride caching =
-                    ConfigurationPropertyCaching.get(adapted).override();
-            try (caching) {
-                return task.get();
-            }
+            return task.get();
         } finally {
             lock.unlock();
-        }
-    }
-
-    private BindHandler handler(PropertiesType type) {
-        BindHandler handler = new IgnoreTopLevelConverterNotFoundBindHandler();
-        if (type.annotation().ignoreInvalidFields()) {
-            handler = new IgnoreErrorsBindHandler(handler);
-        }
-        if (!type.annotation().ignoreUnknownFields()) {
-            handler = new NoUnboundElementsBindHandler(handler, new UnboundElementsSourceFilter());
-        }
-        List<Validator> validators = validators(type);
-        if (!validators.isEmpty()) {
-            handler = new ValidationBindHandler(handler, validators.toArray(Validator[]::new));
-        }
-        for (ConfigurationPropertiesBindHandlerAdvisor advisor : advisors) {
-            handler = advisor.apply(handler);
-        }
-        return handler;
-    }
-
-    private List<Validator> validators(PropertiesType type) {
-        List<Validator> validators = new ArrayList<>();
-        if (customValidator != null) {
-            validators.add(customValidator);
-        }
-        if (beanValidator != null && type.validated()) {
-            validators.add(Validator.forType(type.type(), beanValidator::validate));
-        }
-        if (Validator.class.isAssignableFrom(type.type())) {
-            validators.add(Validator.forType(type.type(), (self, errors) -> ((Validator) self).validate(self, errors)));
-        }
-        return validators;
-    }
-
-    private static List<ConversionService> conversions(ConfigurableListableBeanFactory beans) {
-        String name = ConfigurableApplicationContext.CONVERSION_SERVICE_BEAN_NAME;
-        if (beans.containsBean(name) && beans.isTypeMatch(name, ConversionService.class)) {
-            return List.of(beans.getBean(name, ConversionService.class));
-        }
-        ConversionService standard = Objects.requireNonNullElseGet(
-                beans.getConversionService(), ApplicationConversionService::getSharedInstance);
-        FormattingConversionService custom = new FormattingConversionService();
-        return ApplicationConversionService.addBeans(custom, beans, ConfigurationPropertiesBinding.VALUE)
-                        .isEmpty()
-                ? List.of(standard)
-                : List.of(custom, standard);
-    }
-
-    /** Isolates the classes of the optional Bean Validation API. */
-    private static final class BeanValidation {
-
-        static Validator validator(ApplicationContext context) {
-            LocalValidatorFactoryBean validator = new LocalValidatorFactoryBean();
-            validator.setApplicationContext(context);
-            validator.setMessageInterpolator(new MessageInterpolatorFactory(context).getObject());
-            validator.afterPropertiesSet();
-            return validator;
         }
     }
 }

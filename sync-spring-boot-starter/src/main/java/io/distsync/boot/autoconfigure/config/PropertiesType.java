@@ -1,33 +1,42 @@
 package io.distsync.boot.autoconfigure.config;
 
-import java.lang.reflect.AnnotatedElement;
-import java.util.ArrayList;
+import java.lang.annotation.Annotation;
+import java.lang.reflect.AccessibleObject;
+import java.lang.reflect.Field;
+import java.lang.reflect.Method;
+import java.lang.reflect.Modifier;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.Aware;
 import org.springframework.beans.factory.InitializingBean;
 import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.beans.factory.annotation.Value;
-import org.springframework.beans.factory.config.BeanDefinition;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
+import org.springframework.beans.factory.support.InstanceSupplier;
 import org.springframework.beans.factory.support.RootBeanDefinition;
 import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.context.properties.bind.BindMethod;
 import org.springframework.boot.context.properties.bind.Bindable;
-import org.springframework.core.annotation.AnnotatedElementUtils;
+import org.springframework.core.ResolvableType;
 import org.springframework.core.annotation.MergedAnnotations;
-import org.springframework.util.ClassUtils;
-import org.springframework.util.ReflectionUtils;
 import org.springframework.validation.annotation.Validated;
 
 /**
- * A {@code @ConfigurationProperties} type of which the binder can create new instances.
+ * A {@code @ConfigurationProperties} bean, as its definition describes it.
  *
- * @param validated whether the type asks for Bean Validation
+ * @param declared the class of the bean, or the return type of its factory method
+ * @param plain whether a constructor and the binder suffice to create the bean
  */
-record PropertiesType(Class<?> type, ConfigurationProperties annotation, BindMethod method, boolean validated) {
+record PropertiesType(
+        String beanName,
+        ResolvableType declared,
+        ConfigurationProperties annotation,
+        @Nullable Validated validated,
+        BindMethod method,
+        boolean plain) {
 
     private static final List<String> CONTAINER_ANNOTATIONS = List.of(
             Autowired.class.getName(),
@@ -36,69 +45,80 @@ record PropertiesType(Class<?> type, ConfigurationProperties annotation, BindMet
             "jakarta.annotation.Resource",
             "jakarta.inject.Inject");
 
-    /** Finds the types without creating beans. It skips factory methods, whose effects the binder cannot repeat. */
+    /** Finds the types without creating beans. */
     static List<PropertiesType> findAll(ConfigurableListableBeanFactory beans) {
-        return Stream.of(beans.getBeanDefinitionNames())
-                .filter(name -> !hasFactoryMethod(beans.getMergedBeanDefinition(name)))
-                .map(name -> beans.getType(name, false))
-                .filter(Objects::nonNull)
-                .map(ClassUtils::getUserClass)
-                .distinct()
-                .flatMap(type -> of(type, beans).stream())
+        return DeclaredBean.findAll(beans).stream()
+                .flatMap(bean -> of(bean).stream())
                 .toList();
     }
 
-    private static boolean hasFactoryMethod(BeanDefinition definition) {
-        return definition.getFactoryMethodName() != null
-                || (definition instanceof RootBeanDefinition root && root.getResolvedFactoryMethod() != null);
-    }
-
-    private static Optional<PropertiesType> of(Class<?> type, ConfigurableListableBeanFactory beans) {
-        ConfigurationProperties annotation =
-                AnnotatedElementUtils.findMergedAnnotation(type, ConfigurationProperties.class);
-        if (annotation == null
-                || (!annotation.prefix().isEmpty() && KeyRule.isReserved(KeyRule.name(annotation.prefix())))
-                || needsContainer(type)) {
+    private static Optional<PropertiesType> of(DeclaredBean bean) {
+        ConfigurationProperties annotation = bean.annotation(ConfigurationProperties.class);
+        if (annotation == null) {
             return Optional.empty();
         }
-        boolean validated = AnnotatedElementUtils.hasAnnotation(type, Validated.class);
-        if (type.isRecord() || isValueObject(type, beans)) {
-            return Optional.of(new PropertiesType(type, annotation, BindMethod.VALUE_OBJECT, validated));
-        }
-        boolean isPlain = Stream.of(type.getDeclaredConstructors()).anyMatch(it -> it.getParameterCount() == 0);
-        return isPlain
-                ? Optional.of(new PropertiesType(type, annotation, BindMethod.JAVA_BEAN, validated))
-                : Optional.empty();
+        // Only this attribute distinguishes a constructor that Spring Boot binds from one that the container autowires.
+        BindMethod method = bean.definition().getAttribute(BindMethod.class.getName()) == BindMethod.VALUE_OBJECT
+                ? BindMethod.VALUE_OBJECT
+                : BindMethod.JAVA_BEAN;
+        Method factory = bean.factoryMethod();
+        return Optional.of(new PropertiesType(
+                bean.name(),
+                factory == null ? ResolvableType.forClass(bean.type()) : ResolvableType.forMethodReturnType(factory),
+                annotation,
+                bean.annotation(Validated.class),
+                method,
+                (method == BindMethod.VALUE_OBJECT || canInstantiate(bean)) && !needsContainer(bean)));
+    }
+
+    private static boolean canInstantiate(DeclaredBean bean) {
+        RootBeanDefinition definition = bean.definition();
+        Supplier<?> supplier = definition.getInstanceSupplier();
+        return bean.factoryMethod() == null
+                && definition.getFactoryMethodName() == null
+                && (supplier == null || supplier instanceof InstanceSupplier) // Generated ahead of time.
+                && !definition.hasConstructorArgumentValues()
+                && bean.members().stream().noneMatch(PropertiesType::isStaticState)
+                && Stream.of(bean.type().getDeclaredConstructors()).anyMatch(it -> it.getParameterCount() == 0);
+    }
+
+    /** A constructor or setter that writes such a field would publish the values of a candidate. */
+    private static boolean isStaticState(AccessibleObject member) {
+        return member instanceof Field field
+                && !field.isSynthetic()
+                && Modifier.isStatic(field.getModifiers())
+                && !Modifier.isFinal(field.getModifiers());
     }
 
     /** Returns whether an instance is incomplete without injection or an initialization callback. */
-    private static boolean needsContainer(Class<?> type) {
-        List<AnnotatedElement> members = new ArrayList<>();
-        ReflectionUtils.doWithFields(type, members::add);
-        ReflectionUtils.doWithMethods(type, members::add);
-        return Aware.class.isAssignableFrom(type)
-                || InitializingBean.class.isAssignableFrom(type)
-                || members.stream()
+    private static boolean needsContainer(DeclaredBean bean) {
+        return bean.definition().hasPropertyValues()
+                || bean.definition().getInitMethodName() != null
+                || Aware.class.isAssignableFrom(bean.type())
+                || InitializingBean.class.isAssignableFrom(bean.type())
+                || bean.members().stream()
                         .map(MergedAnnotations::from)
                         .anyMatch(annotations -> CONTAINER_ANNOTATIONS.stream().anyMatch(annotations::isPresent));
     }
 
-    /** Distinguishes a constructor that Spring Boot binds from one that the container autowires. */
-    private static boolean isValueObject(Class<?> type, ConfigurableListableBeanFactory beans) {
-        return Stream.of(beans.getBeanNamesForType(type, true, false))
-                .filter(beans::containsBeanDefinition)
-                .anyMatch(name -> beans.getBeanDefinition(name).getAttribute(BindMethod.class.getName())
-                        == BindMethod.VALUE_OBJECT);
+    Class<?> type() {
+        return declared.toClass();
     }
 
     String prefix() {
         return annotation.prefix();
     }
 
-    Bindable<?> bindable() {
-        return Bindable.of(type)
-                .withAnnotations(annotation)
-                .withBindMethod(method)
-                .withBindRestrictions(Bindable.BindRestriction.NO_DIRECT_PROPERTY);
+    boolean isReserved() {
+        return !prefix().isEmpty() && KeyRule.isReserved(KeyRule.name(prefix()));
+    }
+
+    /** @param instance the object to fill, unless this is a value object */
+    Bindable<?> bindable(@Nullable Object instance) {
+        Bindable<Object> bindable = Bindable.<Object>of(declared)
+                .withAnnotations(
+                        validated == null ? new Annotation[] {annotation} : new Annotation[] {annotation, validated})
+                .withBindMethod(method);
+        return instance == null ? bindable : bindable.withExistingValue(instance);
     }
 }

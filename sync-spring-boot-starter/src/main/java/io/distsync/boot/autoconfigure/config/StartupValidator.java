@@ -3,6 +3,7 @@ package io.distsync.boot.autoconfigure.config;
 import io.distsync.backend.SyncBackend;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
+import org.springframework.beans.factory.BeanCreationException;
 import org.springframework.beans.factory.BeanFactoryInitializer;
 import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.beans.factory.ObjectProvider;
@@ -18,6 +19,7 @@ final class StartupValidator
         implements InstantiationAwareBeanPostProcessor, BeanFactoryInitializer<ListableBeanFactory> {
 
     private final AtomicBoolean started = new AtomicBoolean();
+    private final AtomicBoolean creating = new AtomicBoolean();
     private final ConfigImport imported;
     private final ObjectProvider<SyncBackend> backends;
     private final SingletonSupplier<PropertiesBinder> binder;
@@ -31,8 +33,25 @@ final class StartupValidator
     /** Runs first in a web application, whose server and filters precede {@link #initialize}. */
     @Override
     public @Nullable Object postProcessBeforeInstantiation(Class<?> type, String name) {
-        validateOnce();
+        if (!started.get() && canCreateBinder()) {
+            validateOnce();
+        }
         return null;
+    }
+
+    /** A converter may depend on a bean that is being created. The next bean then tries again. */
+    private boolean canCreateBinder() {
+        if (!creating.compareAndSet(false, true)) {
+            return false;
+        }
+        try {
+            binder.obtain();
+            return true;
+        } catch (BeanCreationException e) {
+            return false;
+        } finally {
+            creating.set(false);
+        }
     }
 
     @Override

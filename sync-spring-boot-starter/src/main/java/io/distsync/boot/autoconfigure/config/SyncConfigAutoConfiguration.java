@@ -40,6 +40,6 @@ public final class SyncConfigAutoConfiguration {
             throw new IllegalStateException("LiveProperties needs a type argument at " + point.getMember());
         }
         LiveEnvironment live = environment.getIfAvailable();
-        return live == null ? LiveProperties.of(beans.getBean(type)) : live.properties(type);
+        return live == null ? LiveProperties.of(beans.getBean(type)) : live.properties(type, beans);
     }
 }

@@ -4,8 +4,10 @@ import io.distsync.boot.autoconfigure.InvalidSyncPropertyException;
 import io.distsync.log.Text;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.ConfigurationProperties;
+import org.springframework.boot.context.properties.bind.ConstructorBinding;
 import org.springframework.boot.context.properties.bind.DefaultValue;
 
 /**
@@ -19,6 +21,8 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  *     unreachable.
  * @param refreshScope Whether a change also refreshes the beans of Spring Cloud's refresh scope.
  * @param refreshJitter Maximum random delay before a node refreshes that scope.
+ * @param maxVersions Highest version of each profile's document that this node uses. With 0, it uses none. Set it to
+ *     start a node and repair a document that prevents the start.
  */
 @ConfigurationProperties(SyncConfigProperties.PREFIX)
 public record SyncConfigProperties(
@@ -26,11 +30,17 @@ public record SyncConfigProperties(
         @Nullable Duration importTimeout,
         @Nullable String cacheFile,
         boolean refreshScope,
-        @DefaultValue("1s") Duration refreshJitter) {
+        @DefaultValue("1s") Duration refreshJitter,
+        @DefaultValue Map<String, Long> maxVersions) {
 
     static final String PREFIX = "sync.config";
 
+    @ConstructorBinding
     public SyncConfigProperties {
+        maxVersions = Map.copyOf(maxVersions);
+        if (maxVersions.values().stream().anyMatch(version -> version < 0)) {
+            throw new InvalidSyncPropertyException(PREFIX + ".max-versions", maxVersions, "must not be negative");
+        }
         prefixes = List.copyOf(prefixes);
         for (String prefix : prefixes) {
             if (KeyRule.isReserved(KeyRule.name(prefix))) {
@@ -42,6 +52,16 @@ public record SyncConfigProperties(
             requireRange("import-timeout", importTimeout, Duration.ofMillis(1));
         }
         requireRange("refresh-jitter", refreshJitter, Duration.ZERO);
+    }
+
+    /** Creates properties without maximum versions. */
+    public SyncConfigProperties(
+            List<String> prefixes,
+            @Nullable Duration importTimeout,
+            @Nullable String cacheFile,
+            boolean refreshScope,
+            Duration refreshJitter) {
+        this(prefixes, importTimeout, cacheFile, refreshScope, refreshJitter, Map.of());
     }
 
     private static void requireRange(String name, Duration value, Duration min) {

@@ -18,15 +18,11 @@ import org.springframework.boot.context.properties.source.ConfigurationPropertyN
 final class TypeBinder {
 
     private final PropertiesType type;
-    private final ConfigurationPropertyName prefix;
-    private final Bindable<?> bindable;
     private final Supplier<Binder> binders;
     private @Nullable Binder reusable;
 
     TypeBinder(PropertiesType type, Supplier<Binder> binders) {
         this.type = type;
-        this.prefix = ConfigurationPropertyName.of(type.prefix());
-        this.bindable = type.bindable();
         this.binders = binders;
     }
 
@@ -38,14 +34,22 @@ final class TypeBinder {
         reusable = null;
     }
 
-    Object bind(BindHandler handler) {
+    /** Binds the target, and returns its existing value or, if it has none, a new object. */
+    Object bind(Bindable<?> target, BindHandler handler) {
         reusable = Objects.requireNonNullElseGet(reusable, binders);
-        return reusable.bindOrCreate(prefix, bindable, new AbstractBindHandler(handler) {
+        Supplier<?> existing = target.getValue();
+        if (existing != null) {
+            Binder binder = reusable;
+            reset();
+            binder.bind(type.prefix(), target, handler);
+            return existing.get();
+        }
+        return reusable.bindOrCreate(type.prefix(), target, new AbstractBindHandler(handler) {
 
             @Override
             public <T> @Nullable Bindable<T> onStart(
-                    ConfigurationPropertyName name, Bindable<T> target, BindContext context) {
-                Bindable<T> actual = super.onStart(name, target, context);
+                    ConfigurationPropertyName name, Bindable<T> nested, BindContext context) {
+                Bindable<T> actual = super.onStart(name, nested, context);
                 if (actual != null && actual.getValue() != null) {
                     reset();
                 }
@@ -55,8 +59,8 @@ final class TypeBinder {
             /** The superclass does not delegate this method. */
             @Override
             public Object onCreate(
-                    ConfigurationPropertyName name, Bindable<?> target, BindContext context, Object result) {
-                return handler.onCreate(name, target, context, result);
+                    ConfigurationPropertyName name, Bindable<?> created, BindContext context, Object result) {
+                return handler.onCreate(name, created, context, result);
             }
         });
     }

@@ -32,7 +32,6 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
-import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
 import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.context.properties.ConfigurationPropertiesBinding;
@@ -239,28 +238,6 @@ class LivePropertiesTest extends ConfigApplications {
         assertThatThrownBy(() -> app.set("pool.hosts[0]=c")).hasMessageContaining("'pool.hosts' hides");
         app.write(app.change("default", "pool.hosts[0]=c").remove("pool.hosts"));
         assertThat(app.pool().hosts()).containsExactly("c");
-    }
-
-    @ConfigurationProperties("mail")
-    static class InjectedProperties {
-
-        @Autowired
-        Environment environment;
-
-        String sender = "";
-
-        public void setSender(String sender) {
-            this.sender = environment.resolvePlaceholders(sender);
-        }
-    }
-
-    @Test
-    void typeThatNeedsInjectionKeepsWorkingButIsNotLive() {
-        App app = start(application(InjectedProperties.class), IMPORT, "--mail.sender=shop");
-
-        assertThat(app.bean(InjectedProperties.class).sender).isEqualTo("shop");
-        assertThatThrownBy(() -> app.bean(LiveEnvironment.class).properties(InjectedProperties.class))
-                .hasMessageContaining("must not need injection");
     }
 
     @Test
