@@ -116,7 +116,11 @@ final class KeySequencer implements Sequencer {
 
     @Override
     public void head(Version head) {
-        chain.head(head);
+        if (unverifiedLinks == 0) {
+            chain.head(head);
+        } else {
+            chain.verify(); // A head at the chain's position means that the store has lost the later changes.
+        }
     }
 
     @Override

@@ -549,6 +549,19 @@ class FollowerTest {
         }
 
         @Test
+        void rewindToThePositionOfTheSnapshotCausesAReset() {
+            topic.commit("x");
+            Follower follower = follow(Version.ABSENT, Scope.keys(Set.of("a")));
+            follower.live(topic.commit("a"));
+            takeCalls();
+            topic.rewindTo(1);
+
+            follower.head(topic.head());
+
+            assertThat(listener.calls).containsExactly("reset 2 to 1", "snapshot []");
+        }
+
+        @Test
         void lostChangeBeforeTheVerifiedPositionIsNotDelivered() {
             topic.commit("a");
             List<Change> lost = topic.commit("a");
