@@ -4,7 +4,7 @@ import java.util.Collections;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** The result of {@link SyncConfig#write}. */
+/** The result of {@link SyncConfig#write}, or the result that {@link SyncConfig#dryRun} predicts. */
 public sealed interface ConfigResult {
 
     /** Returns the new document, or the current document after a conflict. */

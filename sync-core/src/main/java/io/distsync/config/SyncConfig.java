@@ -93,6 +93,19 @@ public final class SyncConfig implements AutoCloseable {
                 .orElseGet(() -> readAndWrite(change, profiles));
     }
 
+    /**
+     * Returns the result that {@link #write} would have now, and fails as it would, but writes nothing. An
+     * {@link ConfigResult.Applied} contains the document that the change would create.
+     */
+    public ConfigResult dryRun(ConfigChange change) {
+        change.check(policy);
+        ConfigSnapshot snapshot = snapshot(policy.profilesWith(change.profile()));
+        ConfigDocument current = snapshot.document(change.profile());
+        return current.version() == change.expectedVersion()
+                ? plan(change, snapshot)
+                : new ConfigResult.Conflict(current);
+    }
+
     /** Saves a round trip. Only a successful commit proves that the state was current, so no refusal is final. */
     private Optional<ConfigResult> tryWithoutReading(ConfigChange change, DocumentStore.State state) {
         if (state.snapshot().document(change.profile()).version() != change.expectedVersion()) {

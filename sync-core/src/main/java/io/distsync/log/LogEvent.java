@@ -155,6 +155,8 @@ public enum LogEvent {
     CONFIG_REJECTED(
             "sync.config.rejected", Level.WARN, "the stored configuration is invalid; the last valid one stays in use"),
     CONFIG_REWOUND("sync.config.rewound", Level.WARN, "the store has lost versions of a configuration document"),
+    CONFIG_MISSING(
+            "sync.config.missing", Level.WARN, "the store has no configuration, but `sync.config.cache-file` has one"),
     CONFIG_LISTENER_FAILED("sync.config.listener_failed", Level.ERROR, "a configuration listener threw"),
     CONFIG_IMPORT_SKIPPED(
             "sync.config.import_skipped",

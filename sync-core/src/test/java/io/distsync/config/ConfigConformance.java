@@ -264,6 +264,22 @@ public abstract class ConfigConformance extends RecipeConformance {
     }
 
     @Test
+    @DisplayName("G4: a dry run returns the result of a write, and writes nothing")
+    void dryRunWritesNothing() {
+        Node node = new Node();
+        node.force(DEFAULT, "max", "20");
+
+        ConfigResult result = node.config.dryRun(ConfigChange.of(DEFAULT, 1).set("min", "5"));
+
+        assertThat(result.document().values()).containsOnly(entry("max", "20"), entry("min", "5"));
+        assertThat(node.config.dryRun(ConfigChange.of(DEFAULT, 0).set("min", "5")))
+                .isEqualTo(new ConfigResult.Conflict(node.config.read(DEFAULT)));
+        assertThatThrownBy(() -> node.config.dryRun(ConfigChange.of(DEFAULT, 1).set("min", "21")))
+                .hasMessage("min exceeds max");
+        assertThat(node.config.read(DEFAULT).version()).isEqualTo(1);
+    }
+
+    @Test
     @DisplayName("G5: a rollback of 300 imported keys is one new version")
     void rollbackIsANewVersion() {
         Node node = new Node();

@@ -1,5 +1,6 @@
 package io.distsync.boot;
 
+import io.distsync.config.ConfigChange;
 import io.distsync.config.InvalidConfigException;
 import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
@@ -8,7 +9,7 @@ import java.util.Map;
 import org.springframework.util.ClassUtils;
 
 /**
- * Reads {@code .properties} and YAML files for {@link io.distsync.config.ConfigChange#setAll}. Ambiguous content is
+ * Reads {@code .properties}, YAML and JSON files for {@link ConfigChange#setAll}. Ambiguous content is
  * rejected. The message names the file and the line, but no value.
  */
 public final class ConfigFiles {
@@ -18,7 +19,8 @@ public final class ConfigFiles {
     private ConfigFiles() {}
 
     /**
-     * Parses a file of up to 2 MiB in UTF-8, UTF-16 or UTF-32.
+     * Parses a file of up to 2 MiB and 10,000 keys in UTF-8, UTF-16 or UTF-32. If the file has several documents, the
+     * later ones take precedence.
      *
      * @param name the file's name, whose extension selects the format
      * @throws InvalidConfigException if the content is malformed or ambiguous
@@ -29,6 +31,25 @@ public final class ConfigFiles {
 
     /** Parses a file in the given charset, unless its first bytes identify a Unicode encoding. */
     public static Map<String, String> parse(String name, byte[] content, Charset charset) {
+        return read(name, content, charset).values();
+    }
+
+    /**
+     * Adds edits to a change. Unlike in a file, a key such as {@code hosts[0]} changes only that element. A JSON array or
+     * the line {@code hosts[]=a,b} replaces a whole list.
+     *
+     * @param text a JSON object, or lines in the {@code .properties} format
+     * @throws InvalidConfigException if the text is malformed or ambiguous
+     */
+    public static void edit(ConfigChange change, String text) {
+        String name = text.stripLeading().startsWith("{") ? "set.json" : "set.properties";
+        FileEntries entries = read(name, text.getBytes(StandardCharsets.UTF_8), StandardCharsets.UTF_8);
+        Map<String, String> values = entries.values();
+        entries.lists().forEach(list -> change.set(list, ""));
+        values.forEach(change::set);
+    }
+
+    private static FileEntries read(String name, byte[] content, Charset charset) {
         FileEntries entries = new FileEntries(name);
         if (content.length > MAX_BYTES) {
             throw entries.problem(
@@ -38,13 +59,15 @@ public final class ConfigFiles {
         String lowerName = name.toLowerCase(Locale.ROOT).replaceFirst("\\.txt$", "");
         if (lowerName.endsWith(".properties")) {
             PropertiesParser.parse(FileDecoder.decode(content, charset, entries), entries);
+        } else if (lowerName.endsWith(".json")) {
+            JsonFileParser.parse(FileDecoder.decode(content, charset, entries), entries);
         } else if (!lowerName.endsWith(".yaml") && !lowerName.endsWith(".yml")) {
-            throw entries.problem("the name must end with .properties, .yaml or .yml");
+            throw entries.problem("the name must end with .properties, .yaml, .yml or .json");
         } else if (ClassUtils.isPresent("org.yaml.snakeyaml.Yaml", ConfigFiles.class.getClassLoader())) {
             YamlParser.parse(FileDecoder.decode(content, charset, entries), entries);
         } else {
             throw entries.problem("YAML needs org.yaml:snakeyaml on the class path");
         }
-        return entries.values();
+        return entries;
     }
 }

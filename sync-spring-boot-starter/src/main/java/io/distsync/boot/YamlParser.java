@@ -1,6 +1,5 @@
 package io.distsync.boot;
 
-import java.io.StringReader;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -9,18 +8,23 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.springframework.util.StringUtils;
 import org.yaml.snakeyaml.LoaderOptions;
-import org.yaml.snakeyaml.Yaml;
+import org.yaml.snakeyaml.composer.Composer;
 import org.yaml.snakeyaml.error.MarkedYAMLException;
 import org.yaml.snakeyaml.error.YAMLException;
+import org.yaml.snakeyaml.events.Event;
+import org.yaml.snakeyaml.events.NodeEvent;
 import org.yaml.snakeyaml.nodes.MappingNode;
 import org.yaml.snakeyaml.nodes.Node;
 import org.yaml.snakeyaml.nodes.NodeTuple;
 import org.yaml.snakeyaml.nodes.ScalarNode;
 import org.yaml.snakeyaml.nodes.SequenceNode;
 import org.yaml.snakeyaml.nodes.Tag;
+import org.yaml.snakeyaml.parser.ParserImpl;
+import org.yaml.snakeyaml.reader.StreamReader;
+import org.yaml.snakeyaml.resolver.Resolver;
 
 /**
- * Flattens a YAML document to the keys that Spring Boot would use. It constructs no objects, and scalars keep their
+ * Flattens the documents of a YAML file to the keys that Spring Boot would use. It constructs no objects, and scalars keep their
  * text: {@code 1.10} and {@code no} do not become {@code 1.1} and {@code false}.
  */
 final class YamlParser {
@@ -41,29 +45,24 @@ final class YamlParser {
 
     static void parse(String text, FileEntries entries) {
         YamlParser parser = new YamlParser(entries);
-        List<Node> documents = parser.compose(text);
-        if (documents.size() > 1) {
-            throw entries.secondDocument(line(documents.get(1)));
-        }
-        for (Node root : documents) {
+        for (Node root : parser.compose(text)) {
             parser.flatten("", parser.mapping(root), 0);
+            entries.endDocument();
         }
     }
 
     /** Omits the messages of SnakeYAML, because they quote the file. */
     private List<Node> compose(String text) {
-        // SnakeYAML rejects some trailing tabs, which spreadsheets add for empty cells.
-        String trimmed = text.lines()
-                .map(line -> StringUtils.trimTrailingCharacter(line, '\t'))
-                .collect(Collectors.joining("\n", "", text.endsWith("\n") ? "\n" : ""));
         try {
-            LoaderOptions options = new LoaderOptions();
-            options.setMaxAliasesForCollections(MAX_NODES);
-            List<Node> documents = new ArrayList<>();
-            new Yaml(options).composeAll(new StringReader(trimmed)).forEach(documents::add);
-            documents.removeIf(document -> document.getTag().equals(Tag.NULL));
-            return documents;
+            return composeAll(text);
         } catch (MarkedYAMLException e) {
+            // SnakeYAML rejects some trailing tabs, which spreadsheets add for empty cells.
+            String trimmed = text.lines()
+                    .map(line -> StringUtils.trimTrailingCharacter(line, '\t'))
+                    .collect(Collectors.joining("\n", "", text.endsWith("\n") ? "\n" : ""));
+            if (trimmed.length() < text.length()) {
+                return compose(trimmed);
+            }
             String remedy = e.getProblem().contains("(TAB)")
                     ? "replace the tab with spaces"
                     : "check the indentation, and put values with special characters in single quotes";
@@ -75,15 +74,47 @@ final class YamlParser {
         }
     }
 
+    private List<Node> composeAll(String text) {
+        LoaderOptions options = new LoaderOptions();
+        options.setMaxAliasesForCollections(MAX_NODES);
+        Composer composer = new Composer(new BoundedParser(text, options), new Resolver(), options);
+        List<Node> documents = new ArrayList<>();
+        while (composer.checkNode()) {
+            documents.add(composer.getNode());
+        }
+        documents.removeIf(document -> document.getTag().equals(Tag.NULL));
+        return documents;
+    }
+
+    /** Stops before the nodes of a large file fill the memory. */
+    private final class BoundedParser extends ParserImpl {
+
+        private int nodes;
+
+        BoundedParser(String text, LoaderOptions options) {
+            super(new StreamReader(text), options);
+        }
+
+        @Override
+        public Event getEvent() {
+            Event event = super.getEvent();
+            if (event instanceof NodeEvent && ++nodes > MAX_NODES) {
+                throw entries.problem(
+                        event.getStartMark().getLine() + 1, "a file may have at most " + MAX_NODES + " nodes");
+            }
+            return event;
+        }
+    }
+
     private void flatten(String key, Node node, int depth) {
         count(node, depth);
         if (node instanceof MappingNode mapping) {
-            for (NodeTuple member : members(mapping, depth)) {
-                String name = name(member);
-                flatten(
-                        key.isEmpty() || name.startsWith("[") ? key + name : key + "." + name,
-                        member.getValueNode(),
-                        depth + 1);
+            List<NodeTuple> members = members(mapping, depth);
+            if (members.isEmpty() && !key.isEmpty()) {
+                entries.addEmptyMap(key, line(node));
+            }
+            for (NodeTuple member : members) {
+                flatten(entries.child(key, name(member), line(member.getKeyNode())), member.getValueNode(), depth + 1);
             }
         } else if (node instanceof SequenceNode sequence) {
             if (sequence.getValue().isEmpty()) {

@@ -59,7 +59,7 @@ class ConfigFilesTest {
         assertRejected("a.properties", "a=1\nb=C:\\temp\\new", "backslash");
         assertRejected("a.properties", "a=1\nb=DOMAIN\\hunter2", "backslash");
         assertRejected("a.properties", "a=1\nb=hunter2\\ \n  c", "whitespace");
-        assertRejected("a.properties", "a=1\n#---\na=2", "second document");
+        assertRejected("a.properties", "a[]=1,2\na[]=1", "other elements");
         assertRejected("a.properties", "a=1\nb=\0", "control character");
         assertRejected("a.properties", "a=1\nb = \"hunter2\"", "quotes");
         assertRejected("a.yaml", "a:\n  b:\u00a0hunter2", "no-break space");
@@ -68,7 +68,11 @@ class ConfigFilesTest {
         assertRejected("a.yaml", "a: 1\nb: *hunter2", "invalid YAML");
         assertRejected("a.yaml", "a: 1\nb: !hunter2", "tags");
         assertRejected("a.yaml", "a: 1\nb: 010", "leading zero");
-        assertRejected("a.yaml", "a: 1\n--- {a: 2}", "second document");
+        assertRejected("a.yaml", "a: 1\n--- {spring.config.activate.on-profile: prod}", "condition");
+        assertRejected("a.yaml", "a: 1\n--- {spring: {profiles: prod}}", "condition");
+        assertRejected("a.json", "{\n\"a\": hunter2}", "invalid JSON");
+        assertRejected("a.json", "{\n\"a\": null}", "null is ambiguous");
+        assertRejected("a.json", "{\"a\": 1}\n{\"b\": 2}", "text follows");
         assertRejected("a.yaml", "a: 1\nb: &b [*b]", "levels");
         assertRejected("a.yaml", "a: 1\nb: &b {<<: *b}", "levels");
     }
@@ -108,6 +112,39 @@ class ConfigFilesTest {
     @Test
     void yamlScalarsKeepTheirText() {
         assertThat(parse("a.yaml", "release: 1.10\ncountry: NO")).containsValues("1.10", "NO");
+    }
+
+    @Test
+    void jsonNumbersKeepTheirText() {
+        assertThat(parse("a.json", "{\"a\": [1.10, 1e3, true]}").values()).containsExactly("1.10", "1e3", "true");
+    }
+
+    @Test
+    void laterDocumentsTakePrecedence() {
+        Map<String, String> expected = Map.of("a", "2", "b", "1", "hosts[0]", "z");
+
+        assertThat(parse("a.yaml", "{a: 1, b: 1, hosts: [x, y]}\n---\n{a: 2, hosts: [z]}\n---"))
+                .isEqualTo(expected);
+        assertThat(parse("a.properties", "a=1\nb=1\nhosts[]=x, y\n#---\na=2\nhosts[]=z"))
+                .isEqualTo(expected);
+    }
+
+    @Test
+    @DisplayName("G8: a file that would expand beyond the limits is rejected with the limit")
+    void expansionIsLimited() {
+        assertLimit("a.yaml", "a: [" + "1, ".repeat(200_000) + "]", "at most 100000 nodes");
+        assertLimit("a.yaml", "a: [" + "1, ".repeat(10_001) + "]", "at most 10000 keys");
+        assertLimit("a.yaml", "a: &a " + "word ".repeat(1_000) + "\nb: [" + "*a, ".repeat(500) + "]", "2097152 char");
+        assertLimit("a.yaml", "a" + ".a".repeat(450) + ": [1]", "at most 64 levels");
+        assertLimit("a.properties", "a[]=" + ",".repeat(1_000_000), "at most 10000 keys");
+        assertLimit("a.properties", "a" + ".a".repeat(60) + "[]=" + "1,".repeat(3_000), "131072 levels in total");
+        assertLimit("a.json", "{\"a\":" + "[".repeat(10_000), "at most 64 levels");
+    }
+
+    private static void assertLimit(String name, String text, String limit) {
+        assertThatThrownBy(() -> parse(name, text))
+                .isInstanceOf(InvalidConfigException.class)
+                .hasMessageContaining(limit);
     }
 
     @Test

@@ -139,6 +139,9 @@ class RuntimeHintsTest {
                         "ListenerScanner org.springframework.core.MethodIntrospector.selectMethods",
                         "ListenerTarget org.springframework.util.ClassUtils.getMethodIfAvailable",
                         "ListenerTarget java.lang.reflect.Method.invoke",
+                        // Strings, lists and maps.
+                        "ChangeRequestBody tools.jackson.databind.json.JsonMapper.writeValueAsBytes",
+                        "ChangeRequestBody tools.jackson.databind.json.JsonMapper.writeValueAsString",
                         // Lock name expressions.
                         "LockName org.springframework.expression.Expression.getValue",
                         // Cached values, which each application must register itself.
@@ -172,6 +175,11 @@ class RuntimeHintsTest {
                         "ValueEncoder org.springframework.util.ReflectionUtils.getField",
                         // Spring Boot registers the bound members of properties classes.
                         "PropertiesBinder org.springframework.beans.BeanUtils.instantiateClass",
+                        "KeyPaths java.lang.reflect.Field.getAnnotation",
+                        "KeyPaths java.lang.reflect.Field.getName",
+                        "KeyPaths org.springframework.beans.BeanUtils.getPropertyDescriptors",
+                        "KeyPaths org.springframework.beans.BeanUtils.isSimpleValueType",
+                        "KeyPaths org.springframework.util.ReflectionUtils.doWithFields",
                         "PropertiesType java.lang.Class.getDeclaredConstructors",
                         "PropertiesType java.lang.reflect.Field.getModifiers",
                         // Spring registers the injected members of beans.

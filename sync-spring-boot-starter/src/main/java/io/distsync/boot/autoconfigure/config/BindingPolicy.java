@@ -6,14 +6,15 @@ import java.util.List;
 import java.util.Map;
 
 /** Accepts a change if this node could bind it. */
-record BindingPolicy(KeyRule keys, DocumentSources sources, PropertiesBinder binder) implements ConfigPolicy {
+record BindingPolicy(KeyRule keys, KeyPaths paths, DocumentSources sources, PropertiesBinder binder)
+        implements ConfigPolicy {
 
     static BindingPolicy of(List<String> prefixes, DocumentSources sources, PropertiesBinder binder) {
         KeyRule keys = prefixes.isEmpty()
                 ? KeyRule.of(binder.types().stream().map(PropertiesType::prefix).toList())
                         .withLogging()
                 : KeyRule.of(prefixes);
-        return new BindingPolicy(keys, sources, binder);
+        return new BindingPolicy(keys, KeyPaths.of(binder), sources, binder);
     }
 
     @Override
@@ -22,8 +23,18 @@ record BindingPolicy(KeyRule keys, DocumentSources sources, PropertiesBinder bin
     }
 
     @Override
+    public void checkForcedKey(String key) {
+        KeyRule.checkWithAnyPrefix(key);
+    }
+
+    @Override
     public Object identity(String key) {
         return KeyRule.name(key);
+    }
+
+    @Override
+    public List<Object> path(String key) {
+        return paths.path(key);
     }
 
     @Override
@@ -33,9 +44,7 @@ record BindingPolicy(KeyRule keys, DocumentSources sources, PropertiesBinder bin
 
     @Override
     public void validate(ConfigSnapshot candidate) {
-        candidate
-                .documents()
-                .forEach(document -> KeyRule.checkLists(document.values().keySet()));
+        candidate.documents().forEach(document -> paths.check(document.values().keySet()));
         binder.bind(candidate);
     }
 

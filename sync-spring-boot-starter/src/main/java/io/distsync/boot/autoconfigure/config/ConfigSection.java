@@ -2,16 +2,56 @@ package io.distsync.boot.autoconfigure.config;
 
 import io.distsync.backend.FeedState;
 import io.distsync.boot.autoconfigure.StatusSection;
+import io.distsync.boot.autoconfigure.StoreResetListener;
 import io.distsync.config.ConfigSnapshot;
 import io.distsync.config.ConfigStatus;
+import io.distsync.log.LogEvent;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
-/** Reports the configuration to the health indicator and the endpoints. Rejected or stale values mean {@code DEGRADED}. */
-record ConfigSection(String application, LiveEnvironment live) implements StatusSection {
+/**
+ * Reports the configuration to the health indicator and the endpoints. Rejected, stale or lost values mean
+ * {@code DEGRADED}.
+ */
+final class ConfigSection implements StatusSection, StoreResetListener {
 
+    private static final Logger log = LoggerFactory.getLogger(ConfigSection.class);
     private static final int MAX_IGNORED_KEYS = 20;
+
+    private final String application;
+    private final LiveEnvironment live;
+
+    /** The versions in the cache file, if the node has started with an empty store. */
+    private final Map<String, Long> lostBeforeStart;
+
+    /** Whether a test clears the store on purpose. */
+    private volatile boolean expectsLoss;
+
+    ConfigSection(String application, LiveEnvironment live, @Nullable CacheFile cache) {
+        this.application = application;
+        this.live = live;
+        this.lostBeforeStart = cache == null ? Map.of() : findLostVersions(live.initial(), cache);
+    }
+
+    /** Only the cache file tells a starting node that the store once had documents. */
+    private static Map<String, Long> findLostVersions(ConfigSnapshot initial, CacheFile cache) {
+        if (initial.documents().stream().anyMatch(document -> document.version() > 0)) {
+            return Map.of();
+        }
+        Map<String, Long> cached = versions(cache.read(initial.profiles()).orElse(initial));
+        cached.values().removeIf(version -> version == 0);
+        if (!cached.isEmpty()) {
+            LogEvent.CONFIG_MISSING
+                    .on(log)
+                    .log("Started without stored configuration, although {} has the versions {}", cache.file(), cached);
+        }
+        return cached;
+    }
 
     @Override
     public String name() {
@@ -26,8 +66,22 @@ record ConfigSection(String application, LiveEnvironment live) implements Status
     @Override
     public Report health() {
         ConfigStatus status = live.status();
-        boolean isCurrent = status.problems().isEmpty() && status.feed() == FeedState.CURRENT;
+        boolean isCurrent = status.problems().isEmpty()
+                && status.feed() == FeedState.CURRENT
+                && lostVersions(status).isEmpty();
         return new Report(isCurrent ? Level.UP : Level.DEGRADED, details(status, Integer.MAX_VALUE));
+    }
+
+    @Override
+    public void afterReset() {
+        expectsLoss = true;
+    }
+
+    private Map<String, Long> lostVersions(ConfigStatus status) {
+        Map<String, Long> lost = new TreeMap<>(lostBeforeStart);
+        lost.keySet().removeIf(profile -> status.latest().document(profile).version() > 0);
+        lost.putAll(status.lostVersions());
+        return expectsLoss ? Map.of() : lost;
     }
 
     private Map<String, Object> details(ConfigStatus status, int limit) {
@@ -38,6 +92,10 @@ record ConfigSection(String application, LiveEnvironment live) implements Status
         if (!status.problems().isEmpty()) {
             details.put("rejectedVersions", versions(status.latest()));
             details.put("problems", status.problems().stream().limit(limit).toList());
+        }
+        Map<String, Long> lost = lostVersions(status);
+        if (!lost.isEmpty()) {
+            details.put("lostVersions", lost);
         }
         List<String> ignored = live.ignoredKeys();
         if (!ignored.isEmpty()) {

@@ -5,6 +5,9 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.springframework.boot.actuate.endpoint.SanitizableData;
@@ -33,14 +36,40 @@ final class DocumentDescriber {
     }
 
     Map<String, Object> describe(ConfigDocument document, SecurityContext security) {
+        Map<String, Object> body = header(document);
+        body.put("values", mask(document, security));
+        return body;
+    }
+
+    /**
+     * Lists the added, replaced and removed values. A hidden value that the change sets always counts as replaced.
+     * Otherwise, a series of dry runs could guess it.
+     */
+    Map<String, Object> describeDifference(
+            ConfigDocument before, ConfigDocument after, Set<String> assigned, SecurityContext security) {
+        Map<String, String> removed = mask(before, security);
+        Map<String, String> added = new LinkedHashMap<>();
+        Map<String, Object> replaced = new LinkedHashMap<>();
+        mask(after, security).forEach((key, to) -> {
+            String from = removed.remove(key);
+            String stored = before.values().get(key);
+            if (from == null) {
+                added.put(key, to);
+            } else if (!Objects.equals(stored, after.values().get(key))
+                    || (assigned.contains(key) && !from.equals(stored))) {
+                replaced.put(key, new TreeMap<>(Map.of("from", from, "to", to)));
+            }
+        });
+        return new TreeMap<>(Map.of("added", added, "replaced", replaced, "removed", removed));
+    }
+
+    private Map<String, String> mask(ConfigDocument document, SecurityContext security) {
         boolean show = properties.showValues().isShown(security, properties.roles());
         Map<String, String> values = new LinkedHashMap<>();
         document.values()
                 .forEach((key, value) -> values.put(
                         key, String.valueOf(sanitizer.sanitize(new SanitizableData(null, key, value), show))));
-        Map<String, Object> body = header(document);
-        body.put("values", values);
-        return body;
+        return values;
     }
 
     /** Lists the changed keys of each version whose predecessor is known. */

@@ -4,6 +4,7 @@ import io.distsync.boot.autoconfigure.ActiveService;
 import io.distsync.config.SyncConfig;
 import io.distsync.time.TimeSource;
 import io.micrometer.core.instrument.MeterRegistry;
+import java.util.List;
 import org.springframework.aot.hint.annotation.RegisterReflectionForBinding;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.SmartInitializingSingleton;
@@ -58,7 +59,8 @@ class ImportConfiguration {
 
     @Bean
     ConfigSection syncConfigSection(ConfigImport imported, LiveEnvironment live) {
-        return new ConfigSection(imported.application(), live);
+        return new ConfigSection(
+                imported.application(), live, imported.cacheFile().orElse(null));
     }
 
     @Configuration(proxyBeanMethods = false)
@@ -93,10 +95,20 @@ class ImportConfiguration {
         SyncConfigEndpoint syncConfigEndpoint(
                 SyncConfig config,
                 ConfigSection section,
+                ConfigImport imported,
+                StartupValidator validator,
                 SyncConfigEndpointProperties properties,
                 ObjectProvider<SanitizingFunction> sanitizers) {
             return new SyncConfigEndpoint(
-                    config, section, new DocumentDescriber(properties, sanitizers.orderedStream()));
+                    config,
+                    section,
+                    new DocumentDescriber(properties, sanitizers.orderedStream()),
+                    new ChangeHints(BindingPolicy.of(List.of(), imported.sources(), validator.binder())));
+        }
+
+        @Bean
+        UnknownFieldsAdvisor syncConfigUnknownFieldsAdvisor() {
+            return new UnknownFieldsAdvisor();
         }
     }
 

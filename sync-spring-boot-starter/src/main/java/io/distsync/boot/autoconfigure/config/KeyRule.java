@@ -1,10 +1,9 @@
 package io.distsync.boot.autoconfigure.config;
 
 import io.distsync.config.InvalidConfigException;
+import io.distsync.log.Text;
 import java.util.List;
-import java.util.Set;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
 
@@ -23,6 +22,9 @@ record KeyRule(List<ConfigurationPropertyName> prefixes) {
 
     static final ConfigurationPropertyName LOG_LEVELS = name("logging.level");
     static final ConfigurationPropertyName LOG_GROUPS = name("logging.group");
+
+    /** The binder recurses for each level. */
+    private static final int MAX_LEVELS = 64;
 
     /** The binder drops other characters, so different keys would become one property. */
     private static final Pattern SYNTAX = Pattern.compile("(?:[\\w.-]++|\\[[^\\[\\]]++])++");
@@ -51,30 +53,32 @@ record KeyRule(List<ConfigurationPropertyName> prefixes) {
     }
 
     void check(String key) {
-        if (!SYNTAX.matcher(key).matches()) {
-            throw new InvalidConfigException(
-                    List.of("'" + key + "' may have characters other than A-Z a-z 0-9 . - _ only inside [ ]"));
-        }
+        checkWithAnyPrefix(key);
         if (!allows(name(key))) {
-            String reason = isReserved(name(key))
-                    ? "is reserved; the store cannot set keys under " + RESERVED
-                    : "is outside the prefixes " + prefixes
-                            + "; list these prefixes and the new one in sync.config.prefixes";
-            throw new InvalidConfigException(List.of("'" + key + "' " + reason));
+            throw problem(
+                    key,
+                    "is outside the prefixes " + prefixes
+                            + "; correct it, force the change, or list all prefixes in sync.config.prefixes");
         }
     }
 
-    /** Rejects a list in both forms, because the binder would silently ignore the indexed keys. */
-    static void checkLists(Set<String> keys) {
-        Set<ConfigurationPropertyName> names = keys.stream().map(KeyRule::name).collect(Collectors.toSet());
-        for (ConfigurationPropertyName name : names) {
-            for (int i = 1; i < name.getNumberOfElements(); i++) {
-                if (name.isNumericIndex(i) && names.contains(name.chop(i))) {
-                    throw new InvalidConfigException(
-                            List.of("'" + name.chop(i) + "' hides '" + name + "'; remove one form of the list"));
-                }
-            }
+    static void checkWithAnyPrefix(String key) {
+        if (!SYNTAX.matcher(key).matches()) {
+            throw problem(key, "may have characters other than A-Z a-z 0-9 . - _ only inside [ ]");
         }
+        ConfigurationPropertyName name = name(key);
+        if (name.getNumberOfElements() > MAX_LEVELS) {
+            throw problem(
+                    Text.quote(key),
+                    "may have at most " + MAX_LEVELS + " levels, but has " + name.getNumberOfElements());
+        }
+        if (isReserved(name)) {
+            throw problem(key, "is reserved; the store cannot set keys under " + RESERVED);
+        }
+    }
+
+    private static InvalidConfigException problem(String key, String description) {
+        return new InvalidConfigException(List.of("'" + key + "' " + description));
     }
 
     private static boolean anyCovers(List<ConfigurationPropertyName> prefixes, ConfigurationPropertyName name) {

@@ -4,6 +4,7 @@ import io.distsync.boot.ConfigFiles;
 import io.distsync.config.ConfigChange;
 import io.distsync.config.ConfigDocument;
 import io.distsync.config.ConfigResult;
+import io.distsync.config.ConfigSnapshot;
 import io.distsync.config.InvalidConfigException;
 import io.distsync.config.SyncConfig;
 import io.distsync.error.NotAppliedException;
@@ -11,14 +12,17 @@ import io.distsync.error.OutcomeUnknownException;
 import io.distsync.error.RejectedException;
 import io.distsync.log.Text;
 import java.nio.charset.Charset;
-import java.nio.charset.StandardCharsets;
 import java.security.Principal;
 import java.util.Base64;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Supplier;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.actuate.endpoint.Access;
@@ -33,10 +37,15 @@ import org.springframework.util.StringUtils;
 /**
  * Reads and changes the stored configuration. Writing requires {@code management.endpoint.syncconfig.access=unrestricted}.
  *
- * <p>Actuator accepts only flat JSON, so a request carries its properties as the text of a file.
+ * <p>Actuator accepts only flat JSON, so a {@link ChangeRequestBody} has converted the structured fields to text.
  */
-@WebEndpoint(id = "syncconfig", defaultAccess = Access.READ_ONLY)
+@WebEndpoint(id = SyncConfigEndpoint.ID, defaultAccess = Access.READ_ONLY)
 final class SyncConfigEndpoint {
+
+    static final String ID = "syncconfig";
+
+    /** A comma inside brackets belongs to the key of a map. */
+    private static final Pattern REMOVED_NAME = Pattern.compile("(?:\\[[^\\[\\]\\n]*+]|[^,\\n])++");
 
     private static final int CONFLICT = 409;
     private static final int GATEWAY_TIMEOUT = 504;
@@ -44,11 +53,13 @@ final class SyncConfigEndpoint {
     private final SyncConfig config;
     private final ConfigSection section;
     private final DocumentDescriber describer;
+    private final ChangeHints hints;
 
-    SyncConfigEndpoint(SyncConfig config, ConfigSection section, DocumentDescriber describer) {
+    SyncConfigEndpoint(SyncConfig config, ConfigSection section, DocumentDescriber describer, ChangeHints hints) {
         this.config = config;
         this.section = section;
         this.describer = describer;
+        this.hints = hints;
     }
 
     @ReadOperation
@@ -88,7 +99,8 @@ final class SyncConfigEndpoint {
             @Nullable String charset,
             @Nullable String author,
             @Nullable String reason,
-            @Nullable Boolean force) {
+            @Nullable Boolean force,
+            @Nullable Boolean dryRun) {
         return respond(() -> {
             if (expectedVersion == null
                     || Stream.of(set, remove, rollBackTo, fileBase64).allMatch(Objects::isNull)) {
@@ -99,15 +111,63 @@ final class SyncConfigEndpoint {
             ConfigChange change = ConfigChange.of(profile, expectedVersion)
                     .rollBackTo(Objects.requireNonNullElse(rollBackTo, expectedVersion))
                     .setAll(fileBase64 == null ? Map.of() : parseFile(fileName, fileBase64, charset))
-                    .setAll(
-                            set == null
-                                    ? Map.of()
-                                    : ConfigFiles.parse("set.properties", set.getBytes(StandardCharsets.UTF_8)))
                     .author(user != null ? user.getName() : Objects.requireNonNullElse(author, ""))
                     .reason(Objects.requireNonNullElse(reason, ""));
-            Stream.of(StringUtils.tokenizeToStringArray(remove, ",\n")).forEach(change::remove);
-            return describe(config.write(Boolean.TRUE.equals(force) ? change.force() : change), security);
+            if (set != null) {
+                ConfigFiles.edit(change, set);
+            }
+            if (Boolean.TRUE.equals(force)) {
+                change.force();
+            }
+            Set<String> removed = new LinkedHashSet<>();
+            names(Objects.requireNonNullElse(remove, "")).forEach(name -> {
+                change.remove(name);
+                removed.add(name);
+            });
+            return execute(
+                    new Request(
+                            profile,
+                            expectedVersion,
+                            change,
+                            rollBackTo == null ? List.copyOf(removed) : List.of(),
+                            Boolean.TRUE.equals(dryRun)),
+                    security);
         });
+    }
+
+    /** @param removed the names that the change removes from the current version */
+    private record Request(
+            String profile, long expectedVersion, ConfigChange change, List<String> removed, boolean dryRun) {}
+
+    private WebEndpointResponse<Object> execute(Request request, SecurityContext security) {
+        // A read after the write could fail, and the response would then deny an applied change.
+        ConfigSnapshot before = config.snapshot(hints.profilesWith(request.profile()));
+        ConfigDocument current = before.document(request.profile());
+        if (current.version() != request.expectedVersion()) {
+            return conflict(current, security);
+        }
+        ConfigChange change = request.change();
+        ConfigResult result = request.dryRun() ? config.dryRun(change) : config.write(change);
+        if (!(result instanceof ConfigResult.Applied applied)) {
+            return conflict(result.document(), security);
+        }
+        ConfigDocument next = applied.document();
+        Map<String, Object> body = new LinkedHashMap<>();
+        body.put("outcome", request.dryRun() ? "dry-run" : "applied");
+        body.put("document", describer.describe(next, security));
+        body.put("difference", describer.describeDifference(current, next, change.assignedKeys(), security));
+        body.put("overridden", applied.overridden());
+        body.put("unbound", hints.unboundKeys(before, next));
+        body.put("warnings", hints.warnings(current, request.removed()));
+        return new WebEndpointResponse<>(body);
+    }
+
+    private static Stream<String> names(String list) {
+        return REMOVED_NAME
+                .matcher(list)
+                .results()
+                .map(name -> name.group().trim())
+                .filter(name -> !name.isEmpty());
     }
 
     private static Map<String, String> parseFile(@Nullable String name, String base64, @Nullable String charset) {
@@ -133,12 +193,13 @@ final class SyncConfigEndpoint {
         }
     }
 
-    private WebEndpointResponse<Object> describe(ConfigResult result, SecurityContext security) {
-        Map<String, Object> document = describer.describe(result.document(), security);
-        return result instanceof ConfigResult.Applied applied
-                ? new WebEndpointResponse<>(
-                        Map.of("outcome", "applied", "document", document, "overridden", applied.overridden()))
-                : new WebEndpointResponse<>(Map.of("outcome", "conflict", "document", document), CONFLICT);
+    private WebEndpointResponse<Object> conflict(ConfigDocument current, SecurityContext security) {
+        return new WebEndpointResponse<>(
+                Map.of("outcome", "conflict", "document", describer.describe(current, security)), CONFLICT);
+    }
+
+    static WebEndpointResponse<Object> badRequest(String problem) {
+        return failure(WebEndpointResponse.STATUS_BAD_REQUEST, "not-applied", new IllegalArgumentException(problem));
     }
 
     private static WebEndpointResponse<Object> respond(Supplier<WebEndpointResponse<Object>> operation) {

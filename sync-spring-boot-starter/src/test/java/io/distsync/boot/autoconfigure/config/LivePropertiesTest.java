@@ -161,13 +161,13 @@ class LivePropertiesTest extends ConfigApplications {
     @DisplayName("G9: reserved keys and keys outside the prefixes are neither written nor imported")
     void keysAreRestricted() {
         App app = start(application(), IMPORT, "--sync.config.prefixes=pool,logging.level");
-        for (String key : List.of(
-                "spring.datasource.url", "SER-VER.port", "sync.mode", "logging.config", "pools.size", "pool.a/b")) {
+        for (String key : List.of("spring.datasource.url", "SER-VER.port", "sync.mode", "logging.config", "pool.a/b")) {
             assertThatThrownBy(
                             () -> app.write(app.change("default").set(key, "x").force()))
                     .isInstanceOf(InvalidConfigException.class)
                     .hasMessageContaining(key);
         }
+        assertThatThrownBy(() -> app.set("pools.size=1")).hasMessageContaining("outside the prefixes");
 
         try (SyncConfig unchecked =
                 SyncConfig.builder(app.bean(SyncService.class), "orders").build()) {
@@ -193,6 +193,7 @@ class LivePropertiesTest extends ConfigApplications {
         app.bean(SyncTestStore.class).reset();
 
         assertThat(app.pool().name()).isEqualTo("main");
+        eventually().until(() -> app.bean(ConfigSection.class).health().level() == StatusSection.Level.UP);
     }
 
     @Test
@@ -229,15 +230,12 @@ class LivePropertiesTest extends ConfigApplications {
     }
 
     @Test
-    void writerRejectsUnknownLogLevelsAndMixedLists() {
+    void writerRejectsUnknownLogLevels() {
         App app = start(application(), IMPORT, "--sync.config.prefixes=pool,logging.level");
-        app.set("logging.level.com.example=debug", "pool.hosts=a,b");
+        app.set("logging.level.com.example=debug");
 
         assertThatThrownBy(() -> app.set("logging.level.com.example=debg"))
                 .hasMessageStartingWith("logging.level.com.example: cannot be bound");
-        assertThatThrownBy(() -> app.set("pool.hosts[0]=c")).hasMessageContaining("'pool.hosts' hides");
-        app.write(app.change("default", "pool.hosts[0]=c").remove("pool.hosts"));
-        assertThat(app.pool().hosts()).containsExactly("c");
     }
 
     @Test

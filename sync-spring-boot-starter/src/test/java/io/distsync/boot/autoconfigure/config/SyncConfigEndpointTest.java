@@ -10,6 +10,7 @@ import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.DisplayName;
@@ -23,6 +24,7 @@ import tools.jackson.databind.json.JsonMapper;
 class SyncConfigEndpointTest extends ConfigApplications {
 
     private static final String DOCUMENT = "syncconfig/default";
+    private static final String WRITABLE = "--management.endpoint.syncconfig.access=unrestricted";
 
     private final HttpClient client = HttpClient.newHttpClient();
     private String base = "";
@@ -50,7 +52,7 @@ class SyncConfigEndpointTest extends ConfigApplications {
         app.set("pool.name=hunter2");
         app.write(app.change("default", "pool.max-connections=hunter2").force());
 
-        post(DOCUMENT, 405, Map.of("expectedVersion", 2, "rollBackTo", 0));
+        post(DOCUMENT, 405, Map.of("expectedVersion", 2, "rollBackTo", List.of()));
 
         for (String path : List.of(
                 "syncconfig",
@@ -72,10 +74,7 @@ class SyncConfigEndpointTest extends ConfigApplications {
     @Test
     @DisplayName("G5: the endpoint writes, reports conflicts, imports 300 keys and rolls them back")
     void operatorChangesTheConfiguration() throws Exception {
-        App app = startWeb(
-                "--management.endpoint.syncconfig.access=unrestricted",
-                "--management.endpoint.syncconfig.show-values=always",
-                "--pool.name=fixed");
+        App app = startWeb(WRITABLE, "--management.endpoint.syncconfig.show-values=always", "--pool.name=fixed");
 
         JsonNode applied = post(
                 DOCUMENT,
@@ -123,6 +122,87 @@ class SyncConfigEndpointTest extends ConfigApplications {
         assertThat(history.at("/versions/0/version").asLong()).isEqualTo(3);
         assertThat(history.at("/versions/0/changedKeys")).hasSize(301);
         assertThat(history.at("/versions/2/author").asString()).isEqualTo("operations");
+    }
+
+    @Test
+    void requestMayBeStructured() throws Exception {
+        App app = startWeb(WRITABLE, "--spring.mvc.servlet.path=/api");
+        base = base.replace("/actuator", "/api/actuator");
+        Map<String, ?> pool = Map.of("max-connections", 20, "hosts", List.of("a", "b", "\u20ac"));
+
+        post(DOCUMENT, 200, Map.of("expectedVersion", 0, "set", Map.of("pool", pool), "reason", "{\u20ac}"));
+        post(DOCUMENT, 200, Map.of("expectedVersion", 1, "set", Map.of("pool.hosts[0]", "c")));
+        eventually().until(() -> app.pool().equals(new Pool(20, "main", List.of("c", "b", "\u20ac"))));
+
+        post(DOCUMENT, 200, Map.of("expectedVersion", 2, "set", Map.of("pool.hosts", List.of("d"))));
+        eventually().until(() -> app.pool().hosts().equals(List.of("d")));
+
+        post(DOCUMENT, 200, Map.of("expectedVersion", 3, "remove", List.of("pool.hosts", "pool.maxConnections")));
+        assertThat(get(DOCUMENT, 200).get("values")).isEmpty();
+    }
+
+    @Test
+    void misspellingsAreReported() throws Exception {
+        startWeb(WRITABLE);
+
+        assertThat(post(DOCUMENT, 400, Map.of("expectedVersion", 0, "set", "pool.name=a", "dryrun", true))
+                        .toString())
+                .contains("not-applied", "'dryrun' is unknown", "dryRun");
+        post(DOCUMENT + "?dry-run=true", 400, Map.of("expectedVersion", 0, "set", "pool.name=a"));
+        get(DOCUMENT + "?verison=1", 400);
+
+        JsonNode keys = post(
+                DOCUMENT + "?_csrf=token",
+                200,
+                Map.of("expectedVersion", 0, "set", "pool.name=a\npool.nmae=b", "remove", "pool.hots[a,b]"));
+        assertThat(keys.get("unbound").toString()).isEqualTo("[\"pool.nmae\"]");
+        assertThat(keys.get("warnings")).singleElement().asString().contains("'pool.hots[a,b]' cannot be removed");
+        assertThat(post("syncconfig/prdo", 200, Map.of("expectedVersion", 0, "set", "pool.name=a"))
+                        .get("warnings")
+                        .toString())
+                .contains("'prdo' is not active");
+    }
+
+    @Test
+    @DisplayName("G7: a dry run returns the difference, but does not confirm the guess of a hidden value")
+    void dryRunReturnsTheDifference() throws Exception {
+        App app = startWeb(WRITABLE, "--management.endpoint.syncconfig.show-values=always");
+        app.set("pool.name=a", "pool.max-connections=5", "pool.hosts[0]=x", "pool.password=hunter2");
+        String set = "pool.name=b\npool.max-connections=5\npool.size=1\npool.password=";
+
+        JsonNode right = post(
+                DOCUMENT,
+                200,
+                Map.of("expectedVersion", 1, "dryRun", true, "remove", "pool.hosts", "set", set + "hunter2"));
+        JsonNode wrong = post(
+                DOCUMENT,
+                200,
+                Map.of("expectedVersion", 1, "dryRun", true, "remove", "pool.hosts", "set", set + "guess"));
+
+        assertThat(right.get("outcome").asString()).isEqualTo("dry-run");
+        assertThat(right.toString()).doesNotContain("hunter2");
+        assertThat(right.get("difference"))
+                .isEqualTo(wrong.get("difference"))
+                .isEqualTo(JsonMapper.shared().readTree("""
+                        {"added": {"pool.size": "1"}, "removed": {"pool.hosts[0]": "x"}, "replaced": {
+                          "pool.name": {"from": "a", "to": "b"}, "pool.password": {"from": "******", "to": "******"}}}
+                        """));
+        assertThat(get(DOCUMENT, 200).get("version").asLong()).isEqualTo(1);
+    }
+
+    @Test
+    void oversizedRequestIsRejectedOnTheManagementPort() throws Exception {
+        App app = startWeb(WRITABLE, "--management.server.port=0", "--management.server.address=127.0.0.1");
+        base = "http://127.0.0.1:" + app.context().getEnvironment().getProperty("local.management.port") + "/actuator/";
+        Iterable<byte[]> chunks = Collections.nCopies(45, new byte[1 << 20]);
+
+        JsonNode rejected = send(
+                HttpRequest.newBuilder(URI.create(base + DOCUMENT))
+                        .header("Content-Type", "application/json")
+                        .POST(HttpRequest.BodyPublishers.ofByteArrays(chunks)),
+                400);
+
+        assertThat(rejected.toString()).contains("not-applied", "at most 4194304 bytes");
     }
 
     private JsonNode get(String path, int status) throws Exception {

@@ -1,0 +1,49 @@
+package io.distsync.boot.autoconfigure.config;
+
+import io.distsync.config.ConfigDocument;
+import io.distsync.config.ConfigSnapshot;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+
+/** Finds the likely misspellings in a change that the writer has accepted. */
+record ChangeHints(BindingPolicy policy) {
+
+    /** Returns the profiles whose documents {@link #unboundKeys} needs. */
+    List<String> profilesWith(String profile) {
+        return policy.profilesWith(profile);
+    }
+
+    List<String> unboundKeys(ConfigSnapshot before, ConfigDocument next) {
+        List<ConfigDocument> documents = before.documents().stream()
+                .map(document -> document.profile().equals(next.profile()) ? next : document)
+                .toList();
+        return policy.unboundKeys(next.profile(), new ConfigSnapshot(documents));
+    }
+
+    /** @param removed the names that the change removes from the document */
+    List<String> warnings(ConfigDocument before, List<String> removed) {
+        List<String> warnings = new ArrayList<>();
+        List<String> active = policy.sources().profiles();
+        if (!active.contains(before.profile())) {
+            warnings.add("profile '" + before.profile() + "' is not active on this node, which uses " + active);
+        }
+        Set<List<Object>> stored = removed.isEmpty() ? Set.of() : pathsAndParents(before);
+        removed.stream()
+                .filter(name -> !stored.contains(policy.path(name)))
+                .forEach(name -> warnings.add("'" + name + "' cannot be removed, because the document lacks it"));
+        return warnings;
+    }
+
+    private Set<List<Object>> pathsAndParents(ConfigDocument document) {
+        Set<List<Object>> paths = new HashSet<>();
+        for (String key : document.values().keySet()) {
+            List<Object> path = policy.path(key);
+            for (int length = 1; length <= path.size(); length++) {
+                paths.add(path.subList(0, length));
+            }
+        }
+        return paths;
+    }
+}
