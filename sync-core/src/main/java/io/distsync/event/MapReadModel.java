@@ -220,7 +220,9 @@ public final class MapReadModel<E, V> extends ReadModel<E> {
             return Optional.empty();
         }
         return Optional.of(
-                stored != null && format.dependsOnStored() ? format.encodeUpdate(row, stored.value()) : format.encode(row));
+                stored != null && format.dependsOnStored()
+                        ? format.encodeUpdate(row, stored.value())
+                        : format.encode(row));
     }
 
     @Override

@@ -275,6 +275,27 @@ abstract class ProjectionConformance extends ProjectionTestBase {
     }
 
     @Test
+    @DisplayName("V5: a map keeps the properties of a row that only another release knows")
+    void unknownPropertiesOfRows() {
+        record Narrow(long count) {}
+        record Wide(long count, String note) {}
+        String name = nodes.unique("rows");
+        Node newer = new Node();
+        MapReadModel<Event, Wide> wide = MapReadModel.of(
+                newer.service(), name, Wide.class, event -> Set.of("a"), (key, row, event) -> new Wide(1, "kept"));
+        try (Projection projection = newer.store.projection("rows", wide).start(newer.elections)) {
+            assertThat(projection.whenProcessed(newer.book("a", 1))).succeedsWithin(BOUND);
+        }
+        Node older = new Node();
+        MapReadModel<Event, Narrow> narrow = MapReadModel.of(
+                older.service(), name, Narrow.class, event -> Set.of("a"), (key, row, event) -> new Narrow(2));
+        Projection projection = older.store.projection("rows", narrow).start(older.elections);
+        assertThat(projection.whenProcessed(older.book("a", 1))).succeedsWithin(BOUND);
+
+        assertThat(wide.get("a")).contains(new Wide(2, "kept"));
+    }
+
+    @Test
     @DisplayName("V6: a projection whose checkpoint belongs to another history stops until it is rebuilt")
     void lostCheckpoint() {
         Node node = new Node();
