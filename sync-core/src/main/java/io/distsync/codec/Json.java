@@ -67,6 +67,7 @@ final class Json {
         return bytes.toByteArray();
     }
 
+    @SuppressWarnings("TypeParameterUnusedInFormals") // the reader knows the type
     <T> @Nullable T read(ObjectReader reader, byte[] bytes) {
         try (JsonParser parser = FACTORY.createParser(reading, bytes)) {
             return reader.readValue(parser);

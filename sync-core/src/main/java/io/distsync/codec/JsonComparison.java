@@ -6,6 +6,7 @@ import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ArrayNode;
@@ -91,7 +92,7 @@ final class JsonComparison extends ValueComparison {
     }
 
     private @Nullable Difference compareHiddenField(Field field, Object written, Object read) {
-        if (super.compareField(field, written, read) == null) {
+        if (super.compareField(field, written, read) == null || isLazyTool(field, written, read)) {
             return null;
         }
         var unused = form.treeOf(read); // A getter may fill the field on its first call.
@@ -100,6 +101,17 @@ final class JsonComparison extends ValueComparison {
                 ? null
                 : new Difference(
                         "", "is a field that is not stored; add a getter, or declare it transient if it may be lost");
+    }
+
+    /**
+     * Returns whether the field holds a JDK object that the copy has not needed yet, such as a compiled pattern. For a
+     * field with data, equal objects prove nothing, because {@code equals} may compare only an id.
+     */
+    private static boolean isLazyTool(Field field, Object written, Object read) {
+        Class<?> type = field.getType();
+        boolean mayHoldData =
+                !Fields.isLeaf(type) || Fields.isScalar(type) || type == Object.class || type == Optional.class;
+        return !mayHoldData && Fields.get(field, read) == null && written.equals(read);
     }
 
     private boolean haveSameJson(@Nullable Object written, @Nullable Object read) {

@@ -157,21 +157,13 @@ class ValueComparison {
         return difference == null || isCache(field, written, read) ? null : difference;
     }
 
-    /**
-     * Returns whether a field that differs only caches something that the object computes from its other fields. The
-     * class must consider both objects equal. That is not enough for a field with plain data, because {@code equals}
-     * may compare only an id.
-     */
-    private boolean isCache(Field field, Object written, Object read) {
-        if (written.getClass().isRecord() || !written.equals(read)) {
+    /** Returns whether a field that differs only caches the result of {@code hashCode} or {@code toString}. */
+    private static boolean isCache(Field field, Object written, Object read) {
+        if (written.getClass().isRecord() || !Fields.isScalar(field.getType()) || !written.equals(read)) {
             return false;
         }
-        Object before = Fields.get(field, read);
-        if (Fields.isTransient(field) || (before == null && !Fields.isScalar(field.getType()))) {
-            return true;
-        }
         var unused = List.of(written.hashCode(), read.hashCode(), written.toString(), read.toString());
-        return Fields.isScalar(field.getType()) && Objects.equals(Fields.get(field, written), Fields.get(field, read));
+        return Objects.equals(Fields.get(field, written), Fields.get(field, read));
     }
 
     private @Nullable Difference compareMaps(Map<?, ?> written, Map<?, ?> read) {

@@ -59,6 +59,16 @@ class ExactFormatTest {
     static final class Counter {
         public int count;
         transient int pending;
+
+        @Override
+        public boolean equals(Object other) {
+            return other instanceof Counter counter && count == counter.count;
+        }
+
+        @Override
+        public int hashCode() {
+            return count;
+        }
     }
 
     @JsonIgnoreProperties("old")

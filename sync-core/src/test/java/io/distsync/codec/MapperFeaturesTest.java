@@ -194,7 +194,7 @@ class MapperFeaturesTest {
 
         @Override
         public String toString() {
-            return "Size " + ordinal();
+            return "Size " + name();
         }
     }
 

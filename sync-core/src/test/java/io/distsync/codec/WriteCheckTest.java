@@ -58,6 +58,9 @@ class WriteCheckTest {
                 new Accounts(Map.of()),
                 new Accounts(Map.of("secret", List.of(new Account("a", 5)))),
                 "property 'byName[][].balance'");
+        Account tagged = new Account("a", 0);
+        tagged.tags = List.of("a");
+        assertRefused(new Account("a", 0), tagged, "property 'tags'");
     }
 
     @Test
@@ -218,6 +221,9 @@ class WriteCheckTest {
 
         @SuppressWarnings("UnusedVariable") // the codec must notice it
         private long balance;
+
+        @SuppressWarnings("UnusedVariable") // the codec must notice it
+        private @Nullable List<String> tags;
 
         Account() {}
 
