@@ -133,7 +133,8 @@ final class DocumentEditor {
 
     private void dropValueAndElements(Node node) {
         dropValue(node);
-        node.indexes().forEach(index -> dropAll(node.children.remove(index)));
+        node.indexes().forEach(index -> dropAll(node.at(List.of(index))));
+        node.children.keySet().removeIf(Integer.class::isInstance);
     }
 
     private void dropAll(Node node) {

@@ -31,7 +31,10 @@ final class JsonFileParser {
             TokenStreamLocation location = e.getLocation();
             throw location == null
                     ? entries.problem("invalid JSON")
-                    : entries.problem(location.getLineNr(), "invalid JSON at column " + location.getColumnNr());
+                    : entries.problem(
+                            location.getLineNr(),
+                            "invalid JSON at column " + location.getColumnNr()
+                                    + "; put text in double quotes, and remove comments and trailing commas");
         }
     }
 
