@@ -83,7 +83,7 @@ final class JsonComparison extends ValueComparison {
         if (difference != null && property.isConverted()) {
             JsonNode before = form.treeOf(written);
             JsonNode after = form.treeOf(read);
-            boolean isStable = before instanceof ObjectNode && before.has(property.name())
+            boolean isStable = (before instanceof ObjectNode && before.has(property.name()))
                     ? areSame(before.get(property.name()), after == null ? null : after.get(property.name()))
                     : areSame(before, after);
             return isStable ? null : difference;

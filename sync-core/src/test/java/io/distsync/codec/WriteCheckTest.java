@@ -307,6 +307,7 @@ class WriteCheckTest {
 
     record Session(String user, @JsonIgnore String token) {}
 
+    @SuppressWarnings("NullableOptional") // applications use such types
     record Maybe(@Nullable Optional<String> text) {}
 
     static final class Rule {
