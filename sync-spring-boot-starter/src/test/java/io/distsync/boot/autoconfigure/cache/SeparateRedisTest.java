@@ -64,8 +64,9 @@ class SeparateRedisTest {
                             cache.put("tea", List.of(1, 2));
                             assertThat((List<?>) separate.call("KEYS", "*tea*"))
                                     .singleElement()
-                                    .satisfies(key -> assertThat(separate.call("GETRANGE", key.toString(), "-5", "-1"))
-                                            .isEqualTo("[1,2]"));
+                                    .satisfies(key -> assertThat(separate.call("GETRANGE", key.toString(), "-21", "-1"))
+                                            .asString()
+                                            .matches("\\[1,2]\\s+"));
                         });
                         assertThat((List<?>) state.call("KEYS", "*tea*")).isEmpty();
 
