@@ -73,7 +73,6 @@ class NativeImageMetadataTest {
                         "io.distsync.codec.BeanClasses$Serializers java.lang.Class.getDeclaredFields",
                         "io.distsync.codec.BeanClasses$Serializers java.lang.reflect.Field.getModifiers",
                         "io.distsync.codec.ClassLayout java.lang.Class.getRecordComponents",
-                        "io.distsync.codec.ClassLayout java.lang.reflect.Field.getModifiers",
                         "io.distsync.codec.ClassLayout java.lang.reflect.Field.getName",
                         "io.distsync.codec.Fields java.lang.Class.getClassLoader",
                         "io.distsync.codec.Fields java.lang.Class.getDeclaredFields",

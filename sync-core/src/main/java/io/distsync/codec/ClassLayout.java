@@ -17,7 +17,6 @@ import com.fasterxml.jackson.annotation.JsonTypeName;
 import com.fasterxml.jackson.annotation.Nulls;
 import java.lang.annotation.Annotation;
 import java.lang.reflect.Field;
-import java.lang.reflect.Modifier;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -232,7 +231,7 @@ final class ClassLayout {
 
     /** Returns whether the application has declared that a field without a property is not stored. */
     boolean ignores(Field field) {
-        return Modifier.isTransient(field.getModifiers()) || ignoredFields.contains(field.getName());
+        return Fields.isTransient(field) || ignoredFields.contains(field.getName());
     }
 
     /** Returns the fields that have no property, although the application does not ignore them. */

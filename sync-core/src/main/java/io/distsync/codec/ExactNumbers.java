@@ -2,15 +2,26 @@ package io.distsync.codec;
 
 import java.math.BigDecimal;
 import java.math.BigInteger;
+import java.util.OptionalInt;
+import java.util.OptionalLong;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 import tools.jackson.core.JsonParser;
 import tools.jackson.core.JsonToken;
+import tools.jackson.core.util.JsonParserDelegate;
 import tools.jackson.databind.BeanDescription;
 import tools.jackson.databind.DeserializationConfig;
 import tools.jackson.databind.DeserializationContext;
 import tools.jackson.databind.ValueDeserializer;
+import tools.jackson.databind.deser.Deserializers;
 import tools.jackson.databind.deser.ValueDeserializerModifier;
 import tools.jackson.databind.deser.std.DelegatingDeserializer;
+import tools.jackson.databind.ext.jdk8.OptionalIntDeserializer;
+import tools.jackson.databind.ext.jdk8.OptionalLongDeserializer;
+import tools.jackson.databind.module.SimpleDeserializers;
+import tools.jackson.databind.type.ArrayType;
+import tools.jackson.databind.type.ReferenceType;
 import tools.jackson.databind.util.ClassUtil;
 
 /**
@@ -31,19 +42,90 @@ final class ExactNumbers extends ValueDeserializerModifier {
             Float.class,
             Double.class);
 
+    private static final Set<Class<?>> HOLDERS = Set.of(
+            short[].class,
+            int[].class,
+            long[].class,
+            OptionalInt.class,
+            OptionalLong.class,
+            AtomicInteger.class,
+            AtomicLong.class);
+
     /** No JDK prints more significant digits for a {@code float} or a {@code double}. */
     private static final int FLOAT_DIGITS = 9;
 
     private static final int DOUBLE_DIGITS = 18;
+
+    /** Returns Jackson's own deserializers for optional integers. It modifies them only if a module supplies them. */
+    static Deserializers optionals() {
+        return new SimpleDeserializers()
+                .addDeserializer(OptionalInt.class, new OptionalIntDeserializer())
+                .addDeserializer(OptionalLong.class, new OptionalLongDeserializer());
+    }
 
     @Override
     public ValueDeserializer<?> modifyDeserializer(
             DeserializationConfig config, BeanDescription.Supplier description, ValueDeserializer<?> deserializer) {
         Class<?> type = description.getBeanClass();
         boolean isStandard = deserializer.getClass().getPackageName().startsWith("tools.jackson.databind.");
+        if (isStandard && HOLDERS.contains(type)) {
+            return new WholeNumbers(deserializer);
+        }
         return isStandard && TYPES.contains(type.isPrimitive() ? ClassUtil.wrapperType(type) : type)
                 ? new Checked(deserializer)
                 : deserializer;
+    }
+
+    @Override
+    public ValueDeserializer<?> modifyArrayDeserializer(
+            DeserializationConfig config,
+            ArrayType type,
+            BeanDescription.Supplier description,
+            ValueDeserializer<?> deserializer) {
+        return modifyDeserializer(config, description, deserializer);
+    }
+
+    @Override
+    public ValueDeserializer<?> modifyReferenceDeserializer(
+            DeserializationConfig config,
+            ReferenceType type,
+            BeanDescription.Supplier description,
+            ValueDeserializer<?> deserializer) {
+        return modifyDeserializer(config, description, deserializer);
+    }
+
+    /** Refuses a fraction in a holder of integers. */
+    private static final class WholeNumbers extends DelegatingDeserializer {
+
+        WholeNumbers(ValueDeserializer<?> delegate) {
+            super(delegate);
+        }
+
+        @Override
+        protected ValueDeserializer<?> newDelegatingInstance(ValueDeserializer<?> delegate) {
+            return new WholeNumbers(delegate);
+        }
+
+        @Override
+        public Object deserialize(JsonParser parser, DeserializationContext context) {
+            requireWhole(parser, context);
+            JsonParser checking = new JsonParserDelegate(parser) {
+                @Override
+                public JsonToken nextToken() {
+                    JsonToken token = super.nextToken();
+                    requireWhole(this, context);
+                    return token;
+                }
+            };
+            return super.deserialize(checking, context);
+        }
+
+        private void requireWhole(JsonParser parser, DeserializationContext context) {
+            if (parser.hasToken(JsonToken.VALUE_NUMBER_FLOAT)
+                    && parser.getDecimalValue().stripTrailingZeros().scale() > 0) {
+                context.reportInputMismatch(this, "the number does not fit the type");
+            }
+        }
     }
 
     private static final class Checked extends DelegatingDeserializer {

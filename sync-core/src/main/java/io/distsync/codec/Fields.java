@@ -17,7 +17,8 @@ import org.jspecify.annotations.Nullable;
 /** Reads the instance fields of application classes. The fields of JDK classes are out of reach. */
 final class Fields {
 
-    private record Facts(List<Field> fields, boolean definesEquals, boolean isLeaf, boolean isScalar) {}
+    private record Facts(
+            List<Field> fields, List<Field> stored, boolean definesEquals, boolean isLeaf, boolean isScalar) {}
 
     private static final ClassValue<Facts> FACTS = new ClassValue<>() {
         @Override
@@ -38,7 +39,13 @@ final class Fields {
                                             TemporalAccessor.class,
                                             TemporalAmount.class)
                                     .anyMatch(scalar -> scalar.isAssignableFrom(type)));
-            return new Facts(find(type), findEquals(type), isEnum || (isJdk(type) && !isContainer), isScalar);
+            List<Field> fields = find(type);
+            return new Facts(
+                    fields,
+                    fields.stream().filter(field -> !isTransient(field)).toList(),
+                    findEquals(type),
+                    isEnum || (isJdk(type) && !isContainer),
+                    isScalar);
         }
     };
 
@@ -77,12 +84,12 @@ final class Fields {
         return base != Object.class && !Modifier.isAbstract(base.getModifiers()) && !of(type).isEmpty();
     }
 
-    /** Returns whether a modifier or Jackson's annotation says that the field is not meant to be stored. */
+    /** Returns whether a modifier, or an annotation of Jackson, JPA or Spring Data, says that the field is not stored. */
     static boolean isTransient(Field field) {
         return Modifier.isTransient(field.getModifiers())
                 || Arrays.stream(field.getAnnotations())
-                        .anyMatch(annotation ->
-                                annotation.annotationType().getSimpleName().equals("JsonIgnore"));
+                        .map(annotation -> annotation.annotationType().getSimpleName())
+                        .anyMatch(name -> name.equals("JsonIgnore") || name.equals("Transient"));
     }
 
     static @Nullable Object get(Field field, Object owner) {
@@ -115,8 +122,8 @@ final class Fields {
         } else if (value instanceof byte[] bytes) {
             hash = Arrays.hashCode(bytes);
         } else {
-            for (Field field : of(value.getClass())) {
-                hash = 31 * hash + (isTransient(field) ? 0 : contentHash(get(field, value), depth - 1));
+            for (Field field : FACTS.get(value.getClass()).stored()) {
+                hash = 31 * hash + contentHash(get(field, value), depth - 1);
             }
         }
         return hash;

@@ -1,11 +1,12 @@
 package io.distsync.codec;
 
 import java.lang.reflect.Field;
+import java.math.BigDecimal;
+import java.math.MathContext;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
@@ -18,6 +19,11 @@ import tools.jackson.databind.node.ObjectNode;
  * same JSON as the value. Otherwise the reader and the writer disagree.
  */
 final class JsonComparison extends ValueComparison {
+
+    /** Treats 1.10 and 1.1 as the same number. */
+    private static final Comparator<JsonNode> SCALARS = (one, other) -> one.isNumber() && other.isNumber()
+            ? one.decimalValue().compareTo(other.decimalValue())
+            : Boolean.compare(true, one.equals(other));
 
     private final JsonForm<?> form;
 
@@ -35,12 +41,21 @@ final class JsonComparison extends ValueComparison {
         if (written == null || read == null) {
             return haveSameJson(written, read); // null and an empty Optional
         }
+        if (written instanceof BigDecimal exact && read instanceof Double rounded) {
+            // Some JDKs print a double with more digits than it needs.
+            return Double.isFinite(rounded)
+                    && (BigDecimal.valueOf(rounded).compareTo(exact) == 0
+                            || new BigDecimal(rounded)
+                                            .round(new MathContext(exact.precision()))
+                                            .compareTo(exact)
+                                    == 0);
+        }
         if (written.getClass() != read.getClass() && isUntyped(read)) {
             return Fields.isLeaf(written.getClass())
                     || !form.layout(written.getClass()).hidesFields();
         }
         if (Fields.isLeaf(written.getClass())) {
-            return !(written instanceof Enum) && haveSameJson(written, read);
+            return Fields.isScalar(written.getClass()) && !(written instanceof Enum) && haveSameJson(written, read);
         }
         boolean isSameThing = written.getClass().isAnonymousClass()
                 || written.equals(read)
@@ -64,7 +79,8 @@ final class JsonComparison extends ValueComparison {
         if (form.layout(written.getClass()).isBean()) {
             return compareFields(written, read);
         }
-        return written.equals(read) || haveSameJson(written, read) ? null : compareFields(written, read);
+        boolean matches = written.equals(read) || haveSameJson(written, read) || compareFields(written, read) == null;
+        return matches ? null : changed(written, read);
     }
 
     @Override
@@ -75,11 +91,14 @@ final class JsonComparison extends ValueComparison {
         if (property == null) {
             return layout.ignores(field) ? null : compareHiddenField(field, written, read);
         }
-        Object value = property.valueIn(written);
+        Object value = Fields.get(field, written);
         if (value == null && property.replacesNull()) {
             return null;
         }
-        Difference difference = compare(value, property.valueIn(read));
+        // The getter of a class may supply a default for null. A record's accessor shows the null itself.
+        Difference difference = value == null && !written.getClass().isRecord()
+                ? compare(property.valueIn(written), property.valueIn(read))
+                : compare(value, Fields.get(field, read));
         if (difference != null && property.isConverted()) {
             JsonNode before = form.treeOf(written);
             JsonNode after = form.treeOf(read);
@@ -100,7 +119,8 @@ final class JsonComparison extends ValueComparison {
         return difference == null
                 ? null
                 : new Difference(
-                        "", "is a field that is not stored; add a getter, or declare it transient if it may be lost");
+                        "",
+                        "is a field that is not stored; give it a getter that Jackson writes, or declare it transient if it may be lost");
     }
 
     /**
@@ -119,7 +139,9 @@ final class JsonComparison extends ValueComparison {
     }
 
     private static boolean areSame(@Nullable JsonNode one, @Nullable JsonNode other) {
-        return one != null && other != null && (one.equals(other) || Objects.equals(sorted(one), sorted(other)));
+        return one != null
+                && other != null
+                && (one.equals(SCALARS, other) || sorted(one).equals(SCALARS, sorted(other)));
     }
 
     /** Returns the JSON with sorted arrays, because sets have no defined order. */

@@ -20,6 +20,7 @@ import tools.jackson.databind.SerializationFeature;
 import tools.jackson.databind.introspect.ClassIntrospector;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.jsontype.NamedType;
+import tools.jackson.databind.module.SimpleAbstractTypeResolver;
 import tools.jackson.databind.util.NameTransformer;
 
 /** A JSON reader and writer for one type and one set of {@link MapperSettings}. */
@@ -57,10 +58,12 @@ final class JsonForm<T> {
     }
 
     private void setUp(JacksonModule.SetupContext context) {
+        context.addAbstractTypeResolver(new SimpleAbstractTypeResolver().addMapping(Set.class, LinkedHashSet.class));
         context.addHandler(properties.unknown());
         context.addValueInstantiators(properties.missing());
         context.addSerializerModifier(beans.serializers());
         context.addDeserializerModifier(beans.deserializers());
+        context.addDeserializers(ExactNumbers.optionals());
         context.addDeserializerModifier(new ExactNumbers());
         context.addDeserializerModifier(new UnwrappedBeans((type, name) -> knows(beans.productOf(type), name)));
     }

@@ -150,6 +150,7 @@ enum MapperSettings {
                 .disable(DateTimeFeature.TRUNCATE_TO_MSECS_ON_READ, DateTimeFeature.TRUNCATE_TO_MSECS_ON_WRITE)
                 // Dates keep the zone and the offset that they were written with.
                 .disable(
+                        DateTimeFeature.WRITE_DATES_AS_TIMESTAMPS,
                         DateTimeFeature.ADJUST_DATES_TO_CONTEXT_TIME_ZONE,
                         DateTimeFeature.NORMALIZE_DESERIALIZED_ZONE_ID,
                         DateTimeFeature.WRITE_DATES_WITH_CONTEXT_TIME_ZONE)

@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  * <p>A property or a map key identifies an object, so that object keeps its unknown properties when it changes, unless
  * its class changes. An element of a collection has no identity but its content. It keeps its unknown properties if it
  * is unchanged, wherever it moves. A removed element and an added one may also be one changed element. If they share a
- * gap of the collection, the merge refuses to guess.
+ * gap of the collection, the merge refuses to guess. It also refuses if an object may have taken the place of another one.
  */
 final class Merge {
 
@@ -45,6 +45,9 @@ final class Merge {
     private final Map<Part, List<Object>> removed = new LinkedHashMap<>();
 
     private final Map<Part, List<Object>> added = new LinkedHashMap<>();
+
+    /** The objects that seem to have changed in their place. */
+    private final Map<Part, Part> changed = new LinkedHashMap<>();
 
     /** The properties to insert, by the offset of the closing brace in the update's JSON. */
     private final Map<Integer, List<Property>> insertions = new TreeMap<>();
@@ -65,6 +68,7 @@ final class Merge {
         merge.carry(stored.root(), update.root());
         merge.carryMoved();
         merge.requireDistinctGaps();
+        merge.requireNoDisplacement();
         return merge.insertInto(update.bytes());
     }
 
@@ -119,8 +123,8 @@ final class Merge {
                             .filter(property -> !after.json().has(property.name()))
                             .toList());
         }
-        if (before.isMap()) {
-            requireNoExchange(before, after);
+        if (before.isBean() && content(before) != content(after)) {
+            changed.put(before, after);
         }
         before.children().forEach((key, child) -> {
             Part next = after.children().get(key);
@@ -135,23 +139,6 @@ final class Merge {
                 added.put(child, List.of());
             }
         });
-    }
-
-    /** Refuses if keys exchange their values, because changes in place can have the same result. */
-    private void requireNoExchange(Part before, Part after) {
-        List<Part> changed = new ArrayList<>();
-        List<Integer> results = new ArrayList<>();
-        before.children().forEach((key, child) -> {
-            Part next = after.children().get(key);
-            if (next != null && content(child) != content(next)) {
-                changed.add(child);
-                results.add(content(next));
-            }
-        });
-        Collections.sort(results);
-        if (changed.stream().map(this::content).sorted().toList().equals(results)) {
-            changed.forEach(part -> refuseIfUnknownIn(part, "that the update may have moved to another key"));
-        }
     }
 
     private void carryElements(Part before, Part after) {
@@ -211,6 +198,29 @@ final class Merge {
         removed.forEach((part, gaps) -> {
             if (gaps.stream().anyMatch(filled::contains)) {
                 refuseIfUnknownIn(part, "that the update changes or replaces inside a collection");
+            }
+        });
+    }
+
+    /** Refuses if a change in place looks like a move, because the result equals an object that has left its place. */
+    private void requireNoDisplacement() {
+        Set<Integer> arrivals = new HashSet<>();
+        Set<Integer> departures = new HashSet<>();
+        changed.forEach((before, after) -> {
+            departures.add(content(before));
+            arrivals.add(content(after));
+        });
+        String situation = "that the update may have moved to or from the place of another object";
+        for (Part part : removed.keySet()) {
+            departures.add(content(part));
+            if (arrivals.contains(content(part))) {
+                refuseIfUnknownIn(part, situation);
+            }
+        }
+        added.keySet().forEach(part -> arrivals.add(content(part)));
+        changed.forEach((before, after) -> {
+            if (arrivals.contains(content(before)) || departures.contains(content(after))) {
+                refuseIfUnknownIn(before, situation);
             }
         });
     }

@@ -20,6 +20,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.LocalDate;
 import java.time.Month;
+import java.time.OffsetDateTime;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -98,6 +99,17 @@ class MapperFeaturesTest {
         toggles.add(
                 builder -> builder.changeDefaultNullHandling(old -> JsonSetter.Value.forValueNulls(Nulls.AS_EMPTY)));
         return toggles;
+    }
+
+    @Test
+    void timestampsDoNotReplaceZonesDuringAnUpgrade() {
+        JsonMapper mapper = JsonMapper.builder()
+                .enable(DateTimeFeature.WRITE_DATES_AS_TIMESTAMPS)
+                .build();
+        PayloadFormat<OffsetDateTime> format =
+                JacksonCodec.using(mapper).writingMapperSettings().format(OffsetDateTime.class);
+        OffsetDateTime time = OffsetDateTime.parse("2026-01-01T00:30+01:00");
+        assertThat(format.decode(format.encode(time))).hasToString(time.toString());
     }
 
     @Test

@@ -118,6 +118,17 @@ class MergeTest {
     }
 
     @Test
+    void objectThatTakesThePlaceOfAnotherOneIsRefused() {
+        String stored = "{'current':{'id':2,'x':2},'previous':{'id':1,'x':1},'older':[]}";
+        assertRefused(
+                () -> update(History.class, stored, old -> new History(new Item(3), old.current(), List.of())), ".x");
+        assertRefused(
+                () -> update(
+                        History.class, stored, old -> new History(new Item(3), old.previous(), List.of(old.current()))),
+                "current.x");
+    }
+
+    @Test
     void anotherSubtypeStartsClean() {
         String stored = "{'method':{'@type':'card','id':1,'verified':true},'all':[{'@type':'card','id':1,'v':1}]}";
         assertThat(update(Payment.class, stored, value -> new Payment(new Account(1), List.of(new Account(1)))))
@@ -222,6 +233,8 @@ class MergeTest {
     record Moved(@JsonAlias("old") Item item) {}
 
     record Items(List<Item> items) {}
+
+    record History(Item current, Item previous, List<Item> older) {}
 
     record ItemSet(Set<Item> items) {}
 

@@ -16,15 +16,21 @@ import io.distsync.Topic;
 import io.distsync.backend.PayloadFormat;
 import io.distsync.backend.local.LocalSyncBackend;
 import io.distsync.error.UndecodableStateException;
+import java.lang.annotation.Retention;
+import java.lang.annotation.RetentionPolicy;
 import java.math.BigDecimal;
+import java.nio.file.Path;
 import java.time.LocalDateTime;
 import java.time.format.DateTimeFormatter;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.Date;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.UUID;
@@ -46,6 +52,7 @@ import tools.jackson.databind.annotation.JsonSerialize;
 import tools.jackson.databind.ext.javatime.ser.LocalDateTimeSerializer;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.module.SimpleModule;
+import tools.jackson.databind.node.JsonNodeFactory;
 
 /** Tests which values the codec refuses. The verdict on a value must not depend on the values before it. */
 @SuppressWarnings("JavaUtilDate") // applications use such types
@@ -67,6 +74,16 @@ class WriteCheckTest {
     void propertyThatIsOnlyWrittenOrOnlyReadIsRefused() {
         assertRefused(new User(null, null), new User(7L, null), "property 'id'");
         assertRefused(new User(null, null), new User(null, "secret"), "property 'password'");
+    }
+
+    @Test
+    void getterThatFiltersItsFieldIsRefused() {
+        assertRefused(new Tags(List.of("a")), new Tags(List.of("a", "_b")), "property 'tags'");
+    }
+
+    @Test
+    void relativePathIsRefused() {
+        assertRefused(new Location(Path.of("a").toAbsolutePath()), new Location(Path.of("a")), "property 'path'");
     }
 
     @Test
@@ -92,6 +109,21 @@ class WriteCheckTest {
                 new Untyped(Map.of("a", Map.of("1", 1))),
                 new Untyped(Map.of("a", Map.of(1L, 1))),
                 "declare the type of the map's keys");
+    }
+
+    @Test
+    void untypedNumberThatLosesDigitsIsRefused() {
+        assertRefused(
+                new Untyped(Map.of("a", new BigDecimal("10.10"), "b", 1.1f)),
+                new Untyped(Map.of("a", new BigDecimal("12345678901234567.89"))),
+                "property 'values[]'");
+    }
+
+    @Test
+    void setKeepsItsOrder() {
+        PayloadFormat<Waiting> format = format(Waiting.class);
+        byte[] stored = format.encode(new Waiting(new LinkedHashSet<>(List.of(30, 2, 100))));
+        assertThat(format.decode(stored).ids()).containsExactly(30, 2, 100);
     }
 
     @Test
@@ -139,6 +171,10 @@ class WriteCheckTest {
         assertAccepted(new Day(new Date(5)));
         assertAccepted(new Session("a", "token"));
         assertAccepted(new Maybe(null));
+        assertAccepted(new Tree(JsonNodeFactory.instance.objectNode().put("price", new BigDecimal("19.90"))));
+        Entity entity = new Entity();
+        entity.isLoaded = true;
+        assertAccepted(entity);
     }
 
     @Test
@@ -181,7 +217,9 @@ class WriteCheckTest {
                 "{'flag':7}",
                 "{'single':0.123456789012}",
                 "{'wide':9007199254740993}",
-                "{'wide':1e400}"
+                "{'wide':1e400}",
+                "{'all':[1,1.5]}",
+                "{'maybe':1.5}"
             })
     void numberThatDoesNotFitItsNewTypeIsUndecodable(String json) {
         assertThatThrownBy(() -> format(Numbers.class).decode(bytes(json)))
@@ -190,8 +228,10 @@ class WriteCheckTest {
 
     @Test
     void numberThatFitsItsNewTypeIsRead() {
-        String json = "{'count':2.0,'total':3,'small':-5,'flag':1,'single':0.1,'wide':7}";
-        assertThat(format(Numbers.class).decode(bytes(json))).isEqualTo(new Numbers(2, 3L, (byte) -5, true, 0.1f, 7));
+        String json = "{'count':2.0,'total':3,'small':-5,'flag':1,'single':0.1,'wide':7,'all':[1,2.0],'maybe':4.0}";
+        assertThat(format(Numbers.class).decode(bytes(json)))
+                .usingRecursiveComparison()
+                .isEqualTo(new Numbers(2, 3L, (byte) -5, true, 0.1f, 7, new int[] {1, 2}, OptionalInt.of(4)));
     }
 
     private static void assertRefused(Object harmless, Object lossy, String reason) {
@@ -281,6 +321,8 @@ class WriteCheckTest {
     record Light(Color color) {}
 
     record Untyped(Map<String, Object> values) {}
+
+    record Waiting(Set<Integer> ids) {}
 
     record Ranking(SortedSet<Integer> scores) {}
 
@@ -386,5 +428,35 @@ class WriteCheckTest {
         }
     }
 
-    record Numbers(int count, @Nullable Long total, byte small, boolean flag, float single, double wide) {}
+    @SuppressWarnings("ArrayRecordComponent") // applications use such types
+    record Numbers(
+            int count,
+            @Nullable Long total,
+            byte small,
+            boolean flag,
+            float single,
+            double wide,
+            int[] all,
+            OptionalInt maybe) {}
+
+    record Tags(List<String> tags) {
+        public List<String> getTags() {
+            return tags.stream().filter(tag -> !tag.startsWith("_")).toList();
+        }
+    }
+
+    record Location(Path path) {}
+
+    record Tree(JsonNode root) {}
+
+    /** Has the name of the annotations of JPA and Spring Data. */
+    @Retention(RetentionPolicy.RUNTIME)
+    @interface Transient {}
+
+    static final class Entity {
+        public int id;
+
+        @Transient
+        boolean isLoaded;
+    }
 }
