@@ -95,9 +95,10 @@ final class JsonComparison extends ValueComparison {
         if (value == null && property.replacesNull()) {
             return null;
         }
-        // The getter of a class may supply a default for null. A record's accessor shows the null itself.
+        // The getter of a class may fill its field on the first call, or supply a default for null.
+        Object shown = property.valueIn(read);
         Difference difference = value == null && !written.getClass().isRecord()
-                ? compare(property.valueIn(written), property.valueIn(read))
+                ? compare(property.valueIn(written), shown)
                 : compare(value, Fields.get(field, read));
         if (difference != null && property.isConverted()) {
             JsonNode before = form.treeOf(written);

@@ -163,6 +163,7 @@ class WriteCheckTest {
     @Test
     void computedGetterIsAccepted() {
         assertAccepted(new Person(2000));
+        assertAccepted(new Memoizing());
     }
 
     @Test
@@ -342,6 +343,16 @@ class WriteCheckTest {
 
         public int getAge() {
             return YEAR.incrementAndGet() - born;
+        }
+    }
+
+    static final class Memoizing {
+        public String name = "a";
+        private @Nullable String greeting;
+
+        public String getGreeting() {
+            greeting = greeting == null ? "hello " + name : greeting;
+            return greeting;
         }
     }
 
