@@ -37,11 +37,13 @@ record Erasures(InternalRawMap topic) {
                 expected.forEach(commit::expect);
                 if (found != null) {
                     found.replace(commit, StoredEvent::erased);
+                } else {
+                    commit.expect(Keys.snapshot(stream), origin.snapshotEntry().version()); // It determines the result.
                 }
                 discardSnapshot(commit, origin, found); // It can hold the data even of a trimmed event.
             });
             if (outcome.isCommitted()) {
-                return found != null;
+                return found != null || origin.holdsState();
             }
         }
         return false;

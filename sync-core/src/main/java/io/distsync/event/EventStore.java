@@ -320,9 +320,10 @@ public final class EventStore<E> implements AutoCloseable {
 
     /**
      * Performs an {@link #erase} even if it removes the snapshot of a trimmed stream. <b>That aggregate can never be loaded
-     * again</b>, so first copy the state that you need to a new stream.
+     * again</b>, so first copy the state that you need to a new stream. The snapshot is also removed if the event itself
+     * was trimmed, because the snapshot may hold its data.
      *
-     * @return as in {@link #erase}. For a trimmed event, the result is false although the snapshot is removed
+     * @return true if the event or the snapshot was removed, and false if no data was removed
      */
     public boolean eraseAcceptingLoss(String stream, long number) {
         return erasures.erase(Arguments.stream(stream), Arguments.atLeast("number", number, 1), true);

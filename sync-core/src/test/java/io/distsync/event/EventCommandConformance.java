@@ -165,8 +165,12 @@ abstract class EventCommandConformance extends EventTestBase {
 
         assertThat(accounts.handle("covered", 4L).state()).isEqualTo(7);
         assertThatThrownBy(() -> accounts.handle("uncovered", 1L)).isInstanceOf(EventsGoneException.class);
-        assertThat(node.store.eraseAcceptingLoss("covered", 1)).isFalse();
+        assertThat(node.store.eraseAcceptingLoss("covered", 1))
+                .as("removes the snapshot")
+                .isTrue();
         assertThatThrownBy(() -> accounts.load("covered")).isInstanceOf(EventsGoneException.class);
+        assertThat(node.store.eraseAcceptingLoss("covered", 1)).isFalse();
+        assertThat(node.store.eraseAcceptingLoss("uncovered", 1)).isFalse();
     }
 
     @Test
