@@ -19,7 +19,8 @@ import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Handles the commands of a {@link Decider}, with one stream per aggregate. Thread-safe.
+ * Handles the commands of a {@link Decider}, with one stream per aggregate. A stream that the decider does not {@linkplain
+ * #owns own} is refused with {@link IllegalArgumentException}. Thread-safe.
  *
  * @param <S> the state
  * @param <C> the commands
@@ -37,16 +38,26 @@ public final class Aggregates<S, C, E> {
 
     private final EventLog<E> log;
     private final Decider<S, C, E> decider;
+    private final Deciders deciders;
     private final AggregateLoader<S, E> loader;
     private final @Nullable SnapshotWriter<S> snapshots;
     private final Map<Integer, Lock> locks = new ConcurrentHashMap<>();
 
-    Aggregates(EventLog<E> log, Decider<S, C, E> decider) {
+    Aggregates(EventLog<E> log, Decider<S, C, E> decider, Deciders deciders) {
         this.log = log;
         this.decider = decider;
+        this.deciders = deciders;
         this.loader = new AggregateLoader<>(log, decider);
         Snapshots<S> settings = decider.snapshots();
         this.snapshots = settings == null ? null : new SnapshotWriter<>(log.topic(), settings);
+    }
+
+    /**
+     * Returns whether the stream belongs to the decider's {@linkplain Decider#withAggregateType aggregate type}. A decider
+     * without an aggregate type accepts every stream.
+     */
+    public boolean owns(String stream) {
+        return decider.owns(Arguments.stream(stream));
     }
 
     /**
@@ -56,7 +67,7 @@ public final class Aggregates<S, C, E> {
      * @throws UndecodableStateException if the stream was trimmed and its snapshot no longer fits the type of the state
      */
     public Aggregate<S> load(String stream) {
-        return loader.load(Arguments.stream(stream)).aggregate();
+        return loader.load(requireOwned(stream)).aggregate();
     }
 
     /**
@@ -83,16 +94,19 @@ public final class Aggregates<S, C, E> {
      * Stores a snapshot of the current state, for example before the stream is trimmed. A stream without events needs none.
      *
      * @return the aggregate that the snapshot holds
-     * @throws RejectedException if the state does not decode to an equal state, or exceeds the payload limit
+     * @throws RejectedException if the state does not decode to an equal state, or exceeds the payload limit, or if another
+     *     aggregate type has stored a snapshot of the stream
      * @throws DeadlineExceededException if other writers keep replacing the snapshot until the service's timeout
-     * @throws IllegalStateException if the decider has no snapshots
+     * @throws IllegalStateException if the decider has no snapshots or no {@linkplain Decider#withAggregateType aggregate
+     *     type}, or if two aggregate types of this event store claim the stream
      */
     public Aggregate<S> saveSnapshot(String stream) {
         SnapshotWriter<S> writer = requireSnapshots();
-        Arguments.stream(stream);
+        String type = requireSoleType(requireOwned(stream));
         long deadlineNanos = log.topic().deadlineNanos();
         do {
             Loaded<S> loaded = loader.load(stream);
+            requireNoForeignSnapshot(loaded.origin(), type);
             if (loaded.isInitial() || writer.store(loaded, loaded.aggregate())) {
                 return loaded.aggregate();
             }
@@ -111,8 +125,40 @@ public final class Aggregates<S, C, E> {
     @Deprecated
     public boolean snapshot(String stream) {
         SnapshotWriter<S> writer = requireSnapshots();
-        Loaded<S> loaded = loader.load(Arguments.stream(stream));
+        Loaded<S> loaded = loader.load(requireOwned(stream));
         return !loaded.isInitial() && writer.tryStore(loaded, loaded.aggregate());
+    }
+
+    private String requireOwned(String stream) {
+        if (!owns(stream)) {
+            throw new IllegalArgumentException("stream '" + Text.quote(stream) + "' does not belong to aggregate type '"
+                    + Text.quote(String.valueOf(decider.typeName())) + "'; select its streams with Aggregates.owns");
+        }
+        return stream;
+    }
+
+    /** A decider can replay the events of any stream, so only a declared type shows that the resulting state is valid. */
+    private String requireSoleType(String stream) {
+        String type = decider.typeName();
+        if (type == null) {
+            throw new IllegalStateException("the decider does not declare its streams, so it could replace the snapshot"
+                    + " of another kind of aggregate; use Decider.withAggregateType for each decider");
+        }
+        List<String> types = deciders.typesOf(stream);
+        if (types.size() > 1) {
+            throw new IllegalStateException("stream '" + Text.quote(stream) + "' belongs to the aggregate types "
+                    + types + "; correct their streams in Decider.withAggregateType");
+        }
+        return type;
+    }
+
+    private static void requireNoForeignSnapshot(Origin origin, String type) {
+        Snapshot snapshot = origin.snapshot();
+        if (snapshot != null && snapshot.isForeignTo(type)) {
+            throw new RejectedException("the snapshot of stream '" + Text.quote(origin.stream())
+                    + "' belongs to aggregate type '" + Text.quote(String.valueOf(snapshot.owner())) + "', not '"
+                    + Text.quote(type) + "'; correct the name or the streams in Decider.withAggregateType");
+        }
     }
 
     private SnapshotWriter<S> requireSnapshots() {
@@ -125,7 +171,7 @@ public final class Aggregates<S, C, E> {
     private CommandResult<S, E> handleInTurn(String stream, @Nullable String commandId, C command) {
         Objects.requireNonNull(command, "command");
         Lock lock = locks.computeIfAbsent(
-                Math.floorMod(Arguments.stream(stream).hashCode(), STRIPES), stripe -> new ReentrantLock(true));
+                Math.floorMod(requireOwned(stream).hashCode(), STRIPES), stripe -> new ReentrantLock(true));
         long deadlineNanos = log.topic().deadlineNanos();
         try {
             if (!lock.tryLock(log.service().timeout().toNanos(), TimeUnit.NANOSECONDS)) {

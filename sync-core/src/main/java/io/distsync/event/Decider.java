@@ -4,6 +4,7 @@ import java.lang.reflect.Type;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.BiFunction;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -20,13 +21,19 @@ public final class Decider<S, C, E> {
     private final BiFunction<S, C, List<E>> decide;
     private final BiFunction<S, E, S> evolve;
     private final @Nullable Snapshots<S> snapshots;
+    private final @Nullable AggregateType aggregateType;
 
     private Decider(
-            S initial, BiFunction<S, C, List<E>> decide, BiFunction<S, E, S> evolve, @Nullable Snapshots<S> snapshots) {
+            S initial,
+            BiFunction<S, C, List<E>> decide,
+            BiFunction<S, E, S> evolve,
+            @Nullable Snapshots<S> snapshots,
+            @Nullable AggregateType aggregateType) {
         this.initial = Objects.requireNonNull(initial, "initial");
         this.decide = Objects.requireNonNull(decide, "decide");
         this.evolve = Objects.requireNonNull(evolve, "evolve");
         this.snapshots = snapshots;
+        this.aggregateType = aggregateType;
     }
 
     /**
@@ -38,7 +45,19 @@ public final class Decider<S, C, E> {
      */
     public static <S, C, E> Decider<S, C, E> of(
             S initial, BiFunction<S, C, List<E>> decide, BiFunction<S, E, S> evolve) {
-        return new Decider<>(initial, decide, evolve, null);
+        return new Decider<>(initial, decide, evolve, null, null);
+    }
+
+    /**
+     * Returns a copy that owns only the given streams. Its {@link Aggregates} refuse all other streams, and ignore the
+     * snapshots of other aggregate types. {@link Aggregates#saveSnapshot} requires an aggregate type.
+     *
+     * @param name a name such as {@code "account"}. It is stored with each snapshot, so it must never change
+     * @param streams tests the name of a stream, for example for a prefix. No stream may belong to two aggregate types
+     */
+    public Decider<S, C, E> withAggregateType(String name, Predicate<String> streams) {
+        AggregateType type = new AggregateType(name, streams);
+        return new Decider<>(initial, decide, evolve, snapshots == null ? null : snapshots.ownedBy(name), type);
     }
 
     /**
@@ -56,7 +75,18 @@ public final class Decider<S, C, E> {
      * caller must ensure that {@code S} is that type.
      */
     public Decider<S, C, E> withGenericSnapshots(Type type, String schema, int everyEvents) {
-        return new Decider<>(initial, decide, evolve, new Snapshots<>(type, schema, everyEvents));
+        return new Decider<>(
+                initial, decide, evolve, new Snapshots<>(type, schema, everyEvents, typeName()), aggregateType);
+    }
+
+    /** A decider without an aggregate type accepts every stream. */
+    boolean owns(String stream) {
+        return aggregateType == null || aggregateType.streams().test(stream);
+    }
+
+    @Nullable
+    String typeName() {
+        return aggregateType == null ? null : aggregateType.name();
     }
 
     S initial() {

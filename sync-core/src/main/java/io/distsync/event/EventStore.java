@@ -46,13 +46,14 @@ public final class EventStore<E> implements AutoCloseable {
 
     private final EventLog<E> log;
     private final Erasures erasures;
+    private final Deciders deciders = new Deciders();
     private final TrimGuard trimGuard;
     private final ProjectionRegistry projections;
 
     private EventStore(EventLog<E> log) {
         this.log = log;
         this.erasures = new Erasures(log.topic());
-        this.trimGuard = new TrimGuard(log.topic());
+        this.trimGuard = new TrimGuard(log.topic(), deciders);
         this.projections = new ProjectionRegistry(log.service(), log.name());
     }
 
@@ -273,8 +274,8 @@ public final class EventStore<E> implements AutoCloseable {
 
     /** Returns a handler for the commands of the decider. Create it once and share it between threads. */
     public <S, C> Aggregates<S, C, E> aggregates(Decider<S, C, E> decider) {
-        trimGuard.register(Objects.requireNonNull(decider, "decider"));
-        return new Aggregates<>(log, decider);
+        deciders.register(Objects.requireNonNull(decider, "decider"));
+        return new Aggregates<>(log, decider, deciders);
     }
 
     /** Defines a projection that stops at a failing event. */
@@ -369,7 +370,7 @@ public final class EventStore<E> implements AutoCloseable {
      *
      * <p>A stream is an aggregate if a command has appended to it, or if a node has tried to store its snapshot. Each
      * aggregate needs a {@linkplain Aggregates#saveSnapshot snapshot} that covers its trimmed events. If this object has
-     * {@link #aggregates}, one of their deciders must be able to use that snapshot.
+     * {@link #aggregates} that own the stream, one of their deciders must be able to use that snapshot.
      *
      * @return the number of removed events
      * @throws RejectedException if a projection or an aggregate still needs one of the events

@@ -11,6 +11,7 @@ import org.jspecify.annotations.Nullable;
  * @param position the position of that event
  * @param shape the shape of the state's type, or {@code null} if the writer has not checked that the bytes decode to the
  *     state. Release 7b9415ca writes no shape, and ignores it when reading
+ * @param owner the name of the writer's aggregate type, if it has one. It is stored only after a shape
  */
 @SuppressWarnings("ArrayRecordComponent") // the array is never modified or compared
 record Snapshot(
@@ -18,7 +19,8 @@ record Snapshot(
         long number,
         Version position,
         byte[] state,
-        @Nullable String shape) {
+        @Nullable String shape,
+        @Nullable String owner) {
 
     /** Returns the entry that replaces a snapshot. Unlike a deletion, it defeats a snapshot that is about to be written. */
     static byte[] discarded() {
@@ -44,6 +46,7 @@ record Snapshot(
                             in.readNumber(),
                             in.readVersion(),
                             in.readBytes(),
+                            in.hasRemaining() ? in.readText() : null,
                             in.hasRemaining() ? in.readText() : null));
         } catch (UndecodableStateException malformed) {
             return null;
@@ -54,6 +57,11 @@ record Snapshot(
         return entry.length > 1;
     }
 
+    /** Returns whether the writer and the reader both have an aggregate type, and the types differ. */
+    boolean isForeignTo(@Nullable String reader) {
+        return owner != null && reader != null && !owner.equals(reader);
+    }
+
     byte[] encode() {
         return Binary.encode(state.length + 128, out -> {
             out.writeText(schema);
@@ -62,6 +70,9 @@ record Snapshot(
             out.writeBytes(state);
             if (shape != null) {
                 out.writeText(shape);
+                if (owner != null) {
+                    out.writeText(owner);
+                }
             }
         });
     }

@@ -9,8 +9,13 @@ import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** The snapshot settings of one decider. It converts between states and snapshots, and performs no I/O. */
-record Snapshots<S>(Type type, String schema, int everyEvents) {
+/**
+ * The snapshot settings of one decider. It converts between states and snapshots, and performs no I/O.
+ *
+ * @param owner the name of the decider's aggregate type, if it has one
+ */
+record Snapshots<S>(
+        Type type, String schema, int everyEvents, @Nullable String owner) {
 
     /** What a snapshot is worth to this decider. */
     sealed interface Reading<S> {}
@@ -24,7 +29,7 @@ record Snapshots<S>(Type type, String schema, int everyEvents) {
     /** The snapshot has this decider's schema, but does not fit its type. */
     record Unfit<S>(String problem) implements Reading<S> {}
 
-    /** There is no snapshot with this decider's schema. */
+    /** There is no snapshot with this decider's schema and aggregate type. */
     record Absent<S>() implements Reading<S> {}
 
     Snapshots {
@@ -33,8 +38,12 @@ record Snapshots<S>(Type type, String schema, int everyEvents) {
         Arguments.atLeast("everyEvents", everyEvents, 1);
     }
 
+    Snapshots<S> ownedBy(String aggregateType) {
+        return new Snapshots<>(type, schema, everyEvents, aggregateType);
+    }
+
     Reading<S> read(InternalRawMap topic, @Nullable Snapshot snapshot) {
-        if (snapshot == null || !snapshot.schema().equals(schema)) {
+        if (snapshot == null || !snapshot.schema().equals(schema) || snapshot.isForeignTo(owner)) {
             return new Absent<>();
         }
         InternalExactFormat<S> format = topic.exactFormat(type);
@@ -79,7 +88,12 @@ record Snapshots<S>(Type type, String schema, int everyEvents) {
     Snapshot take(InternalRawMap topic, Aggregate<S> aggregate) {
         InternalExactFormat<S> format = topic.exactFormat(type);
         Snapshot snapshot = new Snapshot(
-                schema, aggregate.version(), aggregate.position(), format.encode(aggregate.state()), format.shape());
+                schema,
+                aggregate.version(),
+                aggregate.position(),
+                format.encode(aggregate.state()),
+                format.shape(),
+                owner);
         if (read(topic, snapshot) instanceof Unfit<S> unfit) {
             throw new IllegalArgumentException(
                     "a snapshot of " + type.getTypeName() + " cannot be read back: " + unfit.problem());

@@ -8,8 +8,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 
 /**
  * Refuses a trim after which an aggregate could no longer be loaded. A stream is an aggregate if a command has appended
@@ -23,8 +21,7 @@ final class TrimGuard {
     private static final int SNAPSHOTS_PER_READ = 32;
 
     private final InternalRawMap topic;
-    private final Set<Snapshots<?>> snapshotSettings = ConcurrentHashMap.newKeySet();
-    private volatile boolean knowsDeciders;
+    private final Deciders deciders;
 
     /**
      * The events of one stream that a trim removes.
@@ -42,17 +39,9 @@ final class TrimGuard {
         }
     }
 
-    TrimGuard(InternalRawMap topic) {
+    TrimGuard(InternalRawMap topic, Deciders deciders) {
         this.topic = topic;
-    }
-
-    /** From now on, a snapshot can replace its events only if one of the registered deciders trusts it. */
-    void register(Decider<?, ?, ?> decider) {
-        Snapshots<?> snapshots = decider.snapshots();
-        if (snapshots != null) {
-            snapshotSettings.add(snapshots);
-        }
-        knowsDeciders = true;
+        this.deciders = deciders;
     }
 
     /** Checks all streams before the first commit, so that a refused trim removes nothing. */
@@ -100,7 +89,7 @@ final class TrimGuard {
             return snapshot.number() >= cut.first() - 1 && snapshot.number() < cut.last();
         }
         return snapshot.number() < cut.last()
-                || !isTrusted(snapshot)
+                || !isTrusted(origin.stream(), snapshot)
                 || !matchesHistory(origin.stream(), snapshot, cut);
     }
 
@@ -112,11 +101,16 @@ final class TrimGuard {
                         .anyMatch(StoredEvent::isCommanded);
     }
 
-    /** Without a decider, this node relies on the check of the snapshot's writer. */
-    private boolean isTrusted(Snapshot snapshot) {
-        return knowsDeciders
-                ? snapshotSettings.stream().anyMatch(each -> each.read(topic, snapshot) instanceof Snapshots.Trusted)
-                : snapshot.shape() != null;
+    /** Without a decider for the stream, this node relies on the check of the snapshot's writer. */
+    private boolean isTrusted(String stream, Snapshot snapshot) {
+        List<Decider<?, ?, ?>> owners = deciders.ownersOf(stream);
+        if (owners.isEmpty()) {
+            return snapshot.shape() != null;
+        }
+        return deciders.typesOf(stream).stream().noneMatch(snapshot::isForeignTo)
+                && owners.stream()
+                        .map(Decider::snapshots)
+                        .anyMatch(each -> each != null && each.read(topic, snapshot) instanceof Snapshots.Trusted);
     }
 
     private boolean matchesHistory(String stream, Snapshot snapshot, Cut cut) {

@@ -24,8 +24,9 @@ public final class Accounts {
             EventTypes.of(Event.class).with("booked", Booked.class).with("noted", Noted.class);
 
     /** A command is an amount. The balance must not become negative. */
-    public static final Decider<Long, Long, Event> BALANCE =
-            Decider.of(0L, Accounts::decide, (balance, event) -> balance + event.amount());
+    public static final Decider<Long, Long, Event> BALANCE = Decider.<Long, Long, Event>of(
+                    0L, Accounts::decide, (balance, event) -> balance + event.amount())
+            .withAggregateType("account", stream -> true);
 
     /** The key of the only row of {@link #sum}. */
     public static final String SUM = "sum";

@@ -31,7 +31,8 @@ abstract class EventCommandConformance extends EventTestBase {
             evolved.incrementAndGet();
             return balance + event.amount();
         });
-        return node.store.aggregates(counting.withSnapshots(Long.class, schema, 3));
+        return node.store.aggregates(
+                counting.withAggregateType("account", stream -> true).withSnapshots(Long.class, schema, 3));
     }
 
     private static Decider<Long, Long, Event> pausingIn(Pause pause) {
@@ -146,7 +147,7 @@ abstract class EventCommandConformance extends EventTestBase {
             topic.map()
                     .put(
                             Keys.snapshot("a"),
-                            new Snapshots<Long>(Long.class, "1", 1)
+                            new Snapshots<Long>(Long.class, "1", 1, null)
                                     .take(topic, invalid)
                                     .encode());
             assertThatThrownBy(() -> node.store.trim(last)).isInstanceOf(RejectedException.class);

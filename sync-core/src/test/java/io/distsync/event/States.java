@@ -94,10 +94,11 @@ final class States {
 
         /** A command books its amount. */
         Decider<S, Long, Event> decider(Runnable onEvolve) {
-            return Decider.of(initial, (state, amount) -> Accounts.booked(amount), (state, event) -> {
-                onEvolve.run();
-                return add.apply(state, event.amount());
-            });
+            return Decider.<S, Long, Event>of(initial, (state, amount) -> Accounts.booked(amount), (state, event) -> {
+                        onEvolve.run();
+                        return add.apply(state, event.amount());
+                    })
+                    .withAggregateType("account", stream -> true);
         }
 
         Aggregates<S, Long, Event> on(EventStore<Event> store, int everyEvents) {
@@ -117,6 +118,6 @@ final class States {
         topic.map()
                 .put(
                         Keys.snapshot(stream),
-                        new Snapshot(SCHEMA, last.version(), last.position(), state, null).encode());
+                        new Snapshot(SCHEMA, last.version(), last.position(), state, null, null).encode());
     }
 }

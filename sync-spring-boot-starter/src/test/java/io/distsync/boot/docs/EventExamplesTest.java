@@ -116,30 +116,39 @@ class EventExamplesTest {
 
     @Test
     void appendReadAndHandle() {
-        AppendResult opened = events.append("ada", Expected.absent(), List.of(new Deposited(500)));
-        events.appendOnce("ada", Expected.exists(), List.of(NewEvent.of("payment-17", new Deposited(200))));
+        AppendResult opened = events.append("account-7", Expected.absent(), List.of(new Deposited(500)));
+        events.appendOnce("account-7", Expected.exists(), List.of(NewEvent.of("payment-17", new Deposited(200))));
 
-        List<RecordedEvent<AccountEvent>> history = events.read("ada", 0, 100);
+        List<RecordedEvent<AccountEvent>> history = events.read("account-7", 0, 100);
         List<RecordedEvent<AccountEvent>> newer = events.readAll(opened.position(), 100);
 
         assertThat(newer).containsExactly(history.get(1));
 
-        Decider<Long, Withdraw, AccountEvent> decider = Decider.of(0L, Account::decide, Account::evolve);
+        Decider<Long, Withdraw, AccountEvent> decider = Decider.of(0L, Account::decide, Account::evolve)
+                .withAggregateType("account", stream -> stream.startsWith("account-"));
         var accounts = events.aggregates(decider.withSnapshots(Long.class, "v1", 100));
 
-        long left = accounts.handle("ada", "request-42", new Withdraw(300)).state();
+        long left =
+                accounts.handle("account-7", "request-42", new Withdraw(300)).state();
 
         assertThat(left).isEqualTo(400);
+
+        var cards = events.aggregates(decider.withAggregateType("card", stream -> stream.startsWith("card-"))
+                .withSnapshots(Long.class, "v1", 100));
+        cards.handle("card-1", new Withdraw(0));
 
         Version archived = events.position();
         List<String> page = events.streams(null, 1_000);
         while (!page.isEmpty()) {
-            page.forEach(accounts::saveSnapshot);
+            for (var type : List.of(accounts, cards)) {
+                page.stream().filter(type::owns).forEach(type::saveSnapshot);
+            }
             page = events.streams(page.get(page.size() - 1), 1_000);
         }
         events.trim(archived);
 
-        assertThat(accounts.load("ada").state()).isEqualTo(400);
+        assertThat(accounts.load("account-7").state()).isEqualTo(400);
+        assertThat(cards.load("card-1").version()).isEqualTo(1);
     }
 
     @Test
@@ -150,8 +159,8 @@ class EventExamplesTest {
         try (var earlier = EventStore.open(
                         sync, "accounts", EventTypes.of(DepositedV1.class).with("deposited", DepositedV1.class));
                 var current = EventStore.open(sync, "accounts", types)) {
-            earlier.append("ada", Expected.any(), List.of(new DepositedV1(2)));
-            assertThat(current.read("ada", 0, 1).get(0).data()).isEqualTo(new Deposited(200));
+            earlier.append("account-7", Expected.any(), List.of(new DepositedV1(2)));
+            assertThat(current.read("account-7", 0, 1).get(0).data()).isEqualTo(new Deposited(200));
         }
     }
 
@@ -162,12 +171,12 @@ class EventExamplesTest {
         MemoryReadModel<AccountEvent, Long> total =
                 MemoryReadModel.of(() -> 0L, (sum, event) -> sum + event.data().change());
 
-        AppendResult result = events.append("ada", Expected.any(), List.of(new Deposited(500)));
+        AppendResult result = events.append("account-7", Expected.any(), List.of(new Deposited(500)));
         projection
                 .whenProcessed(result.position())
                 .orTimeout(30, TimeUnit.SECONDS)
                 .join();
-        Optional<Long> balance = balances.get("ada");
+        Optional<Long> balance = balances.get("account-7");
 
         assertThat(balance).contains(500L);
         events.projection("total", total)
@@ -185,7 +194,7 @@ class EventExamplesTest {
         TransactionTemplate transaction = new TransactionTemplate(new JdbcTransactionManager(database));
         jdbc.execute(SqlReadModel.SCHEMA);
         jdbc.execute("CREATE TABLE booking (generation BIGINT, account VARCHAR(400), cents BIGINT CHECK (cents <> 0))");
-        events.append("ada", Expected.any(), List.of(new Deposited(5), new Deposited(0), new Deposited(2)));
+        events.append("account-7", Expected.any(), List.of(new Deposited(5), new Deposited(0), new Deposited(2)));
 
         SqlReadModel.Transactions transactions =
                 work -> transaction.executeWithoutResult(status -> jdbc.execute((Connection connection) -> {
