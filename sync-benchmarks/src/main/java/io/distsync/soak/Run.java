@@ -282,6 +282,7 @@ final class Run {
             leaks.add(connections + " connections to Redis");
         }
         context.servers().keys("*").stream().filter(key -> !isExpected(key)).forEach(key -> leaks.add("key " + key));
+        context.servers().topicsWithLeases().forEach(topic -> leaks.add("leases of topic " + topic));
         return leaks;
     }
 
@@ -289,7 +290,7 @@ final class Run {
     private static boolean isExpected(String key) {
         Matcher topic = TOPIC.matcher(key);
         if (!topic.find()) {
-            return Set.of("due", "floor", "slots", "outbox").contains(key);
+            return Set.of("due", "expiring", "floor", "slots", "outbox").contains(key);
         }
         return !key.startsWith("lease:") && (!topic.group(1).startsWith("soak:room:") || key.startsWith("kv:"));
     }

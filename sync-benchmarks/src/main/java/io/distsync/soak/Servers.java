@@ -95,6 +95,17 @@ final class Servers implements AutoCloseable {
                 : List.of();
     }
 
+    /** Returns the topics that have leases. It omits the index's mark of the server, which starts with a space. */
+    List<String> topicsWithLeases() {
+        Object reply = query("ZRANGE", "expiring", "0", "-1");
+        return reply instanceof List<?> list
+                ? list.stream()
+                        .map(String::valueOf)
+                        .filter(member -> !member.startsWith(" "))
+                        .toList()
+                : List.of();
+    }
+
     @Override
     public void close() {
         try {
