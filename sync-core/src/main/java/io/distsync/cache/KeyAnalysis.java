@@ -2,6 +2,7 @@ package io.distsync.cache;
 
 import java.lang.reflect.Constructor;
 import java.lang.reflect.Field;
+import java.lang.reflect.Modifier;
 import java.math.BigDecimal;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -51,6 +52,28 @@ final class KeyAnalysis {
         if (!Twins.hasGeneratedEquals(type)) {
             analyze(hashCode);
         }
+    }
+
+    /**
+     * Returns an equal object of the most general concrete superclass, or else the key. A subclass that inherits its
+     * {@code equals}, such as a proxy, thus has the id of the ordinary object.
+     */
+    static Object generalize(Object key) {
+        Object general = key;
+        for (Class<?> type = key.getClass().getSuperclass();
+                type != null && Fields.hasEquals(type);
+                type = type.getSuperclass()) {
+            List<Field> fields = Fields.of(type);
+            if (!Modifier.isAbstract(type.getModifiers())
+                    && fields.stream().anyMatch(KeyAnalysis::isPart)
+                    && fields.stream().allMatch(Field::trySetAccessible)) {
+                List<@Nullable Object> values = new ArrayList<>();
+                fields.forEach(field -> values.add(Fields.read(field, key)));
+                Object twin = Twins.of(type, fields, values);
+                general = twin != null && isSame(key, twin) ? twin : general;
+            }
+        }
+        return general;
     }
 
     /** Returns the values that form the id. */
@@ -117,20 +140,28 @@ final class KeyAnalysis {
         return false;
     }
 
-    /** Detects an {@code equals} that ignores the case of a text, the scale of a number or the order of a list. */
     private boolean acceptsOtherSpelling(int index) {
-        Object value = values.get(index);
-        Object other = value;
+        return spellings(values.get(index)).stream().anyMatch(other -> accepts(index, other));
+    }
+
+    /** Varies what a lenient {@code equals} ignores: case, white space, separators, leading zeros, scale and order. */
+    private static List<Object> spellings(@Nullable Object value) {
         if (value instanceof String text) {
             String upper = text.toUpperCase(Locale.ROOT);
-            other = upper.equals(text) ? text.toLowerCase(Locale.ROOT) : upper;
+            String otherCase = upper.equals(text) ? text.toLowerCase(Locale.ROOT) : upper;
+            return List.of(otherCase, " " + text, text + " ", text + "-", text + "/", "0" + text);
         } else if (value instanceof BigDecimal number) {
-            other = number.setScale(number.scale() + 1);
+            return List.of(number.setScale(number.scale() + 1));
         } else if (value instanceof List<?> list) {
             List<?> rotated = new ArrayList<>(list);
             Collections.rotate(rotated, 1);
-            other = rotated;
+            return List.of(rotated);
         }
+        return List.of();
+    }
+
+    private boolean accepts(int index, Object other) {
+        Object value = values.get(index);
         if (Objects.equals(value, other)) {
             return false;
         }
@@ -138,7 +169,7 @@ final class KeyAnalysis {
         state.set(index, other);
         Object twin = Twins.of(type, fields, state);
         // The constructor of a record may have restored the original spelling.
-        return twin != null && !Objects.equals(value, Fields.read(fields.get(index), twin)) && isSame(twin);
+        return twin != null && !Objects.equals(value, Fields.read(fields.get(index), twin)) && isSame(key, twin);
     }
 
     /**
@@ -163,12 +194,12 @@ final class KeyAnalysis {
 
     private boolean isSame(List<@Nullable Object> state) {
         Object twin = Twins.of(type, fields, state);
-        return twin != null && isSame(twin);
+        return twin != null && isSame(key, twin);
     }
 
-    private boolean isSame(Object twin) {
+    private static boolean isSame(Object key, Object twin) {
         try {
-            return Fields.hasEquals(type)
+            return Fields.hasEquals(key.getClass())
                     ? key.equals(twin) && twin.equals(key)
                     : key.toString().equals(twin.toString());
         } catch (RuntimeException | AssertionError needsTheField) {

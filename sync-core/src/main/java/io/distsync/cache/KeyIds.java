@@ -57,8 +57,6 @@ final class KeyIds {
             UUID.class,
             Locale.class,
             Currency.class,
-            URI.class,
-            URL.class,
             Path.class,
             File.class,
             Charset.class,
@@ -112,6 +110,12 @@ final class KeyIds {
             return scalar("Date", instant(date).toString());
         } else if (key instanceof InetAddress address) {
             return scalar("InetAddress", address.getHostAddress());
+        } else if (key instanceof URI uri) {
+            doubt(key, false, Uris.hasTwoUsualSpellings(uri));
+            return scalar("URI", Uris.spell(uri));
+        } else if (key instanceof URL) {
+            doubt(key, false, true); // its equals compares the addresses of the hosts
+            return scalar("URL", key.toString());
         } else if (key instanceof byte[] bytes) {
             return scalar("bytes", HexFormat.of().formatHex(bytes));
         } else if (isTextual(key.getClass())) {
@@ -142,7 +146,7 @@ final class KeyIds {
         byte[] message = Protobuf.serialize(key);
         return message != null
                 ? scalar(key.getClass().getName(), HexFormat.of().formatHex(message))
-                : object(key, encoder);
+                : object(KeyAnalysis.generalize(key), encoder);
     }
 
     private String object(Object key, Function<@Nullable Object, String> encoder) {

@@ -6,11 +6,14 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Struct;
 import com.google.protobuf.Timestamp;
 import com.google.protobuf.Value;
+import io.distsync.cache.SampleKeys.Account;
+import io.distsync.cache.SampleKeys.AccountProxy;
 import io.distsync.cache.SampleKeys.Email;
 import io.distsync.cache.SampleKeys.Entity;
 import io.distsync.cache.SampleKeys.Hiding;
 import io.distsync.cache.SampleKeys.Lenient;
 import io.distsync.cache.SampleKeys.NamedList;
+import io.distsync.cache.SampleKeys.Normalizing;
 import io.distsync.cache.SampleKeys.Pair;
 import io.distsync.cache.SampleKeys.Plain;
 import io.distsync.cache.SampleKeys.Remembering;
@@ -21,6 +24,7 @@ import io.distsync.testsupport.random.RandomTrials;
 import io.distsync.testsupport.random.RandomValues;
 import java.lang.reflect.Method;
 import java.math.BigDecimal;
+import java.net.URI;
 import java.net.URL;
 import java.net.URLClassLoader;
 import java.time.DayOfWeek;
@@ -30,6 +34,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** Compares the ids of generated keys with their {@code equals}, and with the ids of release 7b9415ca. */
@@ -42,6 +47,8 @@ class KeyEqualityTest {
             random -> LocalDate.ofEpochDay(number(random)),
             random -> DayOfWeek.of(1 + number(random)),
             random -> new Remembering(name(random)),
+            random -> new Account(number(random)),
+            random -> URI.create(random.of("https://Ann@a.example:8443/A%2F?B#C", "mailto:Ann@A", "/a", "s://c_D/")),
             random -> new Tenant(name(random)).new Country(number(random)));
 
     /** Keys with fields that equals ignores. */
@@ -58,6 +65,8 @@ class KeyEqualityTest {
             random -> new Hiding(name(random), number(random)),
             random -> new NamedList(name(random), number(random)),
             random -> new Email(name(random)),
+            random -> new Normalizing(random.of("1", " 1", "1 ", "-1", "01"), random.of(Normalizing.Form.values())),
+            random -> URI.create(random.of("file:/a", "file:///a")),
             random -> new Lenient(name(random), new BigDecimal(random.of("1", "1.0", "2"))),
             random -> new Lenient("1", new BigDecimal(random.of("1", "1.0", "2"))));
 
@@ -89,6 +98,36 @@ class KeyEqualityTest {
                         .isTrue();
             }
         });
+    }
+
+    @Test
+    void subclassHasTheIdOfAnEqualSuperclass() {
+        KeyId id = KeyIds.identify(new Account(1));
+
+        assertThat(KeyIds.identify(new Account(1) {})).isEqualTo(id);
+        assertThat(KeyIds.identify(new AccountProxy(1))).isEqualTo(id);
+        assertThat(KeyIds.identify(new AccountProxy(1) {})).isEqualTo(id);
+        assertThat(KeyIds.identify(new AccountProxy(2))).isNotEqualTo(id);
+    }
+
+    @Test
+    void urisHaveOneIdExactlyIfTheyAreEqual() {
+        RandomTrials.run(100, random -> {
+            List<URI> uris = Stream.generate(() -> uri(random)).limit(40).toList();
+            for (URI first : uris) {
+                KeyId id = KeyIds.identify(first);
+
+                assertThat(uris.stream().filter(second -> id.equals(KeyIds.identify(second))))
+                        .containsExactlyElementsOf(
+                                uris.stream().filter(first::equals).toList());
+            }
+        });
+    }
+
+    @Test
+    void urlIsUnstableBecauseItsEqualsResolvesTheHost() throws Exception {
+        assertThat(KeyIds.identify(URI.create("http://127.0.0.1/").toURL()).unstable())
+                .isTrue();
     }
 
     @Test
@@ -124,6 +163,13 @@ class KeyEqualityTest {
                     part -> new Plain(part, 0)));
         }
         return kind;
+    }
+
+    private static URI uri(RandomValues random) {
+        return URI.create(random.of("", "s:", "S:")
+                + random.of("", "//", "//a", "//A", "//a:", "//a:1", "//a:01", "//u@a", "//U@a", "//a_", "//A_", "o")
+                + random.of("/a", "/A", "/%2f", "/%2F", "//a/a")
+                + random.of("", "?", "?%2f", "?%2F", "#", "#a"));
     }
 
     private static Object timestamp(RandomValues random) {

@@ -162,6 +162,62 @@ final class SampleKeys {
         }
     }
 
+    /** Its equality includes its subclasses. */
+    static class Account {
+        private final int id;
+
+        Account(int id) {
+            this.id = id;
+        }
+
+        @Override
+        public boolean equals(@Nullable Object other) {
+            return other instanceof Account that && id == that.id;
+        }
+
+        @Override
+        public int hashCode() {
+            return id;
+        }
+    }
+
+    static class AccountProxy extends Account {
+        private final Object session = new Object();
+
+        AccountProxy(int id) {
+            super(id);
+        }
+    }
+
+    /** Compares its text in a normal form. */
+    static final class Normalizing extends Key {
+        private final String text;
+        private final Form form;
+
+        enum Form {
+            TRIMMED,
+            WITHOUT_TRAILING_SPACE,
+            WITHOUT_HYPHENS,
+            WITHOUT_LEADING_ZEROS
+        }
+
+        Normalizing(String text, Form form) {
+            this.text = text;
+            this.form = form;
+        }
+
+        @Override
+        List<?> identity() {
+            String normal = switch (form) {
+                case TRIMMED -> text.trim();
+                case WITHOUT_TRAILING_SPACE -> text.stripTrailing();
+                case WITHOUT_HYPHENS -> text.replace("-", "");
+                case WITHOUT_LEADING_ZEROS -> text.replaceFirst("^0+", "");
+            };
+            return List.of(normal, form);
+        }
+    }
+
     record Request(int id, String trace) {
         @Override
         public boolean equals(@Nullable Object other) {
