@@ -25,6 +25,7 @@ class PublicApiTest {
             "io.distsync.lease.CloseAwaiter",
             "io.distsync.registry.balance.XxHash64",
             "io.distsync.version.TopicName",
+            "io.distsync.cache.InternalAccessOrder",
             "io.distsync.cache.InternalCacheFormat",
             "io.distsync.cache.InternalConstants",
             "io.distsync.cache.InternalCopier",

@@ -18,7 +18,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The least size of a value in JSON, and those of its traits that a comparison of stored fields does not cover:
- * constants, omitted fields, objects that occur twice, and comparators. The outline visits each object once.
+ * constants, omitted fields, objects that occur twice, comparators and access order. The outline visits each object
+ * once.
  */
 final class ValueOutline {
 
@@ -85,6 +86,9 @@ final class ValueOutline {
 
     private long visitContainer(Object container) {
         if (container instanceof Map<?, ?> map) {
+            if (InternalAccessOrder.appliesTo(map)) {
+                traits.add(new Trait("the access order of a map", null));
+            }
             return visitAll(map.keySet()) + visitAll(map.values());
         } else if (container instanceof Object[] array) {
             return visitAll(Arrays.asList(array));

@@ -18,6 +18,7 @@ import io.distsync.testsupport.random.RandomValues;
 import java.lang.management.ManagementFactory;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
@@ -167,6 +168,16 @@ class CheckedFormatTest {
         assertThatThrownBy(() -> checked(Named.class).decode(counted)).hasMessageContaining("count");
         assertThatThrownBy(() -> checked(Counted.class).decode(named)).hasMessageContaining("count");
         assertThatThrownBy(() -> checked(Level.class).decode(constant)).hasMessageContaining("constant");
+    }
+
+    @Test
+    void mapInAccessOrderIsNotShared() {
+        Map<String, Object> recent = new LinkedHashMap<>(4, 0.75f, true);
+        recent.put("a", "b");
+
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> checked(Tree.class).encode(new Tree(List.of(), recent, null, null, null)))
+                .withMessageContaining("access order");
     }
 
     @Test

@@ -1,5 +1,6 @@
 package io.distsync.boot.autoconfigure.cache;
 
+import io.distsync.cache.InternalAccessOrder;
 import java.lang.reflect.Modifier;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -78,6 +79,9 @@ enum Container {
                 || (value instanceof SortedMap<?, ?> map && map.comparator() != null)) {
             throw new IllegalArgumentException(
                     "the comparator of a " + value.getClass().getName() + " cannot be stored");
+        }
+        if (value instanceof Map<?, ?> map && InternalAccessOrder.appliesTo(map)) {
+            throw new IllegalArgumentException("the access order of a map cannot be stored");
         }
         for (Container kind : values()) {
             if (kind.type == value.getClass()) {

@@ -26,10 +26,12 @@ import java.util.Collections;
 import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.IdentityHashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import net.bytebuddy.ByteBuddy;
 import net.bytebuddy.dynamic.DynamicType;
@@ -138,6 +140,27 @@ class ExactCacheValuesTest {
         for (Map<String, Integer> map : maps) {
             map.put("Accept", 1);
             assertThatIllegalArgumentException().isThrownBy(() -> writer.encode(Collections.unmodifiableMap(map)));
+        }
+    }
+
+    @Test
+    void mapInAccessOrderIsNeitherSharedNorReordered() {
+        List<UnaryOperator<Map<String, Integer>>> wrappers = List.of(
+                map -> map,
+                Collections::synchronizedMap,
+                map -> Collections.unmodifiableMap(Collections.synchronizedMap(map)));
+        for (UnaryOperator<Map<String, Integer>> wrapper : wrappers) {
+            Map<String, Integer> recent = new LinkedHashMap<>(4, 0.75f, true);
+            for (String key : List.of("a", "b", "c")) {
+                assertThatIllegalArgumentException()
+                        .isThrownBy(() -> writer.encode(wrapper.apply(recent)))
+                        .withMessageContaining("access order");
+                recent.put(key, 1);
+            }
+
+            assertThat(recent.keySet()).containsExactly("a", "b", "c");
+            assertThat(copy(wrapper.apply(new LinkedHashMap<>(recent))))
+                    .containsExactlyEntriesOf(new TreeMap<>(recent));
         }
     }
 
