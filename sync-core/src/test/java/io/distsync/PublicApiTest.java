@@ -29,6 +29,7 @@ class PublicApiTest {
             "io.distsync.cache.InternalCacheFormat",
             "io.distsync.cache.InternalConstants",
             "io.distsync.cache.InternalCopier",
+            "io.distsync.cache.InternalPinnedKey",
             "io.distsync.codec.InternalExactFormat",
             "io.distsync.InternalMapCalls",
             "io.distsync.InternalRawMap");

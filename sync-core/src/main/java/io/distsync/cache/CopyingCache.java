@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class CopyingCache<K, V> implements SyncCache<K, V>, InternalCopier<V> {
 
-    private final DefaultSyncCache<K, Snapshot<V>> cache;
+    final DefaultSyncCache<K, Snapshot<V>> cache;
     private final Snapshots<V> snapshots;
 
     CopyingCache(DefaultSyncCache<K, Snapshot<V>> cache, Snapshots<V> snapshots) {

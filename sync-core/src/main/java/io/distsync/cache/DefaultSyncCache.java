@@ -33,8 +33,8 @@ final class DefaultSyncCache<K, V> implements SyncCache<K, V> {
      * source has already changed and the store answers in bounded time. Futures never complete on an I/O thread.
      */
 
+    final CacheKeys keyEncoder;
     private final String name;
-    private final CacheKeys keyEncoder;
     private final CacheContext context;
     private final Levels<V> levels;
     private final Claims<V> claims;
@@ -228,16 +228,20 @@ final class DefaultSyncCache<K, V> implements SyncCache<K, V> {
 
     @Override
     public void evict(K key) {
-        startEviction(key).join();
+        startEviction(encode(key)).join();
     }
 
     @Override
     public CompletableFuture<Void> evictAsync(K key) {
+        return writeAsync(() -> startEviction(encode(key)));
+    }
+
+    CompletableFuture<Void> evictEncoded(CacheKey key) {
         return writeAsync(() -> startEviction(key));
     }
 
-    private CompletableFuture<Void> startEviction(K key) {
-        CacheKey encoded = encode(key);
+    private CompletableFuture<Void> startEviction(CacheKey encoded) {
+        context.requireOpen();
         levels.counters.removals.increment();
         return encoded.unstable() ? startClear() : levels.invalidations.evict(List.of(encoded.address()));
     }

@@ -1,6 +1,7 @@
 package io.distsync.boot.autoconfigure.cache;
 
 import io.distsync.cache.CacheLookup;
+import io.distsync.cache.InternalPinnedKey;
 import io.distsync.cache.SyncCache;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -19,35 +20,74 @@ final class DeferredWrites {
 
     private static final int MAX_IN_FLIGHT = 256;
 
-    private final Map<Object, CacheWrite.Keyed> byKey = new LinkedHashMap<>();
+    private final SyncCache<Object, Object> cache;
+    private final Map<String, Pending> byId = new LinkedHashMap<>();
     private final List<CacheLookup.Miss<?>> awaited = new ArrayList<>();
     private boolean cleared;
 
+    /** A write, and its key as it was at the call. The caller may modify the key before the commit. */
+    private record Pending(InternalPinnedKey key, CacheWrite.Keyed write) {
+
+        /** Stores no value for a modified key, because memory would find that value by the modified object. */
+        CompletableFuture<?> applyAsync(SyncCache<Object, Object> cache) {
+            if (key.isIntact()) {
+                return write.applyAsync(cache);
+            }
+            write.discard();
+            return isFill() ? CompletableFuture.completedFuture(null) : key.evictAsync();
+        }
+
+        boolean isFill() {
+            return write instanceof CacheWrite.Fill;
+        }
+
+        void discard() {
+            write.discard();
+        }
+    }
+
+    DeferredWrites(SyncCache<Object, Object> cache) {
+        this.cache = cache;
+    }
+
     void add(CacheWrite write) {
         if (!(write instanceof CacheWrite.Keyed keyed)) {
-            discard();
-            cleared = true;
-        } else if (write instanceof CacheWrite.Fill && (affects(keyed.key()) || byKey.size() >= MAX_FILLS)) {
-            write.discard();
-        } else {
-            if (write instanceof CacheWrite.Fill fill) {
-                awaited.add(fill.miss());
-            }
-            CacheWrite replaced = byKey.put(keyed.key(), keyed);
-            if (replaced != null) {
-                replaced.discard();
-            }
+            clear();
+            return;
         }
+        InternalPinnedKey key = InternalPinnedKey.of(cache, keyed.key());
+        if (write instanceof CacheWrite.Fill fill) {
+            if (cleared || byId.containsKey(key.id()) || byId.size() >= MAX_FILLS) {
+                write.discard();
+                return;
+            }
+            awaited.add(fill.miss());
+        } else if (key.clearsOnWrite()) {
+            clear();
+        }
+        Pending replaced = byId.put(key.id(), new Pending(key, keyed));
+        if (replaced != null) {
+            replaced.discard();
+        }
+    }
+
+    private void clear() {
+        discard();
+        cleared = true;
     }
 
     /** Returns whether the transaction must read the key from this object instead of the cache. */
     boolean affects(Object key) {
-        return cleared || byKey.containsKey(key);
+        return cleared || byId.containsKey(InternalPinnedKey.of(cache, key).id());
     }
 
     /** Returns the value that the transaction has put. A loaded value does not count, because it misses evictions. */
     Cache.@Nullable ValueWrapper read(Object key) {
-        return byKey.get(key) instanceof CacheWrite.Put put ? new SimpleValueWrapper(put.value()) : null;
+        InternalPinnedKey wanted = InternalPinnedKey.of(cache, key);
+        Pending pending = byId.get(wanted.id());
+        return pending != null && pending.write() instanceof CacheWrite.Put put && wanted.matches(pending.key())
+                ? new SimpleValueWrapper(put.value())
+                : null;
     }
 
     /** Ends the wait of other callers for the loaded values. The values can still be applied. */
@@ -58,21 +98,22 @@ final class DeferredWrites {
 
     /** Drops all values but keeps their invalidations. The result is correct whichever changes the database keeps. */
     void forgetValues() {
-        byKey.values().forEach(CacheWrite::discard);
-        byKey.values().removeIf(CacheWrite.Fill.class::isInstance);
-        byKey.replaceAll((key, write) -> new CacheWrite.Evict(key));
+        byId.values().forEach(Pending::discard);
+        byId.values().removeIf(Pending::isFill);
+        byId.replaceAll((id, pending) ->
+                new Pending(pending.key(), new CacheWrite.Evict(pending.write().key())));
     }
 
     void discard() {
-        byKey.values().forEach(CacheWrite::discard);
-        byKey.clear();
+        byId.values().forEach(Pending::discard);
+        byId.clear();
         cleared = false;
     }
 
     /** Applies and removes all writes. A write that fails does not prevent the others. */
-    void applyTo(SyncCache<Object, Object> cache) {
-        List<CacheWrite> writes = List.copyOf(byKey.values());
-        byKey.clear();
+    void apply() {
+        List<Pending> writes = List.copyOf(byId.values());
+        byId.clear();
         if (cleared) {
             cleared = false;
             cache.clear();

@@ -33,7 +33,7 @@ final class ThreadCacheTransactions implements CacheTransactions {
         }
         DeferredWrites writes = current();
         if (writes == null) {
-            writes = new DeferredWrites();
+            writes = new DeferredWrites(cache);
             TransactionSynchronizationManager.registerSynchronization(new Completion(writes));
             TransactionSynchronizationManager.bindResource(this, writes);
             open.incrementAndGet();
@@ -105,7 +105,7 @@ final class ThreadCacheTransactions implements CacheTransactions {
         @Override
         public void afterCommit() {
             try {
-                writes.applyTo(cache);
+                writes.apply();
             } catch (RuntimeException e) {
                 failure = e;
             }
@@ -121,7 +121,7 @@ final class ThreadCacheTransactions implements CacheTransactions {
             } else if (status == STATUS_UNKNOWN) {
                 writes.forgetValues();
             }
-            writes.applyTo(cache);
+            writes.apply();
             if (failure != null) {
                 throw failure;
             }

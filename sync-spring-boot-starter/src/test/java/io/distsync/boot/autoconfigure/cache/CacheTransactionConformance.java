@@ -5,6 +5,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.distsync.boot.autoconfigure.cache.Prices.Form;
 import io.distsync.boot.autoconfigure.cache.Prices.Price;
+import java.net.URI;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Objects;
 import java.util.UUID;
 import java.util.function.Consumer;
@@ -226,6 +229,56 @@ abstract class CacheTransactionConformance extends CachingNodes {
         });
 
         assertAllNodesRead(NEW, this::read);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"evict", "put"})
+    @DisplayName("N13: a deferred write uses the key as it was at the call")
+    void reusedKeyReachesEachEntry(String write) {
+        // These texts have one hash code, so only their contents tell the keys apart.
+        List<String> names = List.of("AaAa", "AaBB", "BBAa");
+        names.forEach(name -> cache(0).put(List.of(key, name), OLD));
+        inTransaction(status -> {
+            List<Object> reused = new ArrayList<>(List.of(key, ""));
+            for (String name : names.subList(0, 2)) {
+                reused.set(1, name);
+                if (write.equals("put")) {
+                    cache(0).put(reused, NEW);
+                } else {
+                    cache(0).evict(reused);
+                }
+            }
+            reused.set(1, "BBAa");
+
+            assertThat(cache(0).get(List.of(key, "AaAa"), Price.class)).isEqualTo(write.equals("put") ? NEW : null);
+        });
+
+        assertThat(names.stream().map(name -> cache(0).get(List.of(key, name), () -> NEW)))
+                .containsExactly(NEW, NEW, OLD);
+    }
+
+    @Test
+    @DisplayName("N13: a deferred load is not cached for a key that has changed")
+    void loadOfAChangedKeyIsDropped() {
+        inTransaction(status -> {
+            List<Object> reused = new ArrayList<>(List.of(key, "Aa"));
+            cache(0).get(reused, () -> OLD);
+            reused.set(1, "BB");
+        });
+
+        assertThat(cache(0).get(List.of(key, "BB"))).isNull();
+    }
+
+    @Test
+    @DisplayName("N13: a transaction sees its eviction of an equal key with another id")
+    void ownEvictionHidesAnotherSpelling() {
+        URI cached = URI.create("file:/" + key);
+        cache(0).put(cached, OLD);
+        inTransaction(status -> {
+            cache(0).evict(URI.create("file:///" + key));
+
+            assertThat(cache(0).get(cached)).isNull();
+        });
     }
 
     Price select() {
