@@ -18,7 +18,7 @@ public final class InternalAccessOrder {
 
     private InternalAccessOrder() {}
 
-    /** Returns whether a read reorders the map. The test leaves the map unchanged. */
+    /** Returns whether a read may reorder the map. The test leaves the map unchanged. */
     @SuppressWarnings("unchecked") // only this method sees the clone
     public static boolean appliesTo(Map<?, ?> map) {
         Object plain = isWrapper(map) ? unwrap(map) : map;
@@ -28,7 +28,7 @@ public final class InternalAccessOrder {
         Map<Object, Object> probe = (Map<Object, Object>) linked.clone();
         if (probe.size() < 2) {
             if (!Fields.isJdkClass(probe.getClass())) {
-                return false; // a subclass may reject or react to new entries
+                return true; // a subclass may reject or react to new entries
             }
             probe.put(new Object(), "");
             probe.put(new Object(), "");

@@ -165,6 +165,13 @@ class ExactCacheValuesTest {
     }
 
     @Test
+    void wrappedSubclassInAccessOrderIsNotSharedWhileEmpty() {
+        Map<String, Integer> recent = Collections.synchronizedMap(new LinkedHashMap<>(4, 0.75f, true) {});
+
+        assertThatIllegalArgumentException().isThrownBy(() -> writer.encode(recent));
+    }
+
+    @Test
     void modifiableCollectionsStayModifiable() {
         assertThat(copy(Collections.synchronizedList(new ArrayList<Integer>())).add(1))
                 .isTrue();
