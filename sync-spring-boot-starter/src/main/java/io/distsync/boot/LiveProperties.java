@@ -7,9 +7,9 @@ import java.util.function.Supplier;
 
 /**
  * The current value of a {@code @ConfigurationProperties} type. Inject it instead of the type itself to follow the
- * changes of the {@code sync:} import. Each change binds and validates a new object, and an invalid change leaves the
- * last valid object in place. If a {@code @Bean} method creates the type, each change calls that method again. Without
- * the import, the value never changes. Implementations are thread-safe.
+ * changes of the {@code sync:} import. The value is the bean until one of its properties changes, and then a new object.
+ * An invalid change leaves the last valid object in place. If a {@code @Bean} method creates the type, each stored change
+ * calls that method again. Without the import, the value never changes. Implementations are thread-safe.
  *
  * @param <T> the type of a {@code @ConfigurationProperties} bean, preferably a record
  */

@@ -1,5 +1,6 @@
 package io.distsync.boot.autoconfigure.config;
 
+import io.distsync.boot.autoconfigure.config.SharedStateGuard.SharedStateException;
 import java.util.List;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -17,12 +18,11 @@ import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.EnvironmentAware;
 import org.springframework.context.Lifecycle;
 import org.springframework.context.annotation.CommonAnnotationBeanPostProcessor;
-import org.springframework.util.Assert;
 
 /**
  * Creates another instance of a properties bean that needs the container. A bean factory of its own runs the constructor
  * or factory method, the injection and the callbacks against a preview. It has none of the application's post-processors,
- * which would register the copy as a listener or schedule its methods.
+ * which would register the copy as a listener or schedule its methods. It must only see stored values.
  */
 final class BeanCopier {
 
@@ -56,7 +56,9 @@ final class BeanCopier {
                     aware.setEnvironment(preview.environment());
                 }
                 if (type.method() == BindMethod.JAVA_BEAN && name.equals(type.beanName())) {
-                    Assert.state(!isOriginal(bean, name), "its factory method always returns the same object");
+                    if (isOriginal(bean, name)) {
+                        throw new SharedStateException("its factory method always returns the same object");
+                    }
                     return binder.apply(bean);
                 }
                 return bean;

@@ -2,11 +2,17 @@ package io.distsync.boot.autoconfigure.config;
 
 import io.distsync.config.ConfigPolicy;
 import io.distsync.config.ConfigSnapshot;
+import io.distsync.config.InvalidConfigException;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 
-/** Accepts a change if this node could bind it. */
-record BindingPolicy(KeyRule keys, KeyPaths paths, DocumentSources sources, PropertiesBinder binder)
+/**
+ * Accepts a change if this node could bind it.
+ *
+ * @param listed whether {@code sync.config.prefixes} defines the keys
+ */
+record BindingPolicy(KeyRule keys, boolean listed, KeyPaths paths, DocumentSources sources, PropertiesBinder binder)
         implements ConfigPolicy {
 
     static BindingPolicy of(List<String> prefixes, DocumentSources sources, PropertiesBinder binder) {
@@ -14,12 +20,39 @@ record BindingPolicy(KeyRule keys, KeyPaths paths, DocumentSources sources, Prop
                 ? KeyRule.of(binder.types().stream().map(PropertiesType::prefix).toList())
                         .withLogging()
                 : KeyRule.of(prefixes);
-        return new BindingPolicy(keys, KeyPaths.of(binder), sources, binder);
+        return new BindingPolicy(keys, !prefixes.isEmpty(), KeyPaths.of(binder), sources, binder);
     }
 
     @Override
     public void checkKey(String key) {
         keys.check(key);
+        if (!listed
+                && binder.types().stream().anyMatch(type -> !isWritableByDefault(type) && covers(type, key))
+                && binder.types().stream().noneMatch(type -> isWritableByDefault(type) && covers(type, key))
+                && !KeyRule.of(List.of()).withLogging().allows(KeyRule.name(key))) {
+            throw new InvalidConfigException(
+                    List.of(
+                            "'" + key + "' belongs to a bean that cannot be validated completely,"
+                                    + " so a wrong value may prevent the next start; force the change, or list all prefixes in sync.config.prefixes"));
+        }
+    }
+
+    private boolean isWritableByDefault(PropertiesType type) {
+        return type.simple() || binder.checksCompletely(type);
+    }
+
+    /** Returns the prefixes of the types that bind one of the keys, and that cannot be validated completely. */
+    List<String> partlyCheckedPrefixes(Collection<String> changedKeys) {
+        return binder.types().stream()
+                .filter(type ->
+                        !binder.checksCompletely(type) && changedKeys.stream().anyMatch(key -> covers(type, key)))
+                .map(PropertiesType::prefix)
+                .distinct()
+                .toList();
+    }
+
+    private static boolean covers(PropertiesType type, String key) {
+        return KeyRule.of(List.of(type.prefix())).allows(KeyRule.name(key));
     }
 
     @Override

@@ -23,7 +23,7 @@ record ChangeHints(BindingPolicy policy) {
     }
 
     /** @param removed the names that the change removes from the document */
-    List<String> warnings(ConfigDocument before, List<String> removed) {
+    List<String> warnings(ConfigDocument before, ConfigDocument next, List<String> removed) {
         List<String> warnings = new ArrayList<>();
         List<String> active = policy.sources().profiles();
         if (!active.contains(before.profile())) {
@@ -33,6 +33,9 @@ record ChangeHints(BindingPolicy policy) {
         removed.stream()
                 .filter(name -> !stored.contains(policy.path(name)))
                 .forEach(name -> warnings.add("'" + name + "' cannot be removed, because the document lacks it"));
+        policy.partlyCheckedPrefixes(next.changedKeys(before))
+                .forEach(prefix -> warnings.add("'" + prefix
+                        + "' cannot be validated completely, so a wrong value may prevent the next start"));
         return warnings;
     }
 

@@ -33,8 +33,14 @@ import org.springframework.core.type.AnnotatedTypeMetadata;
 class ImportConfiguration {
 
     @Bean
-    static StartupValidator syncConfigStartupValidator(ConfigurableApplicationContext context, ConfigImport imported) {
-        return new StartupValidator(context, imported);
+    static BeanOrigins syncConfigBeanOrigins(ConfigurableApplicationContext context, ConfigImport imported) {
+        return new BeanOrigins(context.getBeanFactory(), imported.sources());
+    }
+
+    @Bean
+    static StartupValidator syncConfigStartupValidator(
+            ConfigurableApplicationContext context, ConfigImport imported, BeanOrigins origins) {
+        return new StartupValidator(context, imported, origins);
     }
 
     @Bean

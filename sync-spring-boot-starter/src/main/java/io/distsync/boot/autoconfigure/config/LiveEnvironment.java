@@ -4,6 +4,7 @@ import io.distsync.SyncService;
 import io.distsync.backend.Subscription;
 import io.distsync.boot.LiveProperties;
 import io.distsync.boot.autoconfigure.StoreResetListener;
+import io.distsync.boot.autoconfigure.config.SharedStateGuard.SharedStateException;
 import io.distsync.config.ConfigSnapshot;
 import io.distsync.config.ConfigStatus;
 import io.distsync.config.InvalidConfigException;
@@ -35,10 +36,17 @@ final class LiveEnvironment implements StoreResetListener, AutoCloseable {
     private final DocumentSources sources;
     private final PropertiesBinder binder;
     private final ConfigSnapshot initial;
+    private final ConcurrentMap<String, FollowedBean> followed = new ConcurrentHashMap<>();
     private final LiveConfig<Bindings> live;
 
     /** @param objects the objects by bean name. One that is first needed after the binding is added later. */
-    private record Bindings(ConfigSnapshot snapshot, ConcurrentMap<String, Object> objects, List<String> ignoredKeys) {}
+    private record Bindings(
+            PropertiesBinder.Result result, ConcurrentMap<String, Object> objects, List<String> ignoredKeys) {
+
+        ConfigSnapshot snapshot() {
+            return result.snapshot();
+        }
+    }
 
     LiveEnvironment(SyncService service, ConfigImport imported, PropertiesBinder binder) {
         // The SyncConfig bean is not used, because a test may replace it with a mock.
@@ -54,6 +62,8 @@ final class LiveEnvironment implements StoreResetListener, AutoCloseable {
     private Bindings apply(ConfigSnapshot snapshot) {
         imported.checkVersions(snapshot);
         PropertiesBinder.Result result = binder.bind(snapshot);
+        ConcurrentMap<String, Object> objects = new ConcurrentHashMap<>();
+        followed.forEach((name, bean) -> objects.put(name, bean.objectFor(result)));
         imported.install(snapshot);
         binder.installed(result);
         List<String> ignored = sources.ignoredKeys(snapshot);
@@ -66,7 +76,7 @@ final class LiveEnvironment implements StoreResetListener, AutoCloseable {
                             snapshot,
                             ignored.get(0));
         }
-        return new Bindings(snapshot, new ConcurrentHashMap<>(result.objects()), ignored);
+        return new Bindings(result, objects, ignored);
     }
 
     /** Returns the snapshot that the first beans have seen. */
@@ -96,34 +106,44 @@ final class LiveEnvironment implements StoreResetListener, AutoCloseable {
     <T> LiveProperties<T> properties(Class<T> type, AutowireCapableBeanFactory beans) {
         List<PropertiesType> exact =
                 binder.types().stream().filter(it -> it.type() == type).toList();
-        if (!exact.isEmpty()
-                && exact.stream().allMatch(PropertiesType::plain)
-                && live.get().objects().containsKey(exact.get(0).beanName())) {
-            return new View<>(type, exact.get(0));
-        }
-        NamedBeanHolder<T> bean = beans.resolveNamedBean(type);
+        NamedBeanHolder<T> bean = !exact.isEmpty() && exact.stream().allMatch(PropertiesType::plain)
+                ? new NamedBeanHolder<>(
+                        exact.get(0).beanName(), beans.getBean(exact.get(0).beanName(), type))
+                : beans.resolveNamedBean(type);
         try {
-            View<T> view = new View<>(type, typeOf(bean));
+            PropertiesType definition = typeOf(bean);
+            View<T> view = new View<>(type, definition.beanName(), follow(definition, bean.getBeanInstance()));
             view.select(live.get());
             return view;
-        } catch (InvalidConfigException e) {
-            LogEvent.CONFIG_NOT_LIVE
-                    .on(log)
-                    .log("LiveProperties<{}> keeps its values until a restart: {}", type.getName(), e.getMessage());
+        } catch (InvalidConfigException | SharedStateException e) {
+            FollowedBean.warn(type, e.getMessage());
             return LiveProperties.of(bean.getBeanInstance());
         }
     }
 
-    private PropertiesType typeOf(NamedBeanHolder<?> bean) {
-        if (BeanCopier.holdsResources(bean.getBeanInstance())) {
-            throw new InvalidConfigException(List.of("the bean holds resources"));
+    private FollowedBean follow(PropertiesType type, Object bean) {
+        FollowedBean known = followed.get(type.beanName());
+        if (known != null) {
+            return known;
         }
+        PropertiesBinder.Result current = live.get().result();
+        ConfigSnapshot seen = binder.originalSnapshot(type).orElse(initial);
+        FollowedBean created =
+                new FollowedBean(binder, type, bean, seen.equals(current.snapshot()) ? current : binder.tryBind(seen));
+        return Objects.requireNonNullElse(followed.putIfAbsent(type.beanName(), created), created);
+    }
+
+    private PropertiesType typeOf(NamedBeanHolder<?> bean) {
         List<String> names = List.of(bean.getBeanName(), ScopedProxyUtils.getTargetBeanName(bean.getBeanName()));
-        return binder.allTypes().stream()
+        PropertiesType found = binder.allTypes().stream()
                 .filter(type -> names.contains(type.beanName()))
                 .findFirst()
                 .orElseThrow(() -> new InvalidConfigException(
                         List.of("this context does not define it as a @ConfigurationProperties bean")));
+        if (!found.plain() && BeanCopier.holdsResources(bean.getBeanInstance())) {
+            throw new InvalidConfigException(List.of("the bean holds resources"));
+        }
+        return found;
     }
 
     /** Prevents a change of one test from arriving during the next test. */
@@ -154,9 +174,11 @@ final class LiveEnvironment implements StoreResetListener, AutoCloseable {
     private final class View<T> implements LiveProperties<T> {
 
         private final Class<T> type;
-        private final PropertiesType bean;
+        private final String name;
+        private final FollowedBean bean;
 
-        View(Class<T> type, PropertiesType bean) {
+        View(Class<T> type, String name, FollowedBean bean) {
+            this.name = name;
             this.type = type;
             this.bean = bean;
         }
@@ -179,10 +201,10 @@ final class LiveEnvironment implements StoreResetListener, AutoCloseable {
         }
 
         private T select(Bindings bindings) {
-            Object object = bindings.objects().get(bean.beanName());
+            Object object = bindings.objects().get(name);
             if (object == null) {
-                Object copy = binder.follow(bean, bindings.snapshot());
-                object = Objects.requireNonNullElse(bindings.objects().putIfAbsent(bean.beanName(), copy), copy);
+                Object copy = bean.objectFor(bindings.result());
+                object = Objects.requireNonNullElse(bindings.objects().putIfAbsent(name, copy), copy);
             }
             return type.cast(object);
         }

@@ -1,10 +1,14 @@
 package io.distsync.boot.autoconfigure.config;
 
+import io.distsync.boot.autoconfigure.config.SharedStateGuard.SharedStateException;
 import io.distsync.config.ConfigSnapshot;
 import io.distsync.config.InvalidConfigException;
 import java.lang.reflect.Proxy;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Deque;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -14,6 +18,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.springframework.beans.BeanUtils;
 import org.springframework.beans.BeansException;
 import org.springframework.boot.context.properties.bind.BindHandler;
@@ -21,6 +26,7 @@ import org.springframework.boot.context.properties.bind.BindMethod;
 import org.springframework.boot.context.properties.bind.Bindable;
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.boot.context.properties.bind.PlaceholdersResolver;
+import org.springframework.boot.context.properties.bind.handler.IgnoreErrorsBindHandler;
 import org.springframework.context.ConfigurableApplicationContext;
 
 /**
@@ -39,19 +45,28 @@ final class PropertiesBinder {
     private final InjectedValues injected;
     private final Preview preview;
     private final EarlyChecks early;
-    private final BindProblems recorder;
+    private final BindInputs recorder;
+    private final BeanOrigins origins;
     private final Lock lock = new ReentrantLock();
-
-    /** The beans that are not plain, and that a {@code LiveProperties} follows. The others only get a dry run. */
-    private final Set<String> copied = ConcurrentHashMap.newKeySet();
 
     /** The problems that the application has had since its start, and that the documents do not cause. */
     private final Set<String> tolerated = ConcurrentHashMap.newKeySet();
 
-    /** @param objects the new objects by bean name */
-    record Result(Map<String, Object> objects, List<String> problems) {}
+    /**
+     * @param objects the new objects of the plain types, by bean name
+     * @param inputs what the binding of each type has read, by bean name
+     */
+    record Result(
+            ConfigSnapshot snapshot,
+            Map<String, Object> objects,
+            Map<String, List<String>> inputs,
+            List<String> problems) {}
 
-    PropertiesBinder(ConfigurableApplicationContext context, DocumentSources sources) {
+    /** A new object, with what its binding has read. */
+    record Instance(ConfigSnapshot snapshot, Object object, List<String> inputs) {}
+
+    PropertiesBinder(ConfigurableApplicationContext context, DocumentSources sources, BeanOrigins origins) {
+        this.origins = origins;
         this.context = context;
         this.sources = sources;
         this.rules = new BindRules(context);
@@ -59,7 +74,7 @@ final class PropertiesBinder {
         this.injected = new InjectedValues(context.getBeanFactory());
         this.preview = newPreview();
         this.early = new EarlyChecks(sources, preview);
-        this.recorder = new BindProblems(preview::lookUp);
+        this.recorder = new BindInputs(preview);
         this.binders = all.stream()
                 .map(type -> new TypeBinder(type, () -> rules.binder(preview, recorder)))
                 .toList();
@@ -103,12 +118,13 @@ final class PropertiesBinder {
 
     Result tryBind(ConfigSnapshot candidate) {
         return exclusively(() -> early.placeholderProblem(candidate)
-                .map(problem -> new Result(Map.of(), List.of(problem)))
+                .map(problem -> new Result(candidate, Map.of(), Map.of(), List.of(problem)))
                 .orElseGet(() -> preview.with(sources.preview(candidate), () -> bindPreview(candidate))));
     }
 
     private Result bindPreview(ConfigSnapshot candidate) {
         Map<String, Object> objects = new HashMap<>();
+        Map<String, List<String>> inputs = new HashMap<>();
         Set<String> problems = new LinkedHashSet<>(early.logLevelProblems());
         for (TypeBinder binder : binders) {
             PropertiesType type = binder.type();
@@ -117,31 +133,100 @@ final class PropertiesBinder {
                 binder.reset(); // An advisor may have used the binder for other objects.
             }
             try {
-                if (copied.contains(type.beanName())) {
-                    objects.put(type.beanName(), copy(type, candidate));
-                } else if (!type.isReserved()) {
+                if (!type.isReserved()) {
                     check(binder).ifPresent(object -> objects.put(type.beanName(), object));
+                    // The kind of check may change, but a dry run always reads the same.
+                    inputs.put(type.beanName(), isSelfContained(type) ? recorder.recorded() : dryRunInputs(type));
                 }
             } catch (RuntimeException e) {
-                problems.addAll(recorder.describe(type.prefix(), e));
+                problems.addAll(recorder.problems().describe(type.prefix(), e));
             } catch (StackOverflowError e) {
                 // Earlier releases have stored keys with any number of levels.
                 problems.add(type.prefix() + ": is nested too deeply");
             }
         }
         problems.addAll(injected.problems(preview));
-        return new Result(objects, List.copyOf(problems));
+        return new Result(candidate, objects, inputs, List.copyOf(problems));
     }
 
-    /** Returns a new object if the type is plain. */
+    /** Returns a new object if the type is plain. It calls no factory method and no callback. */
     private Optional<Object> check(TypeBinder binder) {
         PropertiesType type = binder.type();
         if (isSelfContained(type)) {
-            Bindable<?> target = target(type);
-            return Optional.of(binder.bind(target, rules.handler(type, target))).filter(object -> type.plain());
+            try {
+                return Optional.of(bindGuarded(binder, target(type), recorder)).filter(object -> type.plain());
+            } catch (SharedStateException ignored) {
+                // A copy of the template has its own defaults.
+            }
         }
-        blank(type).ifPresent(target -> binder.bind(target, new DryRun(rules.dryRunHandler(type))));
+        Optional<Object> copy = origins.of(type)
+                .filter(origin -> type.method() == BindMethod.JAVA_BEAN)
+                .map(BeanOrigins.Origin::template)
+                .flatMap(DeepCopy::of);
+        try {
+            if (copy.isPresent()) {
+                bindGuarded(binder, type.bindable(copy.get()), recorder);
+                return Optional.empty();
+            }
+        } catch (SharedStateException ignored) {
+            // A getter returns a static object.
+        }
+        blank(type).ifPresent(target -> binder.bind(target, recorder.observe(new DryRun(rules.dryRunHandler(type)))));
         return Optional.empty();
+    }
+
+    private List<String> dryRunInputs(PropertiesType type) {
+        BindInputs read = new BindInputs(preview);
+        BindHandler lenient = rules.observingHandler(new IgnoreErrorsBindHandler());
+        blank(type)
+                .ifPresent(target ->
+                        rules.binder(preview, read).bind(type.prefix(), target, read.observe(new DryRun(lenient))));
+        return read.recorded();
+    }
+
+    private Object bindGuarded(TypeBinder binder, Bindable<?> target, BindInputs inputs) {
+        PropertiesType type = binder.type();
+        SharedStateGuard guard = new SharedStateGuard(inputs.observe(rules.handler(type, target)), () -> {
+            List<Object> others = new ArrayList<>(original(type).stream().toList());
+            if (type.plain() && type.method() == BindMethod.JAVA_BEAN) {
+                others.add(BeanUtils.instantiateClass(type.type()));
+            }
+            return others;
+        });
+        return guard.run(() -> binder.bind(target, guard));
+    }
+
+    /** Returns whether a candidate passes through all code of the type that the next start would run for it. */
+    boolean checksCompletely(PropertiesType type) {
+        return type.plain()
+                || origins.of(type)
+                        .filter(origin -> origin.template() != null && !origin.needsContainer())
+                        .isPresent();
+    }
+
+    /** Returns the application's instance without proxies, if it exists. */
+    Optional<Object> original(PropertiesType type) {
+        return origins.of(type).map(BeanOrigins.Origin::bean);
+    }
+
+    /** Returns the documents that the application's instance has seen, if it exists. */
+    Optional<ConfigSnapshot> originalSnapshot(PropertiesType type) {
+        return origins.of(type).map(BeanOrigins.Origin::snapshot);
+    }
+
+    /** Returns the other types that the container has injected into the bean, directly or through further beans. */
+    List<PropertiesType> dependencies(PropertiesType type) {
+        Set<String> names = new HashSet<>();
+        Deque<String> pending = new ArrayDeque<>(List.of(type.beanName()));
+        while (!pending.isEmpty()) {
+            Stream.of(context.getBeanFactory().getDependenciesForBean(pending.remove()))
+                    .filter(names::add)
+                    .forEach(pending::add);
+        }
+        names.remove(type.beanName());
+        return types().stream()
+                .filter(other -> names.contains(other.beanName()))
+                .toList();
     }
 
     private static boolean isSelfContained(PropertiesType type) {
@@ -159,33 +244,37 @@ final class PropertiesBinder {
         return Optional.ofNullable(DryRun.blank(actual)).map(type::bindable);
     }
 
-    /**
-     * Returns an object for the snapshot, and includes the type in all later results.
-     *
-     * @throws InvalidConfigException if no further instance of the bean can be created
-     */
-    Object follow(PropertiesType type, ConfigSnapshot snapshot) {
-        Object object = copy(type, snapshot);
-        if (!type.plain() || type.isReserved()) {
-            copied.add(type.beanName());
-        }
-        return object;
+    /** Returns the result's object of the type, or else a {@link #copy}. */
+    Instance instance(PropertiesType type, Result result) {
+        Object object = result.objects().get(type.beanName());
+        List<String> inputs = result.inputs().get(type.beanName());
+        return object == null || inputs == null
+                ? copy(type, result.snapshot())
+                : new Instance(result.snapshot(), object, inputs);
     }
 
-    /** Uses a preview of its own, because the copy may keep its environment. */
-    private Object copy(PropertiesType type, ConfigSnapshot snapshot) {
+    /**
+     * Creates an instance with the factory method and the callbacks, so the snapshot must be a stored one. It uses a
+     * preview of its own, because the copy may keep its environment.
+     *
+     * @throws InvalidConfigException if the instance cannot be created
+     * @throws SharedStateException if binding it would modify the running application
+     */
+    Instance copy(PropertiesType type, ConfigSnapshot snapshot) {
         Preview own = newPreview();
-        BindProblems values = new BindProblems(own::lookUp);
-        TypeBinder binder = new TypeBinder(type, () -> rules.binder(own, values));
+        BindInputs inputs = new BindInputs(own);
+        TypeBinder binder = new TypeBinder(type, () -> rules.binder(own, inputs));
         try {
-            return own.with(
+            Object object = own.with(
                     sources.preview(snapshot),
-                    () -> new BeanCopier(context.getBeanFactory()).copy(type, own, values, instance -> {
-                        Bindable<?> target = type.bindable(instance);
-                        return binder.bind(target, rules.handler(type, target));
-                    }));
+                    () -> new BeanCopier(context.getBeanFactory())
+                            .copy(type, own, inputs, instance -> bindGuarded(binder, type.bindable(instance), inputs)));
+            return new Instance(snapshot, object, inputs.recorded());
         } catch (BeansException e) {
-            throw new InvalidConfigException(values.describe(type.prefix(), e));
+            if (e.getMostSpecificCause() instanceof SharedStateException shared) {
+                throw shared;
+            }
+            throw new InvalidConfigException(inputs.problems().describe(type.prefix(), e));
         }
     }
 

@@ -28,7 +28,8 @@ import org.springframework.validation.annotation.Validated;
  * A {@code @ConfigurationProperties} bean, as its definition describes it.
  *
  * @param declared the class of the bean, or the return type of its factory method
- * @param plain whether a constructor and the binder suffice to create the bean
+ * @param simple whether a constructor and the binder suffice to create the bean
+ * @param hasStaticState whether the bean is a JavaBean with a static field that is not final
  */
 record PropertiesType(
         String beanName,
@@ -36,7 +37,8 @@ record PropertiesType(
         ConfigurationProperties annotation,
         @Nullable Validated validated,
         BindMethod method,
-        boolean plain) {
+        boolean simple,
+        boolean hasStaticState) {
 
     private static final List<String> CONTAINER_ANNOTATIONS = List.of(
             Autowired.class.getName(),
@@ -52,7 +54,7 @@ record PropertiesType(
                 .toList();
     }
 
-    private static Optional<PropertiesType> of(DeclaredBean bean) {
+    static Optional<PropertiesType> of(DeclaredBean bean) {
         ConfigurationProperties annotation = bean.annotation(ConfigurationProperties.class);
         if (annotation == null) {
             return Optional.empty();
@@ -68,7 +70,8 @@ record PropertiesType(
                 annotation,
                 bean.annotation(Validated.class),
                 method,
-                (method == BindMethod.VALUE_OBJECT || canInstantiate(bean)) && !needsContainer(bean)));
+                (method == BindMethod.VALUE_OBJECT || canInstantiate(bean)) && !needsContainer(bean),
+                method == BindMethod.JAVA_BEAN && bean.members().stream().anyMatch(PropertiesType::isStaticState)));
     }
 
     private static boolean canInstantiate(DeclaredBean bean) {
@@ -78,7 +81,6 @@ record PropertiesType(
                 && definition.getFactoryMethodName() == null
                 && (supplier == null || supplier instanceof InstanceSupplier) // Generated ahead of time.
                 && !definition.hasConstructorArgumentValues()
-                && bean.members().stream().noneMatch(PropertiesType::isStaticState)
                 && Stream.of(bean.type().getDeclaredConstructors()).anyMatch(it -> it.getParameterCount() == 0);
     }
 
@@ -91,7 +93,7 @@ record PropertiesType(
     }
 
     /** Returns whether an instance is incomplete without injection or an initialization callback. */
-    private static boolean needsContainer(DeclaredBean bean) {
+    static boolean needsContainer(DeclaredBean bean) {
         return bean.definition().hasPropertyValues()
                 || bean.definition().getInitMethodName() != null
                 || Aware.class.isAssignableFrom(bean.type())
@@ -99,6 +101,11 @@ record PropertiesType(
                 || bean.members().stream()
                         .map(MergedAnnotations::from)
                         .anyMatch(annotations -> CONTAINER_ANNOTATIONS.stream().anyMatch(annotations::isPresent));
+    }
+
+    /** Returns whether a candidate may be bound to a new instance. */
+    boolean plain() {
+        return simple && !hasStaticState;
     }
 
     Class<?> type() {

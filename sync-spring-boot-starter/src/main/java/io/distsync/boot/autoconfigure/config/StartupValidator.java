@@ -24,10 +24,10 @@ final class StartupValidator
     private final ObjectProvider<SyncBackend> backends;
     private final SingletonSupplier<PropertiesBinder> binder;
 
-    StartupValidator(ConfigurableApplicationContext context, ConfigImport imported) {
+    StartupValidator(ConfigurableApplicationContext context, ConfigImport imported, BeanOrigins origins) {
         this.imported = imported;
         this.backends = context.getBeanProvider(SyncBackend.class);
-        this.binder = SingletonSupplier.of(() -> new PropertiesBinder(context, imported.sources()));
+        this.binder = SingletonSupplier.of(() -> new PropertiesBinder(context, imported.sources(), origins));
     }
 
     /** Runs first in a web application, whose server and filters precede {@link #initialize}. */

@@ -44,7 +44,7 @@ final class TypeBinder {
             binder.bind(type.prefix(), target, handler);
             return existing.get();
         }
-        return reusable.bindOrCreate(type.prefix(), target, new AbstractBindHandler(handler) {
+        return reusable.bindOrCreate(type.prefix(), target, new Decorator(handler) {
 
             @Override
             public <T> @Nullable Bindable<T> onStart(
@@ -55,13 +55,23 @@ final class TypeBinder {
                 }
                 return actual;
             }
-
-            /** The superclass does not delegate this method. */
-            @Override
-            public Object onCreate(
-                    ConfigurationPropertyName name, Bindable<?> created, BindContext context, Object result) {
-                return handler.onCreate(name, created, context, result);
-            }
         });
+    }
+
+    /** Delegates every method. The superclass omits {@link #onCreate}. */
+    static class Decorator extends AbstractBindHandler {
+
+        private final BindHandler parent;
+
+        Decorator(BindHandler parent) {
+            super(parent);
+            this.parent = parent;
+        }
+
+        @Override
+        public Object onCreate(
+                ConfigurationPropertyName name, Bindable<?> created, BindContext context, Object result) {
+            return parent.onCreate(name, created, context, result);
+        }
     }
 }

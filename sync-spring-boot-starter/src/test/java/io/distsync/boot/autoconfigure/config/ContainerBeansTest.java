@@ -155,7 +155,7 @@ class ContainerBeansTest extends ConfigApplications {
 
     @Test
     void mapsAndImplementationsOfTheReturnTypeAreValidated() {
-        App app = start(application(AssortedConfiguration.class), IMPORT);
+        App app = start(application(AssortedConfiguration.class), IMPORT, "--sync.config.prefixes=ports,database");
 
         app.set("ports.http=80", "database.login-timeout=5");
 
@@ -206,12 +206,16 @@ class ContainerBeansTest extends ConfigApplications {
 
     @Test
     void injectionAndCallbacksSeeTheChange() {
-        App app = start(application(MailClient.class), IMPORT);
+        App app = start(application(MailClient.class), IMPORT, "--sync.config.prefixes=mail,pool");
 
         app.set("mail.sender=shop", "pool.name=eu", "pool.maxConnections=2");
 
         assertThat(app.bean(MailClient.class).mail().get().summary).isEqualTo("shop eu 2");
-        assertThatThrownBy(() -> app.set("mail.sender=hunter2 x")).hasMessage("mail: '******' is no address");
+
+        app.set("mail.sender=hunter2 x");
+
+        assertThat(app.status().problems()).containsExactly("mail: '******' is no address");
+        assertThat(app.bean(MailClient.class).mail().get().sender).isEqualTo("shop");
     }
 
     static class SharedConfiguration {

@@ -1,0 +1,154 @@
+package io.distsync.boot.autoconfigure.config;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.distsync.boot.LiveProperties;
+import jakarta.annotation.PostConstruct;
+import java.util.HashMap;
+import java.util.Map;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.beans.factory.annotation.Autowired;
+import org.springframework.beans.factory.config.BeanPostProcessor;
+import org.springframework.boot.context.properties.ConfigurationProperties;
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Lazy;
+
+/** A {@link LiveProperties} never differs silently from the bean that a start would create. */
+@ExtendWith(OutputCaptureExtension.class)
+class FollowedBeanTest extends ConfigApplications {
+
+    private static final String IMPORT = "--spring.config.import=sync:";
+    private static final String NOT_LIVE = "keeps its values until a restart";
+
+    static class Account {
+
+        final Map<String, String> labels = new HashMap<>();
+        String secret = "";
+        int limit;
+
+        void setSecret(String secret) {
+            this.secret = secret;
+        }
+
+        void setLimit(int limit) {
+            this.limit = limit;
+        }
+    }
+
+    @ConfigurationProperties("p")
+    static class Plain extends Account {}
+
+    static class OfMethod {
+
+        @Bean
+        @ConfigurationProperties("p")
+        Account account() {
+            return new Account();
+        }
+    }
+
+    record AccountClient(LiveProperties<Account> live) {}
+
+    private static Account live(App app) {
+        return app.bean(AccountClient.class).live().get();
+    }
+
+    static class Decrypter implements BeanPostProcessor {
+
+        @Override
+        public Object postProcessBeforeInitialization(Object bean, String name) {
+            if (bean instanceof Account account) {
+                account.secret = "decrypted";
+            }
+            return bean;
+        }
+    }
+
+    record Customizer(Account account) {
+
+        @PostConstruct
+        void customize() {
+            account.labels.put("added", "at startup");
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(classes = {Decrypter.class, Customizer.class})
+    void modifiedBeanIsKeptWithAWarning(Class<?> modifier, CapturedOutput output) {
+        App app = start(application(Plain.class, AccountClient.class, modifier), IMPORT);
+
+        app.set("pool.name=other");
+        assertThat(live(app)).isSameAs(app.bean(Account.class));
+        assertThat(output).doesNotContain(NOT_LIVE);
+
+        app.set("p.limit=2");
+        assertThat(live(app)).isSameAs(app.bean(Account.class));
+        assertThat(output).contains(NOT_LIVE);
+    }
+
+    @ParameterizedTest
+    @ValueSource(classes = {Plain.class, OfMethod.class})
+    void randomValueLastsUntilAKeyOfTheTypeChanges(Class<?> source, CapturedOutput output) {
+        App app = start(application(source, AccountClient.class), IMPORT, "--p.secret=${random.uuid}");
+
+        app.set("pool.name=other");
+        assertThat(live(app)).isSameAs(app.bean(Account.class));
+
+        app.set("p.limit=${pool.max-connections:2}");
+        Account changed = live(app);
+        app.set("pool.name=third");
+        assertThat(live(app)).isSameAs(changed).extracting("limit").isEqualTo(2);
+
+        app.set("pool.max-connections=3");
+        assertThat(live(app).limit).isEqualTo(3);
+        assertThat(output).doesNotContain(NOT_LIVE);
+    }
+
+    @Lazy
+    record LateClient(LiveProperties<Account> live) {}
+
+    @ParameterizedTest
+    @ValueSource(classes = {Plain.class, OfMethod.class})
+    void injectionAfterAChangeSeesIt(Class<?> source) {
+        App app = start(application(source, LateClient.class), IMPORT);
+
+        app.set("p.limit=2");
+
+        assertThat(app.bean(LateClient.class).live().get().limit).isEqualTo(2);
+    }
+
+    static class Derived {
+
+        @Bean
+        @ConfigurationProperties("p")
+        Account account(Pool pool) {
+            Account account = new Account();
+            account.limit = pool.maxConnections();
+            return account;
+        }
+    }
+
+    @ConfigurationProperties("p")
+    static class Injected extends Account {
+
+        @Autowired
+        Pool pool;
+    }
+
+    @ParameterizedTest
+    @ValueSource(classes = {Derived.class, Injected.class})
+    void changeOfADependencyIsReported(Class<?> source, CapturedOutput output) {
+        App app = start(application(source, AccountClient.class), IMPORT, "--sync.config.prefixes=p,pool");
+
+        app.set("p.secret=new");
+        assertThat(live(app).secret).isEqualTo("new");
+        assertThat(output).doesNotContain(NOT_LIVE);
+
+        app.set("pool.max-connections=2");
+        assertThat(output).contains(NOT_LIVE, "depends on the properties 'pool'");
+    }
+}
