@@ -6,9 +6,13 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /** Finds the likely misspellings in a change that the writer has accepted. */
 record ChangeHints(BindingPolicy policy) {
+
+    private static final Pattern ELEMENT = Pattern.compile("(.+?)\\[\\d+].*");
 
     /** Returns the profiles whose documents {@link #unboundKeys} needs. */
     List<String> profilesWith(String profile) {
@@ -23,19 +27,31 @@ record ChangeHints(BindingPolicy policy) {
     }
 
     /** @param removed the names that the change removes from the document */
-    List<String> warnings(ConfigDocument before, ConfigDocument next, List<String> removed) {
+    List<String> warnings(ConfigSnapshot snapshot, ConfigDocument next, List<String> removed) {
+        ConfigDocument before = snapshot.document(next.profile());
         List<String> warnings = new ArrayList<>();
         List<String> active = policy.sources().profiles();
         if (!active.contains(before.profile())) {
             warnings.add("profile '" + before.profile() + "' is not active on this node, which uses " + active);
         }
-        Set<List<Object>> stored = removed.isEmpty() ? Set.of() : pathsAndParents(before);
+        Set<List<Object>> stored = pathsAndParents(before);
         removed.stream()
                 .filter(name -> !stored.contains(policy.path(name)))
                 .forEach(name -> warnings.add("'" + name + "' cannot be removed, because the document lacks it"));
         policy.partlyCheckedPrefixes(next.changedKeys(before))
                 .forEach(prefix -> warnings.add("'" + prefix
                         + "' cannot be validated completely, so a wrong value may prevent the next start"));
+        List<String> newLists = next.changedKeys(before).stream()
+                .map(ELEMENT::matcher)
+                .filter(Matcher::matches)
+                .map(element -> element.group(1))
+                .distinct()
+                .filter(list -> !stored.contains(policy.path(list)))
+                .toList();
+        policy.binder()
+                .defined(newLists, snapshot)
+                .forEach(list ->
+                        warnings.add("another source also defines the list '" + list + "', and lists are not merged"));
         return warnings;
     }
 

@@ -6,6 +6,7 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.source.ConfigurationPropertyCaching;
+import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
 import org.springframework.boot.context.properties.source.ConfigurationPropertySource;
 import org.springframework.boot.context.properties.source.ConfigurationPropertySources;
 import org.springframework.core.convert.ConversionService;
@@ -63,6 +64,14 @@ final class Preview {
 
     List<ConfigurationPropertySource> adapters() {
         return adapted;
+    }
+
+    boolean defines(ConfigurationPropertyName name) {
+        try {
+            return adapted.stream().anyMatch(source -> source.getConfigurationProperty(name) != null);
+        } catch (RuntimeException e) {
+            return true; // A wrapper cannot decrypt the value.
+        }
     }
 
     /** Returns the value of a placeholder, which may contain further placeholders. */

@@ -6,6 +6,7 @@ import io.distsync.config.InvalidConfigException;
 import java.lang.reflect.Proxy;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -304,6 +305,16 @@ final class PropertiesBinder {
             }
             return keys;
         });
+    }
+
+    /** Returns the names that a source defines as a list or as a single value. */
+    List<String> defined(Collection<String> names, ConfigSnapshot snapshot) {
+        return exclusively(() -> preview.with(
+                sources.unwrappedPreview(snapshot),
+                () -> names.stream()
+                        .filter(name ->
+                                preview.defines(KeyRule.name(name)) || preview.defines(KeyRule.name(name + "[0]")))
+                        .toList()));
     }
 
     private UsedNames usedNames() {

@@ -158,7 +158,7 @@ final class SyncConfigEndpoint {
         body.put("difference", describer.describeDifference(current, next, change.assignedKeys(), security));
         body.put("overridden", applied.overridden());
         body.put("unbound", hints.unboundKeys(before, next));
-        body.put("warnings", hints.warnings(current, next, request.removed()));
+        body.put("warnings", hints.warnings(before, next, request.removed()));
         return new WebEndpointResponse<>(body);
     }
 

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.distsync.boot.LiveProperties;
 import io.distsync.config.ConfigDocument;
+import io.distsync.config.ConfigSnapshot;
 import io.distsync.config.SyncConfig;
 import jakarta.annotation.PostConstruct;
 import jakarta.validation.Valid;
@@ -198,7 +199,7 @@ class CandidateIsolationTest extends ConfigApplications {
 
         assertThatThrownBy(() -> app.set("p.size=1")).hasMessageContainingAll("'p.size'", "sync.config.prefixes");
 
-        ConfigDocument before = app.bean(SyncConfig.class).read("default");
+        ConfigSnapshot before = app.status().active();
         ConfigDocument forced =
                 app.write(app.change("default", "p.size=1").force()).document();
         PropertiesBinder binder = app.bean(StartupValidator.class).binder();

@@ -230,6 +230,23 @@ class LivePropertiesTest extends ConfigApplications {
     }
 
     @Test
+    void firstStoredElementReplacesALocalListWithAWarning() {
+        App app = start(application().properties("pool.hosts[0]=a", "pool.hosts[1]=b"), IMPORT);
+        ChangeHints hints = new ChangeHints(BindingPolicy.of(
+                List.of(),
+                app.bean(ConfigImport.class).sources(),
+                app.bean(StartupValidator.class).binder()));
+
+        assertThat(hints.warnings(
+                        app.status().active(), app.set("pool.hosts[0]=x").document(), List.of()))
+                .containsExactly("another source also defines the list 'pool.hosts', and lists are not merged");
+        assertThat(app.pool().hosts()).containsExactly("x");
+        assertThat(hints.warnings(
+                        app.status().active(), app.set("pool.hosts[1]=y").document(), List.of()))
+                .isEmpty();
+    }
+
+    @Test
     void writerRejectsUnknownLogLevels() {
         App app = start(application(), IMPORT, "--sync.config.prefixes=pool,logging.level");
         app.set("logging.level.com.example=debug");
