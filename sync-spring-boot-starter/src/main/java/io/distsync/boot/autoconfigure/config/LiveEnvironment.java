@@ -19,6 +19,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.aop.scope.ScopedProxyUtils;
@@ -38,6 +39,9 @@ final class LiveEnvironment implements StoreResetListener, AutoCloseable {
     private final ConfigSnapshot initial;
     private final ConcurrentMap<String, FollowedBean> followed = new ConcurrentHashMap<>();
     private final LiveConfig<Bindings> live;
+
+    /** The first result. It cannot be bound again later, because a refresh may change the local sources. */
+    private final AtomicReference<PropertiesBinder.Result> first = new AtomicReference<>();
 
     /** @param objects the objects by bean name. One that is first needed after the binding is added later. */
     private record Bindings(
@@ -66,6 +70,7 @@ final class LiveEnvironment implements StoreResetListener, AutoCloseable {
         followed.forEach((name, bean) -> objects.put(name, bean.objectFor(result)));
         imported.install(snapshot);
         binder.installed(result);
+        first.compareAndSet(null, result);
         List<String> ignored = sources.ignoredKeys(snapshot);
         if (!ignored.isEmpty()) {
             LogEvent.CONFIG_KEYS_IGNORED
@@ -126,10 +131,12 @@ final class LiveEnvironment implements StoreResetListener, AutoCloseable {
         if (known != null) {
             return known;
         }
-        PropertiesBinder.Result current = live.get().result();
         ConfigSnapshot seen = binder.originalSnapshot(type).orElse(initial);
-        FollowedBean created =
-                new FollowedBean(binder, type, bean, seen.equals(current.snapshot()) ? current : binder.tryBind(seen));
+        PropertiesBinder.Result origin = Stream.of(first.get(), live.get().result())
+                .filter(result -> result != null && result.snapshot().equals(seen))
+                .findFirst()
+                .orElseGet(() -> binder.tryBind(seen));
+        FollowedBean created = new FollowedBean(binder, type, bean, origin);
         return Objects.requireNonNullElse(followed.putIfAbsent(type.beanName(), created), created);
     }
 

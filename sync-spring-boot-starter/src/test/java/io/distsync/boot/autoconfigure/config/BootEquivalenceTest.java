@@ -115,6 +115,9 @@ public class BootEquivalenceTest extends ConfigApplications {
                     "--spring.profiles.active=prod",
                     "--sync.config.prefixes=refs,"
                             + String.join(",", roots.stream().map(Root::prefix).toList()));
+            // The trials replace local sources, so the types are followed from the start, as in an application.
+            roots.forEach(root -> app.bean(LiveEnvironment.class)
+                    .properties(load(root, "", loader), app.context().getBeanFactory()));
             AtomicInteger valid = new AtomicInteger();
             AtomicInteger invalid = new AtomicInteger();
 
