@@ -166,7 +166,7 @@ public enum LogEvent {
             "sync.config.keys_ignored", Level.WARN, "stored keys are reserved or outside `sync.config.prefixes`"),
     CONFIG_CACHE_FAILED("sync.config.cache_failed", Level.WARN, "the node could not write `sync.config.cache-file`"),
     CONFIG_IMPORTED("sync.config.imported", Level.INFO, "the application starts with these stored versions"),
-    CONFIG_NOT_LIVE("sync.config.not_live", Level.WARN, "the bean of a `LiveProperties` cannot be created again"),
+    CONFIG_NOT_LIVE("sync.config.not_live", Level.WARN, "a `LiveProperties` cannot follow its bean"),
     PROJECTION_FAILED(
             "sync.projection.failed", Level.ERROR, "a projection stopped at an event, or its checkpoint is gone"),
     PROJECTION_EVENT_OMITTED(
