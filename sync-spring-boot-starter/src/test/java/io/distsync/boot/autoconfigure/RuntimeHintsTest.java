@@ -182,6 +182,22 @@ class RuntimeHintsTest {
                         "KeyPaths org.springframework.util.ReflectionUtils.doWithFields",
                         "PropertiesType java.lang.Class.getDeclaredConstructors",
                         "PropertiesType java.lang.reflect.Field.getModifiers",
+                        // The state of properties objects. A native image copies none, and compares the registered
+                        // fields.
+                        "FollowedBean java.lang.reflect.Field.getName",
+                        "DeepCopy java.lang.Class.getDeclaredField",
+                        "DeepCopy java.lang.reflect.Array.newInstance",
+                        "DeepCopy java.lang.reflect.Constructor.newInstance",
+                        "DeepCopy java.lang.reflect.Field.get",
+                        "DeepCopy java.lang.reflect.Field.set",
+                        "DeepCopy java.lang.reflect.Field.setAccessible",
+                        "DeepCopy org.springframework.beans.BeanUtils.instantiateClass",
+                        "ObjectGraph java.lang.reflect.Field.getModifiers",
+                        "ObjectGraph org.springframework.beans.BeanUtils.isSimpleValueType",
+                        "ObjectGraph org.springframework.util.ReflectionUtils.doWithFields",
+                        "ObjectGraph org.springframework.util.ReflectionUtils.getField",
+                        "SharedStateGuard java.lang.Class.getDeclaredConstructor",
+                        "SharedStateGuard org.springframework.beans.BeanUtils.instantiateClass",
                         // Spring registers the injected members of beans.
                         "DeclaredBean java.lang.Class.getDeclaredConstructors",
                         "DeclaredBean org.springframework.util.ReflectionUtils.doWithFields",

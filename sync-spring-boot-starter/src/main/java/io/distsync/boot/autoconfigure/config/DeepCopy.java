@@ -16,6 +16,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.BeanUtils;
 import org.springframework.core.CollectionFactory;
+import org.springframework.core.NativeDetector;
 import org.springframework.util.Assert;
 import org.springframework.util.ReflectionUtils;
 
@@ -29,6 +30,9 @@ final class DeepCopy {
 
     /** Returns nothing if the object refers to a resource, or to a mutable JDK object other than a collection. */
     static Optional<Object> of(Object original) {
+        if (NativeDetector.inNativeImage()) {
+            return Optional.empty(); // Reflection may omit fields.
+        }
         try {
             return Optional.ofNullable(new DeepCopy().copy(original));
         } catch (ReflectiveOperationException | RuntimeException | LinkageError | StackOverflowError e) {
