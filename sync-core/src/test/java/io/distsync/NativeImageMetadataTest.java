@@ -99,6 +99,7 @@ class NativeImageMetadataTest {
                         "io.distsync.cache.Fields$1 java.lang.Class.getDeclaredFields",
                         "io.distsync.cache.Fields$1 java.lang.reflect.Field.getModifiers",
                         "io.distsync.cache.Fields$1 java.lang.reflect.Field.getName",
+                        "io.distsync.cache.InternalAccessOrder$Unwrapper java.io.ObjectOutputStream.<init>",
                         "io.distsync.cache.InternalConstants java.lang.Class.getDeclaredClasses",
                         "io.distsync.cache.InternalConstants java.lang.Class.getDeclaredFields",
                         "io.distsync.cache.InternalConstants java.lang.Class.getEnclosingClass",
