@@ -93,6 +93,8 @@ final class GeneratedFile {
         } else if (!(value instanceof List<?> list)) {
             String text = escape(value);
             lines.append(key + (text.isEmpty() ? "=" : separator) + text + "\n");
+        } else if (list.isEmpty() && key.endsWith(".routes")) {
+            lines.append(key + "=\n"); // Spring Boot 4.0 cannot bind the empty element of "routes[]=" to a record.
         } else if (list.stream().allMatch(String.class::isInstance) && random.below(2) == 0) {
             String elements = list.stream()
                     .map(element -> escape(element).replace(",", "\\,"))
