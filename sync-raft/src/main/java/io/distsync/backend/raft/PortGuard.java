@@ -16,6 +16,7 @@ import org.apache.ratis.proto.RaftProtos.StartLeaderElectionRequestProto;
 import org.apache.ratis.proto.grpc.RaftServerProtocolServiceGrpc;
 import org.apache.ratis.thirdparty.com.google.common.util.concurrent.Uninterruptibles;
 import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
+import org.apache.ratis.thirdparty.io.grpc.Attributes;
 import org.apache.ratis.thirdparty.io.grpc.ForwardingServerCall.SimpleForwardingServerCall;
 import org.apache.ratis.thirdparty.io.grpc.ForwardingServerCallListener.SimpleForwardingServerCallListener;
 import org.apache.ratis.thirdparty.io.grpc.Grpc;
@@ -23,6 +24,7 @@ import org.apache.ratis.thirdparty.io.grpc.Metadata;
 import org.apache.ratis.thirdparty.io.grpc.ServerCall;
 import org.apache.ratis.thirdparty.io.grpc.ServerCallHandler;
 import org.apache.ratis.thirdparty.io.grpc.ServerInterceptor;
+import org.apache.ratis.thirdparty.io.grpc.ServerTransportFilter;
 import org.apache.ratis.thirdparty.io.grpc.Status;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -85,6 +87,24 @@ final class PortGuard implements ServerInterceptor {
         }
         return checkingAddressee(
                 call, new RatisReceiver<>(call, next.startCall(correctingReplies(call, group), headers), group));
+    }
+
+    /**
+     * Returns a filter that closes new connections after {@link #drain}. When gRPC shuts down, it misses a connection that
+     * it is just setting up, and Ratis would wait without a limit for that connection to end.
+     */
+    ServerTransportFilter connections() {
+        return new ServerTransportFilter() {
+            @Override
+            public Attributes transportReady(Attributes attributes) {
+                if (draining) {
+                    throw Status.UNAVAILABLE
+                            .withDescription("the member is stopping")
+                            .asRuntimeException();
+                }
+                return attributes;
+            }
+        };
     }
 
     /** Drops further Raft messages and waits for the current ones. A closing server would log each as an error. */

@@ -53,7 +53,9 @@ final class RatisServer implements AutoCloseable {
             throws IOException {
         Parameters parameters = new Parameters();
         GrpcConfigKeys.Server.setServicesCustomizer(
-                parameters, (builder, types) -> builder.addService(service).intercept(guard));
+                parameters,
+                (builder, types) ->
+                        builder.addService(service).intercept(guard).addTransportFilter(guard.connections()));
         RatisRpc.setSender(parameters, snapshots);
         RaftProperties properties = RatisProperties.of(settings);
         Tls tls = settings.tls();

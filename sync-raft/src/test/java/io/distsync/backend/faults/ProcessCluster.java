@@ -169,6 +169,8 @@ final class ProcessCluster implements AutoCloseable {
         awaitStatus(founder, "is ready", RaftStatus::ready);
         stop(List.of(founder));
         start(founder, release, List.of(founder));
+        // Release 7b9415ca can hang if another node connects while the founder changes its address.
+        awaitStatus(founder, "is ready", RaftStatus::ready);
         for (String added : except(founder)) {
             start(added, release, names.subList(0, names.indexOf(added) + 1));
             String address = Objects.requireNonNull(network.addresses().get(added));

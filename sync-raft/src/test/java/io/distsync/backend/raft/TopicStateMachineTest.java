@@ -41,7 +41,7 @@ class TopicStateMachineTest implements TopicStateMachine.Observer {
         return entry.build();
     }
 
-    private static Settings snapshotAfterEachEntry(Path directory) {
+    static Settings snapshotAfterEachEntry(Path directory) {
         Duration second = Duration.ofSeconds(1);
         return new Settings(
                 directory,
