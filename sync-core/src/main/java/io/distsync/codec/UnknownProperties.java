@@ -14,8 +14,6 @@ import tools.jackson.databind.DeserializationContext;
 import tools.jackson.databind.ValueDeserializer;
 import tools.jackson.databind.deser.ValueDeserializerModifier;
 import tools.jackson.databind.deser.bean.BeanDeserializerBase;
-import tools.jackson.databind.deser.std.DelegatingDeserializer;
-import tools.jackson.databind.util.NameTransformer;
 
 /**
  * The stored properties that one read did not use, by the object that they belong to. Jackson decides what is unknown,
@@ -72,7 +70,7 @@ final class UnknownProperties {
         }
     }
 
-    private static final class Collecting extends DelegatingDeserializer {
+    private static final class Collecting extends ObjectDeserializer {
 
         Collecting(ValueDeserializer<?> delegate) {
             super(delegate);
@@ -81,13 +79,6 @@ final class UnknownProperties {
         @Override
         protected ValueDeserializer<?> newDelegatingInstance(ValueDeserializer<?> delegate) {
             return new Collecting(delegate);
-        }
-
-        /** An unwrapped bean has no JSON object of its own. */
-        @Override
-        @SuppressWarnings("unchecked") // Jackson declares the method for Object
-        public ValueDeserializer<Object> unwrappingDeserializer(DeserializationContext context, NameTransformer names) {
-            return (ValueDeserializer<Object>) _delegatee.unwrappingDeserializer(context, names);
         }
 
         @Override

@@ -10,8 +10,6 @@ import tools.jackson.databind.DeserializationContext;
 import tools.jackson.databind.ValueDeserializer;
 import tools.jackson.databind.deser.ValueDeserializerModifier;
 import tools.jackson.databind.deser.bean.BeanDeserializerBase;
-import tools.jackson.databind.deser.std.DelegatingDeserializer;
-import tools.jackson.databind.util.NameTransformer;
 import tools.jackson.databind.util.TokenBuffer;
 
 /** Reports the unknown properties of a bean with a {@link JsonUnwrapped} property, which Jackson skips silently. */
@@ -35,7 +33,7 @@ final class UnwrappedBeans extends ValueDeserializerModifier {
         return unwraps ? new Reporting(original) : original;
     }
 
-    private final class Reporting extends DelegatingDeserializer {
+    private final class Reporting extends ObjectDeserializer {
 
         Reporting(ValueDeserializer<?> delegate) {
             super(delegate);
@@ -44,13 +42,6 @@ final class UnwrappedBeans extends ValueDeserializerModifier {
         @Override
         protected ValueDeserializer<?> newDelegatingInstance(ValueDeserializer<?> delegate) {
             return new Reporting(delegate);
-        }
-
-        /** Leaves the reporting to the bean that this one is unwrapped into. */
-        @Override
-        @SuppressWarnings("unchecked") // Jackson declares the method for Object
-        public ValueDeserializer<Object> unwrappingDeserializer(DeserializationContext context, NameTransformer names) {
-            return (ValueDeserializer<Object>) _delegatee.unwrappingDeserializer(context, names);
         }
 
         @Override

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 record Snapshots<S>(
         Type type, String schema, int everyEvents, @Nullable String owner) {
 
-    /** What a snapshot is worth to this decider. */
+    /** The result of reading a snapshot with these settings. */
     sealed interface Reading<S> {}
 
     /** The snapshot can take the place of its events. */

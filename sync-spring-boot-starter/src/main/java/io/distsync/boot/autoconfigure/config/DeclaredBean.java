@@ -15,7 +15,7 @@ import org.springframework.core.annotation.AnnotatedElementUtils;
 import org.springframework.util.ClassUtils;
 import org.springframework.util.ReflectionUtils;
 
-/** What the container knows about a bean before it exists. */
+/** The definition of a bean that the container may not have created yet. */
 record DeclaredBean(String name, RootBeanDefinition definition, Class<?> type) {
 
     static List<DeclaredBean> findAll(ConfigurableListableBeanFactory beans) {
