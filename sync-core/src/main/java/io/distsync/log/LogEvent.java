@@ -254,6 +254,10 @@ public enum LogEvent {
             "the leader found its snapshot file damaged while sending it, and writes a new one"),
     RAFT_TRANSFER_FAILED(
             "sync.raft.transfer_failed", Level.WARN, "the transfer of a snapshot failed; the leader repeats it"),
+    RAFT_REPLICATION_FAILED(
+            "sync.raft.replication_failed",
+            Level.WARN,
+            "the leader could not send its log to a member; it steps down, and the next leader continues"),
     RAFT_DISK_STALLED(
             "sync.raft.disk_stalled",
             Level.ERROR,
