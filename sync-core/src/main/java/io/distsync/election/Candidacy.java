@@ -31,9 +31,9 @@ public interface Candidacy extends AutoCloseable {
     void resign();
 
     /**
-     * Ends the current term, if any, and leaves the election, so the next candidate is elected immediately. Waits at
-     * most five seconds for {@code revoked} and for the store. A call from this candidacy's listener does not wait.
-     * This method is idempotent and never throws.
+     * Ends the current term, if any, and leaves the election, so the next candidate is elected as soon as {@code
+     * revoked} has returned. Waits at most five seconds for {@code revoked} and for the store. A call from this
+     * candidacy's listener does not wait. This method is idempotent and never throws.
      */
     @Override
     void close();

@@ -297,11 +297,16 @@ final class Candidate implements Candidacy {
         }
     }
 
-    /** Ends the lease of the term. If the lease counts as lost, its loss callback calls {@link #onTermEnded}. */
+    /**
+     * Ends the term. If the lease counts as lost, its loss callback calls {@link #onTermEnded}. A closing candidate
+     * renews the lease until {@code revoked} has returned, because a shutdown is no reason to overlap with a successor.
+     */
     private void endTerm(Term current, RevocationReason reason) {
         if (reason == RevocationReason.GONE) {
             current.entry().lose(LossReason.GONE);
-        } else if (current.entry().release()) {
+        } else if (reason == RevocationReason.CLOSED
+                ? current.isValid()
+                : current.entry().release()) {
             onTermEnded(current, reason);
         }
     }
@@ -320,6 +325,7 @@ final class Candidate implements Candidacy {
 
     private void revoke(Term ended, RevocationReason reason) {
         notifier.revoked(ended, reason, () -> {
+            ended.entry().release();
             term = null;
             step();
         });

@@ -21,7 +21,8 @@ public interface LeadershipListener {
      * the method runs. An exception is logged.
      *
      * <p>If the leader stepped down ({@code RESIGNED}, {@code FAIL_BACK}, {@code UNHEALTHY}, {@code FAILED} or {@code
-     * CLOSED}), no other candidate is elected until this method returns or the lease expires.
+     * CLOSED}), no other candidate is elected until this method returns or the lease expires. With {@code CLOSED}, the
+     * lease is renewed until this method returns or {@link SyncElections} has closed.
      */
     void revoked(LeaderTerm term, RevocationReason reason) throws Exception;
 }

@@ -23,7 +23,7 @@ final class Term implements LeaderTerm {
     private final String election;
     private final LeasedEntry<Member> entry;
 
-    private @Nullable RevocationReason endReason;
+    private volatile @Nullable RevocationReason endReason;
     private final List<Consumer<RevocationReason>> callbacks = new ArrayList<>(0);
 
     /** Creates a term that becomes valid when the put of its {@link #entry} is applied. */
@@ -57,7 +57,8 @@ final class Term implements LeaderTerm {
     }
 
     /** Returns the reason passed to {@link #end}, or {@code null} before that call. */
-    synchronized @Nullable RevocationReason endReason() {
+    @Nullable
+    RevocationReason endReason() {
         return endReason;
     }
 
@@ -73,12 +74,12 @@ final class Term implements LeaderTerm {
 
     @Override
     public boolean isValid() {
-        return entry.isValid();
+        return entry.isValid() && endReason == null;
     }
 
     @Override
     public Duration remaining() {
-        return entry.remaining();
+        return endReason == null ? entry.remaining() : Duration.ZERO;
     }
 
     @Override
