@@ -18,6 +18,8 @@ final class DefaultShardGroup implements ShardGroup {
     private final MemberDriver driver;
     private final CompletableFuture<Void> closed = new CompletableFuture<>();
 
+    private volatile boolean closeTimedOut;
+
     DefaultShardGroup(ShardContext context, GroupView view, GroupSettings settings) {
         this.context = context;
         this.view = view;
@@ -119,9 +121,18 @@ final class DefaultShardGroup implements ShardGroup {
     public void close() {
         leave();
         if (!LocalShard.isInShardWork()
+                && !closeTimedOut
                 && !CloseAwaiter.await(closed, settings.options().stopTimeout())) {
-            driver.abandon();
+            closeTimedOut = true;
+            if (driver.shards().isEmpty()) {
+                abandon();
+            }
         }
+    }
+
+    /** Stops renewing the lease, so that the shards whose work still runs move when it expires. */
+    void abandon() {
+        driver.abandon();
     }
 
     private void closeMaps() {

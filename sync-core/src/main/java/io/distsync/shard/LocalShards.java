@@ -24,12 +24,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The shards of one member, each from its confirmed claim until its work has ended or its stop has timed out. A shard
- * is revoked before it leaves this set, and only then does {@link OwnershipRule} release it.
+ * The shards of one member, each from its confirmed claim until its work has ended or its hand-over has timed out. A
+ * shard is revoked before it leaves this set, and only then does {@link OwnershipRule} release it.
  */
 final class LocalShards {
 
-    /* Threads. The group's mailbox makes all changes. Any thread may call get() and active(). */
+    /* Threads. The group's mailbox makes all changes. Any thread may call get(), active() and isEmpty(). */
 
     private static final Logger log = LoggerFactory.getLogger(LocalShards.class);
     private static final Backoff RESTART_BACKOFF = new Backoff(Duration.ofMillis(200), Duration.ofMinutes(1));
@@ -45,6 +45,8 @@ final class LocalShards {
     private final Map<LocalShard, Scheduler.Cancellable> deadlines = new HashMap<>();
     private final Map<Integer, Failure> lastFailures = new HashMap<>();
     private final Set<Integer> backingOff = new HashSet<>();
+
+    private boolean closing;
 
     private record Failure(int retry, long atNanos) {}
 
@@ -121,6 +123,11 @@ final class LocalShards {
         beginStop(Objects.requireNonNull(shards.get(index)), reason);
     }
 
+    /** From now on, a shard stays until its work has ended. The stop timeout only revokes it. */
+    void beginClose() {
+        closing = true;
+    }
+
     /** Revokes all shards without waiting for their work. */
     void abandon() {
         stopAll(StopReason.LOST);
@@ -160,11 +167,16 @@ final class LocalShards {
         LogEvent.SHARDS_STOP_TIMED_OUT
                 .on(log)
                 .log(
-                        "Shard group '{}': shard {} did not stop within {}; releasing it",
+                        "Shard group '{}': shard {} did not stop within {}; {}",
                         host.group(),
                         shard.index(),
-                        Text.of(stopTimeout));
-        remove(shard);
+                        Text.of(stopTimeout),
+                        closing ? "keeping it until its work ends" : "releasing it");
+        if (closing) {
+            shard.revoke();
+        } else {
+            remove(shard);
+        }
     }
 
     private void remove(LocalShard shard) {

@@ -102,6 +102,7 @@ final class MemberDriver {
         mailbox.post(() -> {
             if (phase == Phase.RUNNING) {
                 phase = Phase.STOPPING_SHARDS;
+                shards.beginClose();
                 applyWeight(0, StopReason.CLOSED);
             }
         });

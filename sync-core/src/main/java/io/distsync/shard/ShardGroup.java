@@ -42,7 +42,8 @@ public interface ShardGroup extends ShardView {
 
     /**
      * Hands over all shards and leaves the group. Waits at most for the stop timeout, and then at most five seconds for
-     * the store. Does not wait if a listener or a task calls it. Never throws.
+     * the store. A shard whose work outlasts the stop timeout becomes invalid, but moves only when that work ends. Does
+     * not wait if a listener or a task calls it. Never throws.
      */
     @Override
     void close();

@@ -5,8 +5,9 @@ package io.distsync.shard;
  * #started}, {@link #run}, {@link #stopped}. Calls for different shards run concurrently, and any call may block.
  *
  * <p>The next owner starts after {@code stopped} has returned, or after the {@linkplain ShardOptions#withStopTimeout
- * stop timeout}. A call that is running when the stop times out or the lease is lost is interrupted. If {@code started}
- * or {@code run} throws, the shard stops, and starts again on this member after a back-off of up to a minute.
+ * stop timeout} unless the group is {@linkplain ShardGroup#close closing}. A call that is running when the stop times
+ * out or the lease is lost is interrupted. If {@code started} or {@code run} throws, the shard stops, and starts again
+ * on this member after a back-off of up to a minute.
  */
 public interface ShardListener {
 

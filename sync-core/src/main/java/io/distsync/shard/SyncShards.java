@@ -18,6 +18,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -152,7 +153,10 @@ public final class SyncShards implements AutoCloseable {
                 .toList();
     }
 
-    /** Closes all views, and all groups in parallel; see {@link ShardGroup#close()}. */
+    /**
+     * Closes all views, and all groups in parallel; see {@link ShardGroup#close()}. A shard whose work is still running
+     * afterwards moves when the lease expires.
+     */
     @Override
     public void close() {
         synchronized (this) {
@@ -162,15 +166,20 @@ public final class SyncShards implements AutoCloseable {
             context.callbacks().submit(this::close);
             return;
         }
-        for (ShardView view : views) {
-            if (view instanceof DefaultShardGroup group) {
-                group.leave();
-            }
-        }
+        forEachGroup(DefaultShardGroup::leave);
         views.forEach(ShardView::close);
+        forEachGroup(DefaultShardGroup::abandon);
         context.keeper().close();
         context.scheduler().close();
         context.callbacks().close();
+    }
+
+    private void forEachGroup(Consumer<DefaultShardGroup> action) {
+        for (ShardView view : views) {
+            if (view instanceof DefaultShardGroup group) {
+                action.accept(group);
+            }
+        }
     }
 
     /** A builder for {@link SyncShards}. */
