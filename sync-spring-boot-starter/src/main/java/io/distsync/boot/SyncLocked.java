@@ -30,11 +30,11 @@ import org.springframework.core.annotation.AliasFor;
  *
  * <p><b>Transactions and retries.</b> The lock encloses {@code @Transactional}, so it is released after the commit. If
  * the method joins its caller's transaction, the lock is held until that transaction ends. Until then, the same thread
- * re-enters the lock without waiting. {@code @Async} and {@code @Retryable} enclose the lock, so each attempt acquires
- * it again.
+ * re-enters the lock. {@code @Async} and {@code @Retryable} enclose the lock, so each attempt acquires it again.
  *
- * <p><b>Nested calls.</b> The lock is reentrant. A nested call with the same lock name on the same thread proceeds
- * immediately with the same fencing token. Other threads wait, including threads that the method starts.
+ * <p><b>Nested calls.</b> The lock is reentrant. A nested call with the same lock name on the same thread has the
+ * same fencing token. Other threads wait, including threads that the method starts. Calls from one method or one
+ * transaction run in turn: the lock is busy for a call until the stage of the previous call completes.
  *
  * <p><b>Fencing.</b> {@link SyncLockedGrants} provides the grant and its fencing token during the call. A lock can be
  * lost while the method runs (see {@link io.distsync.lock.LockGrant}). The loss is logged, and the caller still

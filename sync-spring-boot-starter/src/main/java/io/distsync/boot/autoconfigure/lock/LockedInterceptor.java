@@ -1,6 +1,7 @@
 package io.distsync.boot.autoconfigure.lock;
 
 import io.distsync.boot.OnBusy;
+import io.distsync.boot.autoconfigure.method.CallerTransaction;
 import io.distsync.error.SyncException;
 import io.distsync.lease.Release;
 import io.distsync.lock.LockGrant;
@@ -29,63 +30,64 @@ final class LockedInterceptor implements MethodInterceptor {
     private final ThreadGrants grants;
     private final SyncLocks locks;
     private final MinimumHold minimumHold;
-    private final @Nullable CallerTransactions transactions;
+    private final LockLifecycle lifecycle;
 
-    /** @param transactions {@code null} if Spring's transaction support is absent */
     LockedInterceptor(
             LockedMethods methods,
             ThreadGrants grants,
             SyncLocks locks,
             MinimumHold minimumHold,
-            @Nullable CallerTransactions transactions) {
+            LockLifecycle lifecycle) {
         this.methods = methods;
         this.grants = grants;
         this.locks = locks;
         this.minimumHold = minimumHold;
-        this.transactions = transactions;
+        this.lifecycle = lifecycle;
     }
 
     @Override
     @SuppressWarnings("FutureReturnValueIgnored") // The future is returned to the caller.
     public @Nullable Object invoke(MethodInvocation call) throws Throwable {
         Object target = Objects.requireNonNull(call.getThis());
-        Class<?> beanType = AopUtils.getTargetClass(target);
-        LockedMethod method = methods.of(call.getMethod(), beanType);
+        LockedMethod method = methods.of(call.getMethod(), AopUtils.getTargetClass(target));
         String name = methods.name(method, call.getMethod(), call.getArguments(), target);
-        LockGrant grant = grants.reenter(name);
-        if (grant == null) {
-            try {
-                grant = acquire(method, name);
-                if (grant == null) {
-                    return method.method().nothing();
-                }
-            } catch (SyncException e) {
-                if (method.method().returnsStage()) {
-                    return CompletableFuture.failedFuture(e);
-                }
-                throw e;
+        LockGrant grant;
+        try {
+            grant = acquire(method, name);
+        } catch (SyncException e) {
+            if (method.method().returnsStage()) {
+                return CompletableFuture.failedFuture(e);
             }
-            if (transactions != null) {
-                transactions.holdUntilCompletion(
-                        grant, call.getMethod(), beanType, method.method().place());
-            }
+            throw e;
         }
-        return run(call, method, grant);
+        return grant == null ? method.method().nothing() : run(call, method, grant);
     }
 
-    /** Acquires the lock. Returns {@code null} if the lock is busy and the call should be skipped. */
+    /** Returns the innermost call or transaction of the current thread that holds the lock. */
+    private @Nullable LockScope holder(String name) {
+        LockScope call = grants.call(name);
+        return call != null ? call : grants.transaction(name);
+    }
+
+    /** Acquires or reenters the lock. Returns {@code null} if the lock is busy and the call should be skipped. */
     private @Nullable LockGrant acquire(LockedMethod method, String name) {
-        Optional<LockGrant> granted = transactions == null ? Optional.empty() : transactions.reenter(name);
-        if (granted.isEmpty()) {
-            granted = method.lease() == null
-                    ? locks.tryLock(name, method.waitFor())
-                    : locks.tryLock(name, method.waitFor(), method.lease());
+        LockScope holder = holder(name);
+        if (holder != null && !holder.awaitTurn(method.waitFor())) {
+            return skipOrFail(
+                    method,
+                    name,
+                    "is still used by an asynchronous call of this thread after " + Text.of(method.waitFor()));
         }
+        Optional<LockGrant> granted = Optional.ofNullable(holder)
+                .map(LockScope::reenter)
+                .or(() -> method.lease() == null
+                        ? locks.tryLock(name, method.waitFor())
+                        : locks.tryLock(name, method.waitFor(), method.lease()));
         if (granted.isEmpty()) {
             return skipOrFail(method, name, "was not acquired within " + Text.of(method.waitFor()));
         }
         Duration atLeast = method.atLeastFor();
-        if (atLeast.isZero()) {
+        if (atLeast.isZero() || grants.call(name) != null) {
             return granted.get();
         }
         return minimumHold
@@ -104,12 +106,22 @@ final class LockedInterceptor implements MethodInterceptor {
     }
 
     private @Nullable Object run(MethodInvocation call, LockedMethod method, LockGrant grant) throws Throwable {
+        LockScope scope = new LockScope(grant);
+        CompletableFuture<Void> ended = new CompletableFuture<>();
+        LockScope holder = holder(grant.name());
+        if (holder == null) {
+            holder = holdForTransaction(call, method, scope);
+        }
+        if (holder != null) {
+            holder.giveTurn(scope, ended);
+        }
+        lifecycle.awaitAtShutdown(ended);
         boolean releaseDeferred = false;
-        grants.push(grant);
+        grants.push(scope);
         try {
             Object result = call.proceed();
             if (result instanceof CompletionStage<?> stage) {
-                Object released = releaseOnCompletion(stage, method, grant);
+                Object released = releaseOnCompletion(stage, method, grant, ended);
                 releaseDeferred = true;
                 return released;
             }
@@ -117,20 +129,36 @@ final class LockedInterceptor implements MethodInterceptor {
         } finally {
             grants.pop();
             if (!releaseDeferred) {
-                warnIfLost(grant.release(), method, grant);
+                warnIfLost(grant.release(), grant, method.method().place());
+                ended.complete(null);
             }
         }
+    }
+
+    /** Holds the lock until the caller's transaction ends. Returns {@code null} if the call joins none. */
+    private @Nullable LockScope holdForTransaction(MethodInvocation call, LockedMethod method, LockScope first) {
+        CompletableFuture<Void> ended = CallerTransaction.whenEnded(call);
+        LockGrant kept = ended.isDone() ? null : first.reenter();
+        if (kept == null) {
+            return null;
+        }
+        LockScope transaction = new LockScope(kept);
+        String running = "the transaction around " + method.method().place();
+        lifecycle.awaitAtShutdown(
+                grants.addTransaction(transaction, ended).thenRun(() -> warnIfLost(kept.release(), kept, running)));
+        return transaction;
     }
 
     /**
      * Releases the lock when the stage completes. The returned future receives the stage's result after the release.
      */
     private static CompletableFuture<@Nullable Object> releaseOnCompletion(
-            CompletionStage<?> stage, LockedMethod method, LockGrant grant) {
+            CompletionStage<?> stage, LockedMethod method, LockGrant grant, CompletableFuture<Void> ended) {
         CompletableFuture<@Nullable Object> released = new CompletableFuture<>();
         var unused = stage.whenComplete((value, failure) -> {
             var unusedToo = grant.releaseAsync().thenAccept(release -> {
-                warnIfLost(release, method, grant);
+                warnIfLost(release, grant, method.method().place());
+                ended.complete(null);
                 if (failure == null) {
                     released.complete(value);
                 } else {
@@ -141,12 +169,8 @@ final class LockedInterceptor implements MethodInterceptor {
         return released;
     }
 
-    private static void warnIfLost(Release release, LockedMethod method, LockGrant grant) {
-        warnIfLost(release, grant, method.method().place());
-    }
-
     /** @param running a description of the code that ran under the lock */
-    static void warnIfLost(Release release, LockGrant grant, String running) {
+    private static void warnIfLost(Release release, LockGrant grant, String running) {
         if (release == Release.ALREADY_LOST) {
             LogEvent.LOCK_LOST_IN_CALL.on(log).log("Lock '{}' was lost while {} was running", grant.name(), running);
         }

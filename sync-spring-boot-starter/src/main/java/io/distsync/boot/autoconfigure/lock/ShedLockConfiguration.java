@@ -19,7 +19,9 @@ class ShedLockConfiguration {
 
     @Bean
     @ConditionalOnMissingBean(LockProvider.class)
-    SyncLockProvider syncLockProvider(SyncLocks locks, MinimumHold minimumHold, SyncProperties properties) {
-        return new SyncLockProvider(locks, minimumHold, properties.lock().lease());
+    SyncLockProvider syncLockProvider(
+            SyncLocks locks, MinimumHold minimumHold, LockLifecycle lifecycle, SyncProperties properties) {
+        return new SyncLockProvider(
+                locks, minimumHold, lifecycle, properties.lock().lease());
     }
 }

@@ -16,7 +16,7 @@ class SpringIntegrationConfiguration {
 
     @Bean
     @ConditionalOnMissingBean(LockRegistry.class)
-    SyncLockRegistry syncLockRegistry(SyncLocks locks) {
-        return new SyncLockRegistry(locks);
+    SyncLockRegistry syncLockRegistry(SyncLocks locks, LockLifecycle lifecycle) {
+        return new SyncLockRegistry(locks, lifecycle);
     }
 }

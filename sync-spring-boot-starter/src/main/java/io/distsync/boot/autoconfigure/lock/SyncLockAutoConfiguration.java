@@ -23,7 +23,7 @@ import org.springframework.core.env.Environment;
 /** Auto-configuration for {@link SyncLocked} methods and the ShedLock and Spring Integration adapters. */
 @AutoConfiguration(after = SyncAutoConfiguration.class)
 @ConditionalOnBean({SyncService.class, SyncLocks.class})
-@Import({CallerTransactionsConfiguration.class, ShedLockConfiguration.class, SpringIntegrationConfiguration.class})
+@Import({ShedLockConfiguration.class, SpringIntegrationConfiguration.class})
 public final class SyncLockAutoConfiguration {
 
     /** Child contexts share this bean, so that locks are reentrant across contexts. */
@@ -37,6 +37,11 @@ public final class SyncLockAutoConfiguration {
     @Bean
     SyncLockedGrants syncLockedGrants(ThreadGrants grants) {
         return grants::current;
+    }
+
+    @Bean
+    LockLifecycle syncLockLifecycle() {
+        return new LockLifecycle();
     }
 
     @Bean
@@ -58,8 +63,8 @@ public final class SyncLockAutoConfiguration {
             ThreadGrants grants,
             SyncLocks locks,
             MinimumHold minimumHold,
-            ObjectProvider<CallerTransactions> transactions) {
-        return new LockedInterceptor(methods, grants, locks, minimumHold, transactions.getIfAvailable());
+            LockLifecycle lifecycle) {
+        return new LockedInterceptor(methods, grants, locks, minimumHold, lifecycle);
     }
 
     /** Post-processors are created before other beans, so the interceptor is looked up lazily. */

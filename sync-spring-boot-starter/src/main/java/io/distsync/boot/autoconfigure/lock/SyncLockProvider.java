@@ -7,6 +7,7 @@ import io.distsync.lock.SyncLocks;
 import io.distsync.time.Scheduler;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import net.javacrumbs.shedlock.core.AbstractSimpleLock;
 import net.javacrumbs.shedlock.core.ExtensibleLockProvider;
 import net.javacrumbs.shedlock.core.LockConfiguration;
@@ -25,13 +26,15 @@ final class SyncLockProvider implements ExtensibleLockProvider, AutoCloseable {
 
     private final SyncLocks locks;
     private final MinimumHold minimumHold;
+    private final LockLifecycle lifecycle;
     private final Duration lease;
     private final Scheduler scheduler = Scheduler.threaded("distsync-shedlock");
 
     /** @param lease the time after which the lock of a crashed node expires, capped at {@code lockAtMostFor} */
-    SyncLockProvider(SyncLocks locks, MinimumHold minimumHold, Duration lease) {
+    SyncLockProvider(SyncLocks locks, MinimumHold minimumHold, LockLifecycle lifecycle, Duration lease) {
         this.locks = locks;
         this.minimumHold = minimumHold;
+        this.lifecycle = lifecycle;
         this.lease = lease;
     }
 
@@ -40,7 +43,7 @@ final class SyncLockProvider implements ExtensibleLockProvider, AutoCloseable {
         String name = PREFIX + configuration.getName();
         return locks.tryLock(name, Duration.ZERO, options(configuration))
                 .flatMap(granted -> minimumHold.begin(granted, configuration.getLockAtLeastFor()))
-                .map(granted -> new AcquiredLock(configuration, granted));
+                .map(granted -> new AcquiredLock(configuration, granted, lifecycle.awaitAtShutdown(granted)));
     }
 
     private LockOptions options(LockConfiguration configuration) {
@@ -61,14 +64,16 @@ final class SyncLockProvider implements ExtensibleLockProvider, AutoCloseable {
     private final class AcquiredLock extends AbstractSimpleLock {
 
         private final LockGrant grant;
+        private final CompletableFuture<Void> ended;
         private final Scheduler.Cancellable releaseTimer;
 
-        AcquiredLock(LockConfiguration configuration, LockGrant grant) {
+        AcquiredLock(LockConfiguration configuration, LockGrant grant, CompletableFuture<Void> ended) {
             super(configuration);
             this.grant = grant;
+            this.ended = ended;
             this.releaseTimer = scheduler.schedule(
                     () -> {
-                        var unused = grant.releaseAsync();
+                        var unused = grant.releaseAsync().thenRun(() -> ended.complete(null));
                     },
                     configuration.getLockAtMostFor());
         }
@@ -77,6 +82,7 @@ final class SyncLockProvider implements ExtensibleLockProvider, AutoCloseable {
         protected void doUnlock() {
             releaseTimer.cancel();
             grant.close();
+            ended.complete(null);
         }
 
         @Override
@@ -86,7 +92,7 @@ final class SyncLockProvider implements ExtensibleLockProvider, AutoCloseable {
             }
             minimumHold.renew(grant.name(), extended.getLockAtLeastFor()); // On failure, the old timer stays.
             releaseTimer.cancel();
-            return grant.isValid() ? Optional.of(new AcquiredLock(extended, grant)) : Optional.empty();
+            return grant.isValid() ? Optional.of(new AcquiredLock(extended, grant, ended)) : Optional.empty();
         }
     }
 }

@@ -13,6 +13,7 @@ import java.util.ConcurrentModificationException;
 import java.util.Map;
 import java.util.Optional;
 import java.util.WeakHashMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Condition;
@@ -38,6 +39,7 @@ final class SyncLockRegistry implements RenewableLockRegistry<DistributedLock>, 
     private static final Duration MAX_WAIT = Duration.ofDays(365);
 
     private final SyncLocks locks;
+    private final LockLifecycle lifecycle;
     private final Map<HoldKey, Hold> held = new ConcurrentHashMap<>();
 
     /**
@@ -46,8 +48,9 @@ final class SyncLockRegistry implements RenewableLockRegistry<DistributedLock>, 
      */
     private final Map<String, WeakReference<ThreadBoundLock>> lockCache = new WeakHashMap<>();
 
-    SyncLockRegistry(SyncLocks locks) {
+    SyncLockRegistry(SyncLocks locks, LockLifecycle lifecycle) {
         this.locks = locks;
+        this.lifecycle = lifecycle;
     }
 
     /** Returns the same lock for the same key for as long as it is referenced. */
@@ -127,14 +130,17 @@ final class SyncLockRegistry implements RenewableLockRegistry<DistributedLock>, 
 
     /** @param ttl the time to live, or {@code null} to hold the lock until it is released */
     private record Hold(
-            LockGrant grant, int count, @Nullable Duration ttl) {
+            LockGrant grant,
+            CompletableFuture<Void> ended,
+            int count,
+            @Nullable Duration ttl) {
 
         Hold plus(int delta) {
-            return new Hold(grant, count + delta, ttl);
+            return new Hold(grant, ended, count + delta, ttl);
         }
 
         Hold withTtl(Duration value) {
-            return new Hold(grant, count, value);
+            return new Hold(grant, ended, count, value);
         }
     }
 
@@ -230,7 +236,8 @@ final class SyncLockRegistry implements RenewableLockRegistry<DistributedLock>, 
             Duration bounded = wait.isNegative() ? Duration.ZERO : wait.compareTo(MAX_WAIT) > 0 ? MAX_WAIT : wait;
             Optional<LockGrant> grant =
                     ttl == null ? locks.tryLock(name, bounded) : locks.tryLock(name, bounded, options(ttl));
-            grant.ifPresent(granted -> held.put(holdKey, new Hold(granted, 1, ttl)));
+            grant.ifPresent(
+                    granted -> held.put(holdKey, new Hold(granted, lifecycle.awaitAtShutdown(granted), 1, ttl)));
             return grant.isPresent();
         }
 
@@ -243,7 +250,9 @@ final class SyncLockRegistry implements RenewableLockRegistry<DistributedLock>, 
                 return;
             }
             held.remove(holdKey);
-            if (hold.grant().release() == Release.ALREADY_LOST) {
+            Release release = hold.grant().release();
+            hold.ended().complete(null);
+            if (release == Release.ALREADY_LOST) {
                 throw lost();
             }
         }

@@ -51,8 +51,8 @@ class SpringIntegrationLocksTest {
             .defaults(LockOptions.defaults().withLease(Duration.ofSeconds(3)))
             .build();
     private final SyncLocks otherLocks = SyncLocks.using(service);
-    private final SyncLockRegistry registry = new SyncLockRegistry(locks);
-    private final SyncLockRegistry otherNode = new SyncLockRegistry(otherLocks);
+    private final SyncLockRegistry registry = new SyncLockRegistry(locks, new LockLifecycle());
+    private final SyncLockRegistry otherNode = new SyncLockRegistry(otherLocks, new LockLifecycle());
     private final ExecutorService otherThread = Executors.newSingleThreadExecutor();
     private final ApplicationContextRunner contexts = new ApplicationContextRunner()
             .withConfiguration(AutoConfigurations.of(SyncAutoConfiguration.class, SyncLockAutoConfiguration.class));

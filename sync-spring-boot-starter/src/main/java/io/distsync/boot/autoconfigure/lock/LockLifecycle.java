@@ -1,0 +1,62 @@
+package io.distsync.boot.autoconfigure.lock;
+
+import io.distsync.boot.autoconfigure.method.RunningWork;
+import io.distsync.lock.LockGrant;
+import java.util.concurrent.CompletableFuture;
+import org.springframework.context.SmartLifecycle;
+import org.springframework.scheduling.concurrent.ExecutorConfigurationSupport;
+
+/**
+ * Delays the shutdown until locked work has ended, so that it does not outlive its beans. Spring waits only for work on
+ * its own thread pools. This bean has their phase, so both waits share one timeout.
+ */
+final class LockLifecycle implements SmartLifecycle {
+
+    private final RunningWork work = new RunningWork();
+    private volatile boolean running;
+
+    /** Delays the shutdown until the future completes. The future must not fail. */
+    void awaitAtShutdown(CompletableFuture<?> ended) {
+        work.add(ended);
+    }
+
+    /** Delays the shutdown until the caller completes the result. A lost grant also does, as it may be abandoned. */
+    CompletableFuture<Void> awaitAtShutdown(LockGrant grant) {
+        CompletableFuture<Void> ended = new CompletableFuture<>();
+        grant.onLost(reason -> ended.complete(null));
+        work.add(ended);
+        return ended;
+    }
+
+    @Override
+    public void start() {
+        running = true;
+    }
+
+    @Override
+    public void stop() {
+        running = false;
+    }
+
+    @Override
+    public void stop(Runnable callback) {
+        stop();
+        var unused = work.whenEnded().thenRun(callback);
+    }
+
+    @Override
+    public boolean isRunning() {
+        return running;
+    }
+
+    /** Returns {@code false}, because the work may need an executor that is paused. */
+    @Override
+    public boolean isPauseable() {
+        return false;
+    }
+
+    @Override
+    public int getPhase() {
+        return ExecutorConfigurationSupport.DEFAULT_PHASE;
+    }
+}

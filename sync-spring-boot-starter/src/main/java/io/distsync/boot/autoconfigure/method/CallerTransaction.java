@@ -1,0 +1,62 @@
+package io.distsync.boot.autoconfigure.method;
+
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import org.aopalliance.intercept.MethodInvocation;
+import org.springframework.aop.support.AopUtils;
+import org.springframework.transaction.TransactionDefinition;
+import org.springframework.transaction.annotation.AnnotationTransactionAttributeSource;
+import org.springframework.transaction.interceptor.TransactionAttribute;
+import org.springframework.transaction.interceptor.TransactionAttributeSource;
+import org.springframework.transaction.support.TransactionSynchronization;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
+import org.springframework.util.ClassUtils;
+
+/**
+ * The transaction that an annotated method joins. The method's lease must last until that transaction ends. Otherwise,
+ * the next holder could read the state from before the commit.
+ */
+public final class CallerTransaction {
+
+    private static final boolean SUPPORTED = ClassUtils.isPresent(
+            "org.springframework.transaction.support.TransactionSynchronizationManager",
+            CallerTransaction.class.getClassLoader());
+
+    private CallerTransaction() {}
+
+    /** Returns a future that completes when the caller's transaction ends. It is done if the call joins none. */
+    public static CompletableFuture<Void> whenEnded(MethodInvocation call) {
+        return SUPPORTED && Completion.isJoinedBy(call)
+                ? Completion.register()
+                : CompletableFuture.completedFuture(null);
+    }
+
+    /** A separate class, because Spring's transaction support is optional. */
+    private record Completion(CompletableFuture<Void> ended) implements TransactionSynchronization {
+
+        private static final TransactionAttributeSource ATTRIBUTES = new AnnotationTransactionAttributeSource(false);
+
+        static boolean isJoinedBy(MethodInvocation call) {
+            if (!TransactionSynchronizationManager.isActualTransactionActive()
+                    || !TransactionSynchronizationManager.isSynchronizationActive()) {
+                return false;
+            }
+            TransactionAttribute attribute = ATTRIBUTES.getTransactionAttribute(
+                    call.getMethod(), AopUtils.getTargetClass(Objects.requireNonNull(call.getThis())));
+            return attribute == null
+                    || (attribute.getPropagationBehavior() != TransactionDefinition.PROPAGATION_REQUIRES_NEW
+                            && attribute.getPropagationBehavior() != TransactionDefinition.PROPAGATION_NOT_SUPPORTED);
+        }
+
+        static CompletableFuture<Void> register() {
+            Completion completion = new Completion(new CompletableFuture<>());
+            TransactionSynchronizationManager.registerSynchronization(completion);
+            return completion.ended();
+        }
+
+        @Override
+        public void afterCompletion(int status) {
+            ended.complete(null);
+        }
+    }
+}
