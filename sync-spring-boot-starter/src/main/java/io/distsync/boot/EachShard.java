@@ -20,8 +20,11 @@ import java.lang.annotation.Target;
  * SyncShardGroups#current()} returns the running one. A call skips the shards that are between two owners, so the
  * method should process all due work instead of relying on a particular call.
  *
- * <p>Each shard has its own transaction and its own {@link SyncLocked} acquisition. The rules for proxies are those of
- * {@link LeaderOnly}.
+ * <p>Within ten minutes after startup, a {@code @Scheduled} call is made up once for each shard that arrives too late
+ * for it, unless the schedule is a cron expression.
+ *
+ * <p>Each shard has its own transaction and its own {@link SyncLocked} acquisition. If the method joins its caller's
+ * transaction instead, a hand-over waits for that transaction. The rules for proxies are those of {@link LeaderOnly}.
  */
 @Documented
 @Target({ElementType.METHOD, ElementType.ANNOTATION_TYPE})

@@ -25,6 +25,12 @@ import org.springframework.core.annotation.AliasFor;
  * startup waits for the first election, for at most {@code sync.timeout}. The term may end while the method runs, so
  * external systems must check the fencing token of {@link SyncLeadership#current()}.
  *
+ * <p><b>Scheduled calls.</b> If the node first becomes the leader within ten minutes after startup, it makes up a
+ * skipped {@code @Scheduled} call, unless the schedule is a cron expression.
+ *
+ * <p><b>Shutdown.</b> The term ends immediately, but no other node is elected until the running calls have ended. A
+ * call includes the stage that it returns and the caller's transaction that it joins.
+ *
  * <p><b>Advice order.</b> The check runs before {@link SyncLocked} acquires its lock and before a transaction begins.
  * It runs inside {@code @Async} and {@code @Retryable}.
  *

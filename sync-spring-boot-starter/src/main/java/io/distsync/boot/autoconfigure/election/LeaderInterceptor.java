@@ -4,16 +4,22 @@ import io.distsync.boot.LeaderOnly;
 import io.distsync.boot.NotLeaderException;
 import io.distsync.boot.OnBusy;
 import io.distsync.boot.autoconfigure.method.AnnotatedMethods;
+import io.distsync.boot.autoconfigure.method.CallerTransaction;
+import io.distsync.boot.autoconfigure.method.MissedCalls;
 import io.distsync.election.LeaderTerm;
 import io.distsync.log.Text;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.IntConsumer;
+import java.util.function.IntPredicate;
 import org.aopalliance.intercept.MethodInterceptor;
 import org.aopalliance.intercept.MethodInvocation;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.springframework.aop.ProxyMethodInvocation;
 import org.springframework.aop.support.AopUtils;
 
 /** Invokes a method only while this node is the leader. */
@@ -23,18 +29,54 @@ final class LeaderInterceptor implements MethodInterceptor {
 
     private final AnnotatedMethods<LeaderOnly, LeaderMethod> methods;
     private final Leaderships leaderships;
+    private final MissedCalls missedCalls;
 
-    LeaderInterceptor(AnnotatedMethods<LeaderOnly, LeaderMethod> methods, Leaderships leaderships) {
+    LeaderInterceptor(
+            AnnotatedMethods<LeaderOnly, LeaderMethod> methods, Leaderships leaderships, MissedCalls missedCalls) {
         this.methods = methods;
         this.leaderships = leaderships;
+        this.missedCalls = missedCalls;
     }
 
     @Override
     public @Nullable Object invoke(MethodInvocation call) throws Throwable {
         Object target = Objects.requireNonNull(call.getThis());
         LeaderMethod method = methods.of(call.getMethod(), AopUtils.getTargetClass(target));
-        Optional<LeaderTerm> term = leaderships.termForCall(method.election());
-        return term.isPresent() ? leaderships.invokeInTerm(term.get(), call) : skipOrFail(method);
+        Participation participation = leaderships.ensureJoined(method.election());
+        if (participation == null) {
+            return skipOrFail(method);
+        }
+        return missedCalls.invoke((ProxyMethodInvocation) call, new Leadership(leaderships, participation, method));
+    }
+
+    /** The leadership of an election, as the only part of a method's work. */
+    private record Leadership(Leaderships leaderships, Participation participation, LeaderMethod method)
+            implements MissedCalls.Parts {
+
+        @Override
+        public @Nullable Object invoke(ProxyMethodInvocation call, IntPredicate filter) throws Throwable {
+            CompletableFuture<Void> ended = new CompletableFuture<>();
+            CompletableFuture<Void> remainder = CompletableFuture.completedFuture(null);
+            try {
+                Optional<LeaderTerm> term = leaderships.beginCall(participation, ended);
+                if (term.isEmpty() || !filter.test(0)) {
+                    return skipOrFail(method);
+                }
+                remainder = CallerTransaction.whenEnded(call);
+                Object result = leaderships.invokeInTerm(term.get(), call.invocableClone());
+                if (result instanceof CompletionStage<?> stage) {
+                    remainder = remainder.runAfterBoth(stage.handle((value, failure) -> true), () -> {});
+                }
+                return result;
+            } finally {
+                var unused = remainder.thenAccept(ended::complete);
+            }
+        }
+
+        @Override
+        public void onArrival(IntConsumer callback) {
+            participation.onElected().add(() -> callback.accept(0));
+        }
     }
 
     @SuppressWarnings("FutureReturnValueIgnored") // The future is returned to the caller.

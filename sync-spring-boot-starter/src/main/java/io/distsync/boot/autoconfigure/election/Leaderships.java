@@ -1,33 +1,25 @@
 package io.distsync.boot.autoconfigure.election;
 
 import io.distsync.boot.LeaderOnly;
-import io.distsync.boot.LeadershipGranted;
-import io.distsync.boot.LeadershipRevoked;
 import io.distsync.boot.SyncLeadership;
 import io.distsync.boot.autoconfigure.method.AnnotatedMethods;
+import io.distsync.boot.autoconfigure.method.RunningWork;
 import io.distsync.boot.autoconfigure.method.ThreadStack;
-import io.distsync.election.Candidacy;
 import io.distsync.election.LeaderTerm;
-import io.distsync.election.LeadershipListener;
-import io.distsync.election.RevocationReason;
 import io.distsync.election.SyncElections;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
 import org.aopalliance.intercept.MethodInvocation;
 import org.jspecify.annotations.Nullable;
 import org.springframework.context.ApplicationEventPublisher;
 import org.springframework.context.SmartLifecycle;
 
 /**
- * Joins the elections of all {@link LeaderOnly} methods while the context runs. This bean starts late and stops early,
- * right after the schedulers, so that another node can take over immediately.
+ * Joins the elections of all {@link LeaderOnly} methods while the context runs. This bean starts late and stops before
+ * the web server and the schedulers, so that another node can take over as soon as the running calls have ended.
  */
 final class Leaderships implements SmartLifecycle {
 
@@ -45,19 +37,11 @@ final class Leaderships implements SmartLifecycle {
     private final Map<String, Participation> participations = new ConcurrentHashMap<>();
     private final @Nullable Leaderships parent;
     private final ThreadStack<LeaderTerm> terms;
+
+    /** The calls on the beans of this context, including those in the elections of the parent context. */
+    private final RunningWork calls = new RunningWork();
+
     private volatile boolean running;
-
-    /**
-     * The participation of this node in one election.
-     *
-     * @param decided completes when the first leader is known or the wait times out
-     */
-    private record Participation(Candidacy candidacy, CompletableFuture<Void> decided) {
-
-        Participation(Candidacy candidacy) {
-            this(candidacy, candidacy.whenDecided().toCompletableFuture());
-        }
-    }
 
     /**
      * Creates the elections of one context.
@@ -108,32 +92,26 @@ final class Leaderships implements SmartLifecycle {
         return local == null && parent != null ? parent.participation(election) : local;
     }
 
-    /**
-     * Returns the term like {@link #term}, but first waits for the initial election. Otherwise, an application that has
-     * just started could skip a daily job. Also joins the election if the bean was created after startup.
-     */
-    Optional<LeaderTerm> termForCall(String election) {
-        if (running) {
-            ensureJoined(election);
+    /** Returns the participation in an election. Joins it if the calling bean was created after startup. */
+    @Nullable
+    Participation ensureJoined(String election) {
+        if (running && participation(election) == null) {
+            synchronized (this) {
+                if (running) {
+                    return participations.computeIfAbsent(election, it -> Participation.join(elections, it, events));
+                }
+            }
         }
-        Participation participation = participation(election);
-        if (participation != null && !participation.decided().isDone()) {
-            awaitDecision(participation);
-        }
-        return term(election);
+        return participation(election);
     }
 
-    private void awaitDecision(Participation participation) {
-        try {
-            participation
-                    .decided()
-                    .completeOnTimeout(null, timeout.toNanos(), TimeUnit.NANOSECONDS)
-                    .get();
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        } catch (ExecutionException e) {
-            throw new IllegalStateException("unexpected failure while waiting for the first election", e);
-        }
+    /** Returns the term for a call, which counts as running until the future completes. */
+    Optional<LeaderTerm> beginCall(Participation participation, CompletableFuture<Void> ended) {
+        participation.awaitDecision(timeout);
+        // The term is read last, so that a shutdown either sees the call or prevents it.
+        participation.work().add(ended);
+        calls.add(ended);
+        return participation.candidacy().term();
     }
 
     @Nullable
@@ -146,25 +124,6 @@ final class Leaderships implements SmartLifecycle {
         }
     }
 
-    private void ensureJoined(String election) {
-        if (participation(election) == null) {
-            synchronized (this) {
-                if (running) {
-                    Participation unused = participations.computeIfAbsent(election, this::join);
-                }
-            }
-        }
-    }
-
-    /**
-     * Joins the election. Returns {@code null} if a test has mocked {@link SyncElections}, so this node never leads.
-     */
-    @SuppressWarnings("ConstantValue")
-    private @Nullable Participation join(String election) {
-        Candidacy candidacy = elections.join(election, new EventPublishingListener(events));
-        return (Object) candidacy == null ? null : new Participation(candidacy);
-    }
-
     @Override
     public void start() {
         running = true;
@@ -173,35 +132,31 @@ final class Leaderships implements SmartLifecycle {
 
     @Override
     public void stop() {
-        List<Candidacy> candidacies;
-        synchronized (this) {
-            running = false;
-            candidacies = participations.values().stream()
-                    .map(Participation::candidacy)
-                    .toList();
-            participations.clear();
-        }
-        closeInParallel(candidacies);
+        leave().join();
     }
 
-    /**
-     * Closes the candidacies in parallel, because each close waits for the application's listeners and for the store.
-     */
-    private static void closeInParallel(List<Candidacy> candidacies) {
-        List<Thread> closing = new ArrayList<>();
-        for (Candidacy candidacy : candidacies) {
-            Thread thread = new Thread(candidacy::close, "distsync-leaving-" + candidacy.election());
+    /** Stops without blocking, so that the timeout of the shutdown phase limits the wait for running calls. */
+    @Override
+    public void stop(Runnable callback) {
+        var unused = leave().whenComplete((done, failure) -> callback.run());
+    }
+
+    /** Leaves the elections in parallel, because each waits for the application and for the store. */
+    private synchronized CompletableFuture<Void> leave() {
+        running = false;
+        CompletableFuture<?>[] left =
+                participations.values().stream().map(Leaderships::leaveAsync).toArray(CompletableFuture[]::new);
+        participations.clear();
+        return CompletableFuture.allOf(left).thenCompose(done -> calls.whenEnded());
+    }
+
+    private static CompletableFuture<Void> leaveAsync(Participation participation) {
+        return CompletableFuture.runAsync(participation::leave, task -> {
+            Thread thread = new Thread(
+                    task, "distsync-leaving-" + participation.candidacy().election());
             thread.setDaemon(true);
             thread.start();
-            closing.add(thread);
-        }
-        try {
-            for (Thread thread : closing) {
-                thread.join();
-            }
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt(); // Closing SyncElections ends the remaining candidacies.
-        }
+        });
     }
 
     @Override
@@ -212,18 +167,5 @@ final class Leaderships implements SmartLifecycle {
     @Override
     public int getPhase() {
         return PHASE;
-    }
-
-    private record EventPublishingListener(ApplicationEventPublisher events) implements LeadershipListener {
-
-        @Override
-        public void elected(LeaderTerm term) {
-            events.publishEvent(new LeadershipGranted(term));
-        }
-
-        @Override
-        public void revoked(LeaderTerm term, RevocationReason reason) {
-            events.publishEvent(new LeadershipRevoked(term, reason));
-        }
     }
 }

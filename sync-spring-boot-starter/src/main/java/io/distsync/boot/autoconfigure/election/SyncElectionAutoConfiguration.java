@@ -7,6 +7,7 @@ import io.distsync.boot.autoconfigure.ActiveService;
 import io.distsync.boot.autoconfigure.SyncAutoConfiguration;
 import io.distsync.boot.autoconfigure.method.AnnotatedMethodPostProcessor;
 import io.distsync.boot.autoconfigure.method.AnnotatedMethods;
+import io.distsync.boot.autoconfigure.method.MissedCalls;
 import io.distsync.election.SyncElections;
 import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.HierarchicalBeanFactory;
@@ -17,12 +18,14 @@ import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
 import org.springframework.context.ApplicationEventPublisher;
 import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Import;
 import org.springframework.context.annotation.Role;
 import org.springframework.core.env.Environment;
 
 /** Auto-configuration for {@link LeaderOnly} methods. */
 @AutoConfiguration(after = SyncAutoConfiguration.class)
 @ConditionalOnBean(SyncElections.class)
+@Import(MissedCalls.class)
 public final class SyncElectionAutoConfiguration {
 
     @Bean
@@ -60,8 +63,8 @@ public final class SyncElectionAutoConfiguration {
 
     @Bean
     LeaderInterceptor syncLeaderInterceptor(
-            AnnotatedMethods<LeaderOnly, LeaderMethod> methods, Leaderships leaderships) {
-        return new LeaderInterceptor(methods, leaderships);
+            AnnotatedMethods<LeaderOnly, LeaderMethod> methods, Leaderships leaderships, MissedCalls missedCalls) {
+        return new LeaderInterceptor(methods, leaderships, missedCalls);
     }
 
     /**

@@ -1,6 +1,7 @@
 package io.distsync.boot.autoconfigure.shard;
 
 import io.distsync.Topic;
+import io.distsync.boot.autoconfigure.method.RunningWork;
 import io.distsync.shard.Shard;
 import io.distsync.shard.ShardGroup;
 import io.distsync.shard.ShardListener;
@@ -12,7 +13,10 @@ import io.distsync.shard.SyncShards;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.IntConsumer;
 
 /**
  * A group that outlives the starts and stops of its context. It delegates to a member while the context runs, and
@@ -29,6 +33,8 @@ final class ManagedGroup implements ShardGroup {
     private final String name;
     private final int count;
     private final Map<StopReason, Long> stops = new ConcurrentHashMap<>();
+    private final Map<Shard, RunningWork> transactions = new ConcurrentHashMap<>();
+    private final List<IntConsumer> arrivalCallbacks = new CopyOnWriteArrayList<>();
 
     private volatile ShardGroup delegate;
     private ShardOptions options;
@@ -49,8 +55,7 @@ final class ManagedGroup implements ShardGroup {
     void start(ShardListener listener, Topic<?>[] fencedTopics) {
         ShardGroup previous = delegate;
         synchronized (this) {
-            delegate = shards.join(
-                    name, count, options.withFencedTopics(fencedTopics), new CountingListener(listener, stops));
+            delegate = shards.join(name, count, options.withFencedTopics(fencedTopics), new Listener(listener));
             running = true;
         }
         previous.close();
@@ -70,6 +75,16 @@ final class ManagedGroup implements ShardGroup {
 
     void destroy() {
         delegate.close();
+    }
+
+    /** Registers a callback that receives the index of each shard that has become active. */
+    void onArrival(IntConsumer callback) {
+        arrivalCallbacks.add(callback);
+    }
+
+    /** Delays a hand-over like a running task until the transaction has ended. A task on the shard must call this. */
+    void delayHandOver(Shard shard, CompletableFuture<Void> transaction) {
+        transactions.computeIfAbsent(shard, it -> new RunningWork()).add(transaction);
     }
 
     long stops(StopReason reason) {
@@ -129,7 +144,13 @@ final class ManagedGroup implements ShardGroup {
         // All beans share this group, so only the context closes it.
     }
 
-    private record CountingListener(ShardListener listener, Map<StopReason, Long> stops) implements ShardListener {
+    private final class Listener implements ShardListener {
+
+        private final ShardListener listener;
+
+        Listener(ShardListener listener) {
+            this.listener = listener;
+        }
 
         @Override
         public void started(Shard shard) throws Exception {
@@ -138,12 +159,17 @@ final class ManagedGroup implements ShardGroup {
 
         @Override
         public void run(Shard shard) throws Exception {
+            arrivalCallbacks.forEach(callback -> callback.accept(shard.index()));
             listener.run(shard);
         }
 
         @Override
         public void stopped(Shard shard, StopReason reason) throws Exception {
             stops.merge(reason, 1L, Long::sum);
+            RunningWork open = transactions.remove(shard);
+            if (open != null) {
+                open.whenEnded().join();
+            }
             listener.stopped(shard, reason);
         }
     }

@@ -3,6 +3,8 @@ package io.distsync.boot.autoconfigure.shard;
 import io.distsync.Topic;
 import io.distsync.boot.SyncShardGroups;
 import io.distsync.boot.autoconfigure.InvalidSyncPropertyException;
+import io.distsync.boot.autoconfigure.method.CallerTransaction;
+import io.distsync.boot.autoconfigure.method.MissedCalls;
 import io.distsync.boot.autoconfigure.method.ThreadStack;
 import io.distsync.log.Text;
 import io.distsync.shard.Shard;
@@ -14,6 +16,9 @@ import java.util.Collections;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.IntConsumer;
+import java.util.function.IntPredicate;
+import org.jspecify.annotations.Nullable;
 import org.springframework.aop.ProxyMethodInvocation;
 import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.DisposableBean;
@@ -74,15 +79,37 @@ final class ManagedGroups implements SmartLifecycle, DisposableBean {
         return group;
     }
 
-    void invokeForEachShard(String group, ProxyMethodInvocation call) throws Throwable {
-        get(group).forEachOwned(shard -> {
-            currentShards.push(shard);
+    MissedCalls.Parts shardsOf(String group) {
+        return new OwnedShards(get(group), currentShards);
+    }
+
+    private record OwnedShards(ManagedGroup group, ThreadStack<Shard> current) implements MissedCalls.Parts {
+
+        @Override
+        public @Nullable Object invoke(ProxyMethodInvocation call, IntPredicate filter) throws Throwable {
+            CompletableFuture<Void> transaction = CallerTransaction.whenEnded(call);
+            group.forEachOwned(shard -> {
+                if (filter.test(shard.index())) {
+                    group.delayHandOver(shard, transaction);
+                    invoke(call, shard);
+                }
+            });
+            return null;
+        }
+
+        private void invoke(ProxyMethodInvocation call, Shard shard) throws Throwable {
+            current.push(shard);
             try {
                 call.invocableClone().proceed(); // Only a clone repeats the inner advice, such as a transaction.
             } finally {
-                currentShards.pop();
+                current.pop();
             }
-        });
+        }
+
+        @Override
+        public void onArrival(IntConsumer callback) {
+            group.onArrival(callback);
+        }
     }
 
     /** Resolves the listeners only now, because they may depend on this bean. */

@@ -8,6 +8,7 @@ import io.distsync.boot.autoconfigure.ProcessName;
 import io.distsync.boot.autoconfigure.SyncAutoConfiguration;
 import io.distsync.boot.autoconfigure.method.AnnotatedMethodPostProcessor;
 import io.distsync.boot.autoconfigure.method.AnnotatedMethods;
+import io.distsync.boot.autoconfigure.method.MissedCalls;
 import io.distsync.shard.SyncShards;
 import io.distsync.time.TimeSource;
 import io.micrometer.core.instrument.binder.MeterBinder;
@@ -28,6 +29,7 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
+import org.springframework.context.annotation.Import;
 import org.springframework.context.annotation.Role;
 import org.springframework.core.env.Environment;
 
@@ -35,6 +37,7 @@ import org.springframework.core.env.Environment;
 @AutoConfiguration(after = SyncAutoConfiguration.class)
 @ConditionalOnBean(ActiveService.class)
 @EnableConfigurationProperties(SyncShardsProperties.class)
+@Import(MissedCalls.class)
 public final class SyncShardsAutoConfiguration {
 
     @Bean
@@ -96,8 +99,8 @@ public final class SyncShardsAutoConfiguration {
         MethodInterceptor interceptor = call -> {
             Class<?> beanType = AopUtils.getTargetClass(Objects.requireNonNull(call.getThis()));
             String group = methods.of(call.getMethod(), beanType).group();
-            beans.getBean(ManagedGroups.class).invokeForEachShard(group, (ProxyMethodInvocation) call);
-            return null;
+            MissedCalls.Parts shards = beans.getBean(ManagedGroups.class).shardsOf(group);
+            return beans.getBean(MissedCalls.class).invoke((ProxyMethodInvocation) call, shards);
         };
         return new AnnotatedMethodPostProcessor(
                 methods, interceptor, AnnotatedMethodPostProcessor.LOCKS + 2, environment);
