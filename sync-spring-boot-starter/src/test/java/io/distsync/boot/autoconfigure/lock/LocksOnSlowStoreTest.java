@@ -18,6 +18,7 @@ import net.javacrumbs.shedlock.core.LockProvider;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
+import org.springframework.boot.autoconfigure.context.LifecycleAutoConfiguration;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.context.ApplicationContext;
 import org.springframework.integration.support.locks.LockRegistry;
@@ -29,7 +30,9 @@ class LocksOnSlowStoreTest {
 
     private final ControllableBackend store = new ControllableBackend();
     private final ApplicationContextRunner contexts = new ApplicationContextRunner()
-            .withConfiguration(AutoConfigurations.of(SyncAutoConfiguration.class, SyncLockAutoConfiguration.class))
+            .withConfiguration(AutoConfigurations.of(
+                    LifecycleAutoConfiguration.class, SyncAutoConfiguration.class, SyncLockAutoConfiguration.class))
+            .withPropertyValues("spring.lifecycle.timeout-per-shutdown-phase=0s")
             .withBean(SyncBackend.class, () -> store, definition -> definition.setDestroyMethodName(""))
             .withBean(Nightly.class);
 

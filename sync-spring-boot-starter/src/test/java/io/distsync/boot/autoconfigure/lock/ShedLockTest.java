@@ -25,6 +25,7 @@ import net.javacrumbs.shedlock.core.LockingTaskExecutor.TaskResult;
 import net.javacrumbs.shedlock.core.SimpleLock;
 import org.junit.jupiter.api.Test;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
+import org.springframework.boot.autoconfigure.context.LifecycleAutoConfiguration;
 import org.springframework.boot.test.context.FilteredClassLoader;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.context.ApplicationContext;
@@ -36,7 +37,9 @@ class ShedLockTest {
     private static final Duration MINUTES = Duration.ofMinutes(5);
 
     private final ApplicationContextRunner contexts = new ApplicationContextRunner()
-            .withConfiguration(AutoConfigurations.of(SyncAutoConfiguration.class, SyncLockAutoConfiguration.class));
+            .withConfiguration(AutoConfigurations.of(
+                    LifecycleAutoConfiguration.class, SyncAutoConfiguration.class, SyncLockAutoConfiguration.class))
+            .withPropertyValues("spring.lifecycle.timeout-per-shutdown-phase=0s");
 
     private void nodes(BiConsumer<LockProvider, LockProvider> test) {
         try (SyncService store = SyncService.local()) {
