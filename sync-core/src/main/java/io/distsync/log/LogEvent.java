@@ -224,7 +224,7 @@ public enum LogEvent {
     SHARDS_STOP_TIMED_OUT(
             "sync.shards.stop_timed_out",
             Level.WARN,
-            "the work on a shard outlasted the stop timeout; the shard moves regardless"),
+            "the work on a shard outlasted the stop timeout; the shard moves unless its member is closing"),
     RAFT_CLUSTER_FORMED(
             "sync.raft.cluster_formed",
             Level.INFO,

@@ -207,6 +207,8 @@ class RuntimeHintsTest {
                         "BindRules org.springframework.util.ClassUtils.isPresent",
                         "CachedCall java.lang.Class.getClassLoader",
                         "CachedCall org.springframework.util.ClassUtils.isPresent",
+                        "CallerTransaction java.lang.Class.getClassLoader",
+                        "CallerTransaction org.springframework.util.ClassUtils.isPresent",
                         "ConfigFiles java.lang.Class.getClassLoader",
                         "ConfigFiles org.springframework.util.ClassUtils.isPresent",
                         "OnNearCacheCondition org.springframework.util.ClassUtils.isPresent",
