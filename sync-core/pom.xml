@@ -33,6 +33,7 @@
       <groupId>tools.jackson.core</groupId>
       <artifactId>jackson-databind</artifactId>
     </dependency>
+    <!-- Relocated into the jar and absent from the published POM. -->
     <dependency>
       <groupId>com.github.ben-manes.caffeine</groupId>
       <artifactId>caffeine</artifactId>
@@ -165,6 +166,8 @@
             <!-- Not the tests jar: its packages are those of the library, so it belongs on the class path. -->
             <id>default-jar</id>
             <configuration>
+              <!-- Otherwise a second build would shade the shaded jar. -->
+              <forceCreation>true</forceCreation>
               <archive>
                 <manifestEntries>
                   <Automatic-Module-Name>io.distsync</Automatic-Module-Name>
@@ -183,6 +186,41 @@
                 <exclude>releases/**</exclude>
                 <exclude>io/distsync/release/**</exclude>
               </excludes>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <plugin>
+        <!-- Spring Boot changes its cache provider if it finds Caffeine. The jar is not minimized, because Caffeine loads
+             classes by name. -->
+        <artifactId>maven-shade-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>relocate-caffeine</id>
+            <goals>
+              <goal>shade</goal>
+            </goals>
+            <configuration>
+              <artifactSet>
+                <includes>
+                  <include>com.github.ben-manes.caffeine:caffeine</include>
+                </includes>
+              </artifactSet>
+              <relocations>
+                <relocation>
+                  <pattern>com.github.benmanes.caffeine</pattern>
+                  <shadedPattern>io.distsync.internal.caffeine</shadedPattern>
+                </relocation>
+              </relocations>
+              <filters>
+                <filter>
+                  <artifact>com.github.ben-manes.caffeine:caffeine</artifact>
+                  <excludes>
+                    <exclude>META-INF/MANIFEST.MF</exclude>
+                    <exclude>module-info.class</exclude>
+                  </excludes>
+                </filter>
+              </filters>
             </configuration>
           </execution>
         </executions>

@@ -278,6 +278,12 @@
       <artifactId>spring-security-core</artifactId>
       <scope>test</scope>
     </dependency>
+    <!-- For applications that use Caffeine themselves. -->
+    <dependency>
+      <groupId>com.github.ben-manes.caffeine</groupId>
+      <artifactId>caffeine</artifactId>
+      <scope>test</scope>
+    </dependency>
     <dependency>
       <groupId>com.h2database</groupId>
       <artifactId>h2</artifactId>

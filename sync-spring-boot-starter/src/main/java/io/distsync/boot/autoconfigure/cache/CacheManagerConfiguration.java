@@ -3,6 +3,7 @@ package io.distsync.boot.autoconfigure.cache;
 import io.distsync.backend.PayloadFormat;
 import io.distsync.boot.autoconfigure.ActiveService;
 import io.distsync.cache.SyncCaches;
+import io.distsync.time.TimeSource;
 import java.util.ArrayList;
 import java.util.List;
 import org.springframework.aot.hint.MemberCategory;
@@ -36,14 +37,20 @@ class CacheManagerConfiguration {
             SyncCaches caches,
             SyncCacheProperties properties,
             @Qualifier("syncCacheFormat") ObjectProvider<PayloadFormat<Object>> format,
-            ConfigurableListableBeanFactory beans) {
+            ConfigurableListableBeanFactory beans,
+            TimeSource time) {
         List<String> packages = new ArrayList<>(properties.trustedPackages());
         if (AutoConfigurationPackages.has(beans)) {
             packages.addAll(AutoConfigurationPackages.get(beans));
         }
         TrustedClasses trusted = new TrustedClasses(packages, beans.getBeanClassLoader());
         return new SyncCacheManager(
-                caches, properties, format.getIfAvailable(() -> new CacheValueFormat(trusted)), trusted);
+                caches,
+                properties,
+                format.getIfAvailable(() -> new CacheValueFormat(trusted)),
+                trusted,
+                new DeclaredCaches(beans),
+                time);
     }
 
     @Bean

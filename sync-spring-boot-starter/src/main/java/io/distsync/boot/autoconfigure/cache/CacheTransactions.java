@@ -17,6 +17,14 @@ interface CacheTransactions {
         return false;
     }
 
+    /** Evicts a key unless the transaction commits. */
+    default void evictOnRollback(Object key) {}
+
+    /** Returns a handle for writes that belong to the caller's transaction but arrive later, or {@code null}. */
+    default DeferredWrites.@Nullable Handle join() {
+        return null;
+    }
+
     /** Returns the deferred writes of the caller if they affect the key. */
     default @Nullable DeferredWrites affecting(Object key) {
         return null;

@@ -15,6 +15,11 @@ sealed interface CacheWrite {
     /** Signals that the write will never be applied. */
     default void discard() {}
 
+    /** Returns the invalidation that remains if the value is in doubt, or {@code null} for a load. */
+    default @Nullable CacheWrite withoutValue() {
+        return this;
+    }
+
     /** A write that affects one key. */
     sealed interface Keyed extends CacheWrite {
         Object key();
@@ -36,6 +41,12 @@ sealed interface CacheWrite {
         public void discard() {
             miss.abandon();
         }
+
+        @Override
+        public @Nullable CacheWrite withoutValue() {
+            discard();
+            return null;
+        }
     }
 
     /** A new value. If it follows a miss, it may be an overtaken load instead, and then expires early. */
@@ -52,6 +63,11 @@ sealed interface CacheWrite {
         @Override
         public CompletableFuture<?> applyAsync(SyncCache<Object, Object> cache) {
             return miss == null ? cache.putAsync(key, value) : miss.putAsync(value);
+        }
+
+        @Override
+        public CacheWrite withoutValue() {
+            return new Evict(key);
         }
     }
 

@@ -28,6 +28,8 @@ final class CachedCall {
     private final List<Load> unfilled = new ArrayList<>();
     private CompletableFuture<?> writes = NO_WRITES;
     private boolean ended;
+    private boolean resultInDoubt;
+    private CacheTransactions transactions = CacheTransactions.NONE;
     private UnaryOperator<Object> elementCopier = UnaryOperator.identity();
 
     CachedCall(boolean asynchronous, @Nullable CachedCall outer) {
@@ -45,6 +47,23 @@ final class CachedCall {
 
     boolean isAsynchronous() {
         return asynchronous;
+    }
+
+    synchronized void use(CacheTransactions value) {
+        transactions = value;
+    }
+
+    synchronized CacheTransactions transactions() {
+        return transactions;
+    }
+
+    /** Records that no commit will confirm the result of the method, so it must not be cached. */
+    synchronized void doubtResult() {
+        resultInDoubt = true;
+    }
+
+    synchronized boolean isResultInDoubt() {
+        return resultInDoubt;
     }
 
     /** Abandons the miss at the end of the call, unless it was claimed. Other callers then stop waiting for it. */

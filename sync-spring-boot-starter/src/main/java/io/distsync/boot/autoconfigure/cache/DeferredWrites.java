@@ -1,9 +1,7 @@
 package io.distsync.boot.autoconfigure.cache;
 
-import io.distsync.cache.CacheLookup;
 import io.distsync.cache.InternalPinnedKey;
 import io.distsync.cache.SyncCache;
-import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -12,8 +10,10 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.cache.Cache;
 import org.springframework.cache.support.SimpleValueWrapper;
 
-/** The writes of one transaction to one cache. Only the thread of the transaction uses an instance. */
+/** The writes of one transaction to one cache. */
 final class DeferredWrites {
+
+    /* Threads. An asynchronous method writes on any thread. The monitor guards the fields; no I/O happens under it. */
 
     /** Bounds the memory of a transaction that reads many keys. Other writes are never dropped. */
     private static final int MAX_FILLS = 10_000;
@@ -22,8 +22,10 @@ final class DeferredWrites {
 
     private final SyncCache<Object, Object> cache;
     private final Map<String, Pending> byId = new LinkedHashMap<>();
-    private final List<CacheLookup.Miss<?>> awaited = new ArrayList<>();
+    private final Map<String, Pending> onRollback = new LinkedHashMap<>();
     private boolean cleared;
+    private int rollbacks;
+    private boolean ended;
 
     /** A write, and its key as it was at the call. The caller may modify the key before the commit. */
     private record Pending(InternalPinnedKey key, CacheWrite.Keyed write) {
@@ -46,22 +48,46 @@ final class DeferredWrites {
         }
     }
 
+    /** The part of one asynchronous call in the transaction. */
+    final class Handle {
+
+        private final int rollbacksAtCall;
+
+        Handle() {
+            synchronized (DeferredWrites.this) {
+                rollbacksAtCall = rollbacks;
+            }
+        }
+
+        /** Defers a write and returns {@code null}, or returns what is left to apply if the transaction has ended. */
+        @Nullable
+        CacheWrite defer(CacheWrite write) {
+            synchronized (DeferredWrites.this) {
+                CacheWrite confirmed = rollbacks == rollbacksAtCall ? write : write.withoutValue();
+                if (confirmed == null || ended) {
+                    return confirmed;
+                }
+                add(confirmed);
+                return null;
+            }
+        }
+    }
+
     DeferredWrites(SyncCache<Object, Object> cache) {
         this.cache = cache;
     }
 
-    void add(CacheWrite write) {
+    synchronized void add(CacheWrite write) {
         if (!(write instanceof CacheWrite.Keyed keyed)) {
             clear();
             return;
         }
         InternalPinnedKey key = InternalPinnedKey.of(cache, keyed.key());
-        if (write instanceof CacheWrite.Fill fill) {
+        if (write instanceof CacheWrite.Fill) {
             if (cleared || byId.containsKey(key.id()) || byId.size() >= MAX_FILLS) {
                 write.discard();
                 return;
             }
-            awaited.add(fill.miss());
         } else if (key.clearsOnWrite()) {
             clear();
         }
@@ -71,18 +97,26 @@ final class DeferredWrites {
         }
     }
 
+    synchronized void evictOnRollback(Object key) {
+        InternalPinnedKey pinned = InternalPinnedKey.of(cache, key);
+        onRollback.put(pinned.id(), new Pending(pinned, new CacheWrite.Evict(key)));
+    }
+
     private void clear() {
-        discard();
+        byId.values().forEach(Pending::discard);
+        byId.clear();
         cleared = true;
     }
 
     /** Returns whether the transaction must read the key from this object instead of the cache. */
-    boolean affects(Object key) {
-        return cleared || byId.containsKey(InternalPinnedKey.of(cache, key).id());
+    synchronized boolean affects(Object key) {
+        return cleared
+                || (!byId.isEmpty()
+                        && byId.containsKey(InternalPinnedKey.of(cache, key).id()));
     }
 
     /** Returns the value that the transaction has put. A loaded value does not count, because it misses evictions. */
-    Cache.@Nullable ValueWrapper read(Object key) {
+    synchronized Cache.@Nullable ValueWrapper read(Object key) {
         InternalPinnedKey wanted = InternalPinnedKey.of(cache, key);
         Pending pending = byId.get(wanted.id());
         return pending != null && pending.write() instanceof CacheWrite.Put put && wanted.matches(pending.key())
@@ -90,34 +124,41 @@ final class DeferredWrites {
                 : null;
     }
 
-    /** Ends the wait of other callers for the loaded values. The values can still be applied. */
-    void releaseWaiters() {
-        awaited.forEach(CacheLookup.Miss::abandon);
-        awaited.clear();
-    }
-
     /** Drops all values but keeps their invalidations. The result is correct whichever changes the database keeps. */
-    void forgetValues() {
+    synchronized void forgetValues() {
+        rollbacks++;
         byId.values().forEach(Pending::discard);
         byId.values().removeIf(Pending::isFill);
         byId.replaceAll((id, pending) ->
                 new Pending(pending.key(), new CacheWrite.Evict(pending.write().key())));
+        byId.putAll(onRollback);
+        onRollback.clear();
     }
 
-    void discard() {
-        byId.values().forEach(Pending::discard);
-        byId.clear();
-        cleared = false;
-    }
-
-    /** Applies and removes all writes. A write that fails does not prevent the others. */
+    /** Applies all writes, including those that arrive meanwhile. Later writes are left to their callers. */
     void apply() {
-        List<Pending> writes = List.copyOf(byId.values());
-        byId.clear();
-        if (cleared) {
-            cleared = false;
-            cache.clear();
+        while (true) {
+            List<Pending> writes;
+            boolean clears;
+            synchronized (this) {
+                ended = byId.isEmpty() && !cleared;
+                if (ended) {
+                    return;
+                }
+                writes = List.copyOf(byId.values());
+                clears = cleared;
+                byId.clear();
+                cleared = false;
+            }
+            if (clears) {
+                cache.clear();
+            }
+            applyAll(writes);
         }
+    }
+
+    /** A write that fails does not prevent the others. */
+    private void applyAll(List<Pending> writes) {
         CompletableFuture<?>[] results = new CompletableFuture<?>[writes.size()];
         for (int i = 0; i < results.length; i++) {
             if (i >= MAX_IN_FLIGHT) {

@@ -15,12 +15,16 @@ final class OperationCache extends SpringCache {
     /* Threads. Spring calls put only after the read has completed, which orders the accesses to the fields. */
 
     private final CachedCall call;
+    /** The transaction in which an asynchronous call began. Its result may arrive on any thread. */
+    private final DeferredWrites.@Nullable Handle origin;
+
     private boolean hasRead;
     private CacheLookup.@Nullable Miss<Object> miss;
 
     OperationCache(SpringCache shared, CachedCall call) {
         super(shared.cache, shared.transactions, shared.trusted);
         this.call = call;
+        origin = call.isAsynchronous() ? transactions.join() : null;
     }
 
     @Override
@@ -61,16 +65,27 @@ final class OperationCache extends SpringCache {
     @Override
     @Nullable
     ValueWrapper read(Object key) {
-        if (call.isAsynchronous() && transactions.seesUncommittedData()) {
-            return wrap(cache.getEntry(key)); // Takes no token: the load may outlast the transaction.
+        if (!transactions.seesUncommittedData()) {
+            return remember(key, cache.lookup(key));
         }
-        return remember(key, cache.lookup(key));
+        // Nobody waits for a value that appears only at the commit. An asynchronous load may outlast the transaction,
+        // so it takes no token.
+        return call.isAsynchronous() ? wrap(cache.getEntry(key)) : remember(key, cache.lookupNow(key));
     }
 
     @Override
     CompletableFuture<@Nullable ValueWrapper> readAsync(Object key) {
         call.releaseEnclosing(getName(), key);
         return call.writes().thenCompose(done -> cache.lookupAsync(key)).thenApply(lookup -> remember(key, lookup));
+    }
+
+    @Override
+    @Nullable
+    CacheWrite screen(CacheWrite write) {
+        CacheWrite confirmed = call.isResultInDoubt() ? write.withoutValue() : write;
+        return origin == null || confirmed == null || confirmed instanceof CacheWrite.Fill
+                ? confirmed
+                : origin.defer(confirmed);
     }
 
     @Override

@@ -1,11 +1,9 @@
 package io.distsync.boot.autoconfigure.cache;
 
-import com.github.benmanes.caffeine.cache.Caffeine;
 import io.distsync.cache.CacheLookup;
 import io.distsync.cache.SyncCache;
 import io.distsync.error.BackendUnavailableException;
-import java.time.Duration;
-import java.util.Map;
+import io.distsync.time.TimeSource;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 import org.springframework.cache.support.SimpleValueWrapper;
@@ -16,27 +14,17 @@ import org.springframework.cache.support.SimpleValueWrapper;
  */
 final class SharedCache extends SpringCache {
 
-    /* Threads. The class is thread-safe. A miss belongs to its thread, or to any thread after an asynchronous read. */
+    private final RecentMisses misses;
 
-    private static final int MAX_MISSES = 10_000;
-    private static final Duration MISS_LIFETIME = Duration.ofMinutes(5);
-
-    private final Map<Reader, CacheLookup.Miss<Object>> misses = Caffeine.newBuilder()
-            .maximumSize(MAX_MISSES)
-            .expireAfterWrite(MISS_LIFETIME)
-            .executor(Runnable::run)
-            .<Reader, CacheLookup.Miss<Object>>build()
-            .asMap();
-
-    SharedCache(SyncCache<Object, Object> cache, CacheTransactions transactions, TrustedClasses trusted) {
+    SharedCache(
+            SyncCache<Object, Object> cache, CacheTransactions transactions, TrustedClasses trusted, TimeSource time) {
         super(cache, transactions, trusted);
+        misses = new RecentMisses(time);
     }
 
     @Override
     public void put(Object key, @Nullable Object value) {
-        CacheLookup.Miss<Object> own = misses.remove(new Reader(key, Thread.currentThread()));
-        CacheLookup.Miss<Object> anonymous = misses.remove(new Reader(key, null));
-        write(new CacheWrite.Put(key, fromSpring(value), own != null ? own : anonymous));
+        write(new CacheWrite.Put(key, fromSpring(value), misses.take(key)));
     }
 
     @Override
@@ -61,7 +49,7 @@ final class SharedCache extends SpringCache {
         if (lookup instanceof CacheLookup.Hit<Object> hit) {
             return new SimpleValueWrapper(hit.value());
         }
-        misses.put(new Reader(key, Thread.currentThread()), (CacheLookup.Miss<Object>) lookup);
+        misses.addOwn(key, (CacheLookup.Miss<Object>) lookup);
         return null;
     }
 
@@ -70,7 +58,7 @@ final class SharedCache extends SpringCache {
         return cache.lookupAsync(key).thenApply(lookup -> {
             if (lookup instanceof CacheLookup.Miss<Object> miss) {
                 miss.abandon(); // A put is not certain to follow, so other callers must not wait.
-                misses.putIfAbsent(new Reader(key, null), miss);
+                misses.addAnonymous(key, miss);
             }
             return wrap(lookup);
         });
@@ -88,6 +76,4 @@ final class SharedCache extends SpringCache {
             return false;
         }
     }
-
-    private record Reader(Object key, @Nullable Thread thread) {}
 }

@@ -11,6 +11,7 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.cache.Cache;
 import org.springframework.cache.support.NullValue;
 import org.springframework.cache.support.SimpleValueWrapper;
+import org.springframework.core.NestedExceptionUtils;
 import org.springframework.util.ClassUtils;
 
 /**
@@ -68,26 +69,29 @@ abstract sealed class SpringCache implements Cache permits SharedCache, Operatio
             ValueWrapper own = readOwn(deferred, key);
             return own != null ? (T) own.get() : call(key, loader);
         }
-        return (T)
-                (transactions.seesUncommittedData()
-                        ? loadUncommitted(key, loader)
-                        : cache.get(key, missing -> call(key, loader)));
+        try {
+            return (T)
+                    (transactions.seesUncommittedData()
+                            ? loadUncommitted(key, loader)
+                            : cache.get(key, missing -> load(key, loader)));
+        } catch (Rollbacks.Withheld rolledBack) {
+            return rolledBack.<@Nullable T>resultFor(loader, () -> call(key, loader));
+        }
     }
 
-    /** Withholds the loaded value from other callers until the commit. */
+    /** Withholds the loaded value from other callers until the commit. They would gain nothing by waiting for it. */
     private @Nullable Object loadUncommitted(Object key, Callable<?> loader) {
-        CacheLookup<Object> lookup = cache.lookup(key);
+        CacheLookup<Object> lookup = cache.lookupNow(key);
         if (!(lookup instanceof CacheLookup.Miss<Object> miss)) {
             return ((CacheLookup.Hit<Object>) lookup).value();
         }
-        try {
-            Object value = call(key, loader);
-            write(new CacheWrite.Fill(key, value, miss));
-            return value;
-        } catch (RuntimeException | Error e) {
-            miss.abandon();
-            throw e;
-        }
+        Object value = load(key, loader);
+        write(new CacheWrite.Fill(key, value, miss));
+        return value;
+    }
+
+    private static @Nullable Object load(Object key, Callable<?> loader) {
+        return Rollbacks.<@Nullable Object>withhold(loader, () -> call(key, loader));
     }
 
     @Override
@@ -104,13 +108,22 @@ abstract sealed class SpringCache implements Cache permits SharedCache, Operatio
             ValueWrapper entry = get(key);
             return entry != null ? CompletableFuture.completedFuture((T) entry.get()) : loader.get();
         }
-        return (CompletableFuture<T>)
-                cache.getAsync(key, missing -> loader.get().thenApply(SpringCache::fromSpring));
+        CompletableFuture<T> loaded = (CompletableFuture<T>) cache.getAsync(
+                key, missing -> Rollbacks.withhold(loader, loader).thenApply(SpringCache::fromSpring));
+        return loaded.exceptionallyCompose(
+                failure -> NestedExceptionUtils.getMostSpecificCause(failure) instanceof Rollbacks.Withheld rolledBack
+                        ? rolledBack.resultFor(loader, loader)
+                        : loaded);
     }
 
+    /** Stores the value at once, because only the store can decide between concurrent callers. */
     @Override
     public @Nullable ValueWrapper putIfAbsent(Object key, @Nullable Object value) {
-        return wrap(cache.putIfAbsent(key, fromSpring(value)));
+        ValueWrapper existing = wrap(cache.putIfAbsent(key, fromSpring(value)));
+        if (existing == null) {
+            transactions.evictOnRollback(key);
+        }
+        return existing;
     }
 
     @Override
@@ -144,9 +157,16 @@ abstract sealed class SpringCache implements Cache permits SharedCache, Operatio
 
     final void write(CacheWrite write) {
         CacheWrite detached = detach(write);
-        if (detached != null && !transactions.defer(detached)) {
-            apply(detached);
+        CacheWrite remaining = detached == null ? null : screen(detached);
+        if (remaining != null && !transactions.defer(remaining)) {
+            apply(remaining);
         }
+    }
+
+    /** Returns the part of a write that is left to the calling thread and its transaction, or {@code null}. */
+    @Nullable
+    CacheWrite screen(CacheWrite write) {
+        return write;
     }
 
     /** Returns a copy if this cache returns copies and can make one, or else the value itself. */

@@ -17,6 +17,6 @@ import org.springframework.core.Ordered;
     NearCacheConfiguration.class,
     CacheManagerConfiguration.class,
     CacheMetersConfiguration.class,
-    CaffeineFallbackConfiguration.class
+    MissingCaffeineConfiguration.class
 })
 public final class SyncCacheAutoConfiguration {}

@@ -37,13 +37,21 @@ final class SyncCacheInterceptor extends CacheInterceptor {
         CachedCall call = new CachedCall(isAsynchronous(method), outer);
         CURRENT.set(call);
         try {
-            return call.endWith(super.execute(invoker, target, method, args));
+            return call.endWith(super.execute(() -> invoke(invoker, call), target, method, args));
         } catch (RuntimeException | Error e) {
             call.end();
             throw e;
         } finally {
             CURRENT.set(outer);
         }
+    }
+
+    private static @Nullable Object invoke(CacheOperationInvoker invoker, CachedCall call) {
+        // Spring calls a method that returns a publisher at the subscription, which may be in another transaction.
+        if (CURRENT.get() != call && call.transactions().seesUncommittedData()) {
+            call.doubtResult();
+        }
+        return Rollbacks.<@Nullable Object>watch(invoker::invoke, result -> call.doubtResult());
     }
 
     @Override
@@ -55,6 +63,7 @@ final class SyncCacheInterceptor extends CacheInterceptor {
         for (Cache cache : caches) {
             if (cache instanceof SpringCache shared) {
                 shared.trusted.trustResultOf(context.getMethod());
+                call.use(shared.transactions);
                 views.add(new OperationCache(shared, call));
                 if (shared.cache.options().copyValues() && putsResult(context.getOperation())) {
                     call.copyElementsWith(shared::copyIfPossible);
@@ -76,11 +85,14 @@ final class SyncCacheInterceptor extends CacheInterceptor {
         return known != null ? known : asynchronous.computeIfAbsent(method, CachedCall::isAsynchronous);
     }
 
-    /** Replaces the interceptor of {@code @EnableCaching} and keeps its settings. */
+    /** Replaces the interceptor of {@code @EnableCaching} and keeps its settings, and observes the transaction managers. */
     record Installer(BeanFactory beans) implements BeanPostProcessor, PriorityOrdered {
 
         @Override
         public Object postProcessAfterInitialization(Object bean, String name) {
+            if (SyncCacheManager.TRANSACTIONS_PRESENT) {
+                Rollbacks.Listener.addTo(bean);
+            }
             if (bean.getClass() != CacheInterceptor.class) {
                 return bean;
             }

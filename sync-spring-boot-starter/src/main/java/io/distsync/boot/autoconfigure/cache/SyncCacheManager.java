@@ -3,6 +3,7 @@ package io.distsync.boot.autoconfigure.cache;
 import io.distsync.backend.PayloadFormat;
 import io.distsync.cache.SyncCache;
 import io.distsync.cache.SyncCaches;
+import io.distsync.time.TimeSource;
 import java.util.Collection;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -16,7 +17,7 @@ final class SyncCacheManager implements CacheManager {
 
     /* Threads. Opening a cache may block, so it happens outside the map. SyncCaches returns one cache for each name. */
 
-    private static final boolean TRANSACTIONS_PRESENT = ClassUtils.isPresent(
+    static final boolean TRANSACTIONS_PRESENT = ClassUtils.isPresent(
             "org.springframework.transaction.support.TransactionSynchronizationManager",
             SyncCacheManager.class.getClassLoader());
 
@@ -24,14 +25,23 @@ final class SyncCacheManager implements CacheManager {
     private final SyncCacheProperties properties;
     private final PayloadFormat<Object> format;
     private final TrustedClasses trusted;
+    private final DeclaredCaches declared;
+    private final TimeSource time;
     private final Map<String, Cache> byName = new ConcurrentHashMap<>();
 
     SyncCacheManager(
-            SyncCaches caches, SyncCacheProperties properties, PayloadFormat<Object> format, TrustedClasses trusted) {
+            SyncCaches caches,
+            SyncCacheProperties properties,
+            PayloadFormat<Object> format,
+            TrustedClasses trusted,
+            DeclaredCaches declared,
+            TimeSource time) {
         this.caches = caches;
         this.properties = properties;
         this.format = format;
         this.trusted = trusted;
+        this.declared = declared;
+        this.time = time;
     }
 
     @Override
@@ -40,9 +50,11 @@ final class SyncCacheManager implements CacheManager {
         return cache != null ? cache : open(name);
     }
 
+    /** Includes the caches that only other nodes have used so far, so that a caller can clear all caches. */
     @Override
     public Collection<String> getCacheNames() {
-        return Stream.concat(properties.caches().keySet().stream(), byName.keySet().stream())
+        return Stream.of(properties.caches().keySet().stream(), declared.names(), byName.keySet().stream())
+                .flatMap(names -> names)
                 .distinct()
                 .sorted()
                 .toList();
@@ -50,7 +62,7 @@ final class SyncCacheManager implements CacheManager {
 
     private Cache open(String name) {
         SyncCache<Object, Object> cache = caches.cache(name, format, properties.options(name));
-        return byName.computeIfAbsent(name, unused -> new SharedCache(cache, transactionsOf(cache), trusted));
+        return byName.computeIfAbsent(name, unused -> new SharedCache(cache, transactionsOf(cache), trusted, time));
     }
 
     private CacheTransactions transactionsOf(SyncCache<Object, Object> cache) {

@@ -31,6 +31,23 @@ final class ThreadCacheTransactions implements CacheTransactions {
         if (!(write instanceof CacheWrite.Fill ? seesUncommittedData() : isActive())) {
             return false;
         }
+        bound().add(write);
+        return true;
+    }
+
+    @Override
+    public void evictOnRollback(Object key) {
+        if (isActive()) {
+            bound().evictOnRollback(key);
+        }
+    }
+
+    @Override
+    public DeferredWrites.@Nullable Handle join() {
+        return isActive() ? bound().new Handle() : null;
+    }
+
+    private DeferredWrites bound() {
         DeferredWrites writes = current();
         if (writes == null) {
             writes = new DeferredWrites(cache);
@@ -38,8 +55,7 @@ final class ThreadCacheTransactions implements CacheTransactions {
             TransactionSynchronizationManager.bindResource(this, writes);
             open.incrementAndGet();
         }
-        writes.add(write);
-        return true;
+        return writes;
     }
 
     @Override
@@ -75,9 +91,6 @@ final class ThreadCacheTransactions implements CacheTransactions {
 
         @Override
         public void suspend() {
-            if (!completing) {
-                writes.releaseWaiters(); // The inner transaction would wait for its own thread.
-            }
             if (current() == writes) {
                 TransactionSynchronizationManager.unbindResource(ThreadCacheTransactions.this);
             }
@@ -116,9 +129,8 @@ final class ThreadCacheTransactions implements CacheTransactions {
         public void afterCompletion(int status) {
             suspend();
             open.decrementAndGet();
-            if (status == STATUS_ROLLED_BACK) {
-                writes.discard();
-            } else if (status == STATUS_UNKNOWN) {
+            if (status != STATUS_COMMITTED) {
+                // The method of a write may have committed in a transaction of its own.
                 writes.forgetValues();
             }
             writes.apply();

@@ -10,8 +10,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Phaser;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.IntConsumer;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
@@ -78,8 +81,8 @@ abstract class CacheTransactionConformance extends CachingNodes {
     }
 
     @Test
-    @DisplayName("N13: a transaction reads its own writes, and a rollback leaves the cache unchanged")
-    void rollbackChangesNothing() {
+    @DisplayName("N13: a transaction reads its own writes, and a rollback stores none of its values")
+    void rollbackStoresNoValue() {
         read(prices(0));
         inTransaction(status -> {
             update(NEW);
@@ -92,7 +95,59 @@ abstract class CacheTransactionConformance extends CachingNodes {
             status.setRollbackOnly();
         });
 
-        assertThat(cache(0).get(key, Price.class)).isEqualTo(OLD);
+        assertThat(cache(0).get(key)).isNull();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"evict", "put", "clear"})
+    @DisplayName("N13: a rollback still invalidates what an inner transaction has committed")
+    void rollbackStillInvalidates(String write) {
+        assertAllNodesRead(OLD, this::read);
+        inTransaction(outer -> {
+            inTransaction(inner -> update(NEW));
+            switch (write) {
+                case "evict" -> prices(0).evict(key);
+                case "put" -> prices(0).put(key, NEW);
+                default -> prices(0).clear();
+            }
+            outer.setRollbackOnly();
+        });
+
+        assertAllNodesRead(NEW, this::read);
+    }
+
+    @Test
+    @DisplayName("N13: a rollback evicts only the values that its putIfAbsent has stored")
+    void rollbackEvictsInsertedValue() {
+        cache(0).put(List.of(key), OLD);
+        inTransaction(status -> {
+            assertThat(cache(0).putIfAbsent(key, update(NEW))).isNull();
+            assertThat(cache(0).putIfAbsent(List.of(key), NEW)).isNotNull();
+            status.setRollbackOnly();
+        });
+
+        assertThat(cache(0).get(key)).isNull();
+        assertThat(cache(0).get(List.of(key), Price.class)).isEqualTo(OLD);
+    }
+
+    /** The nodes wait longer for a load than the test may run. */
+    @ParameterizedTest
+    @EnumSource(names = {"PLAIN", "SYNC"})
+    @DisplayName("N13: transactions that load the same keys in opposite order do not wait for each other")
+    void transactionsDoNotWaitForEachOther(Form form) {
+        List<Object> keys = List.of(key, List.of(key));
+        Phaser step = new Phaser(2);
+        IntConsumer load = caller -> inTransaction(status -> {
+            for (int i = 0; i < 2; i++) {
+                form.read(prices(sharesValues() ? caller : 0), keys.get((caller + i) % 2), this::select);
+                step.arriveAndAwaitAdvance();
+            }
+        });
+        CompletableFuture<?> other = CompletableFuture.runAsync(() -> load.accept(1), task -> new Thread(task).start());
+        load.accept(0);
+        other.join();
+
+        assertThat(keys).allMatch(loaded -> cache(0).get(loaded) != null || cache(1).get(loaded) != null);
     }
 
     @ParameterizedTest
@@ -171,10 +226,11 @@ abstract class CacheTransactionConformance extends CachingNodes {
         inTransaction(outer -> {
             prices(0).put(key, OLD);
             inTransaction(inner -> prices(0).put(key, update(NEW)));
+            assertThat(outside(() -> cache(0).get(key, Price.class))).isEqualTo(NEW);
             outer.setRollbackOnly();
         });
 
-        assertThat(cache(0).get(key, Price.class)).isEqualTo(NEW);
+        assertThat(read(prices(0))).isEqualTo(NEW);
     }
 
     @Test

@@ -1,48 +1,66 @@
 package io.distsync.boot.autoconfigure.cache;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assumptions.assumeThat;
 
 import io.distsync.boot.autoconfigure.SyncAutoConfiguration;
-import io.distsync.testsupport.tier.FullBuildTest;
-import java.io.File;
-import java.net.URL;
-import java.net.URLClassLoader;
-import java.util.ArrayList;
+import io.distsync.testsupport.docs.Repository;
+import io.distsync.testsupport.tier.ServerTest;
+import java.nio.file.FileSystem;
+import java.nio.file.FileSystems;
+import java.nio.file.Files;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.regex.Pattern;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
 import org.springframework.cache.annotation.Cacheable;
 import org.springframework.cache.annotation.EnableCaching;
 import org.springframework.context.annotation.AnnotationConfigApplicationContext;
 
-/** Runs a cached method with only the required dependencies of the starter. */
-@FullBuildTest
+/** Tests the packaged core with only the required dependencies of the starter, which exclude Caffeine. */
+@ServerTest
 class MinimalClassPathTest {
 
-    private static final Pattern REQUIRED = Pattern.compile(
-            "(test-)?classes|(sync|jackson|caffeine|slf4j-api|jspecify|commons-logging|micrometer-(commons|observation))-.*"
-                    + "|spring-(core|beans|context|aop|expression|boot|boot-autoconfigure)-\\d.*");
+    private static final String CAFFEINE_METADATA =
+            "META-INF/native-image/io.distsync/sync-core-caffeine/reachability-metadata.json";
+
+    @BeforeEach
+    void assumeJarExists() throws Exception {
+        assumeThat(IsolatedClassPath.isCorePackaged()).as("packaged").isTrue();
+    }
 
     @Test
-    void annotationsWorkWithoutOptionalLibraries() throws Exception {
-        List<URL> urls = new ArrayList<>();
-        for (String entry : System.getProperty("java.class.path").split(File.pathSeparator, -1)) {
-            if (REQUIRED.matcher(new File(entry).getName()).matches()) {
-                urls.add(new File(entry).toURI().toURL());
-            }
+    void annotationsWorkAndNativeImagesFindTheClassesThatCaffeineLoadsByName() throws Exception {
+        try (IsolatedClassPath minimal = new IsolatedClassPath(IsolatedClassPath.BOOT, IsolatedClassPath.STARTER)) {
+            assertThat(minimal.run(Application.class)).isEqualTo(List.of(1, 1));
+
+            String metadata = readFromJar(CAFFEINE_METADATA);
+            assertThat(minimal.loaded)
+                    .noneMatch(name -> name.startsWith("com.github.benmanes"))
+                    .filteredOn(name -> name.matches("io\\.distsync\\.internal\\.caffeine\\.cache\\.[A-Z]+"))
+                    .isNotEmpty()
+                    .allMatch(name -> metadata.contains('"' + name + '"'));
         }
-        ClassLoader original = Thread.currentThread().getContextClassLoader();
-        try (URLClassLoader loader =
-                new URLClassLoader(urls.toArray(URL[]::new), ClassLoader.getPlatformClassLoader())) {
-            Thread.currentThread().setContextClassLoader(loader);
-            assertThat(loader.loadClass(Application.class.getName())
-                            .getMethod("callTwice")
-                            .invoke(null))
-                    .isEqualTo(List.of(1, 1));
-        } finally {
-            Thread.currentThread().setContextClassLoader(original);
+    }
+
+    @Test
+    void jarHasTheLicenceOfCaffeine() throws Exception {
+        assertThat(readFromJar("META-INF/NOTICE")).contains("Caffeine");
+        assertThat(readFromJar("META-INF/LICENSE")).contains("Apache License");
+    }
+
+    @Test
+    void publishedPomKeepsTheClientsAndLacksCaffeine() {
+        assertThat(Repository.root().resolve("sync-core/dependency-reduced-pom.xml"))
+                .content()
+                .contains("<artifactId>lettuce-core<", "<artifactId>kafka-clients<")
+                .doesNotContain("<artifactId>caffeine<");
+    }
+
+    private static String readFromJar(String name) throws Exception {
+        try (FileSystem jar = FileSystems.newFileSystem(IsolatedClassPath.core())) {
+            return Files.readString(jar.getPath(name));
         }
     }
 
@@ -52,7 +70,7 @@ class MinimalClassPathTest {
 
         private int calls;
 
-        public static List<Integer> callTwice() {
+        public static List<Integer> run(String... unused) {
             try (var context = new AnnotationConfigApplicationContext(Application.class)) {
                 Application bean = context.getBean(Application.class);
                 return List.of(bean.count().join(), bean.count().join());

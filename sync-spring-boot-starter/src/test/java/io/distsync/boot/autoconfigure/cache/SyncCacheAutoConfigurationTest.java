@@ -1,8 +1,8 @@
 package io.distsync.boot.autoconfigure.cache;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 
+import io.distsync.backend.local.LocalSyncBackend;
 import io.distsync.boot.autoconfigure.InvalidSyncPropertyException;
 import io.distsync.boot.autoconfigure.SyncAutoConfiguration;
 import io.distsync.boot.autoconfigure.metrics.DocumentedMeters;
@@ -17,19 +17,26 @@ import io.micrometer.core.instrument.binder.MeterBinder;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.time.Duration;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
+import org.springframework.boot.cache.actuate.endpoint.CachesEndpoint;
 import org.springframework.boot.cache.autoconfigure.CacheAutoConfiguration;
+import org.springframework.boot.cache.autoconfigure.CacheManagerCustomizer;
 import org.springframework.boot.test.context.FilteredClassLoader;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.cache.Cache;
 import org.springframework.cache.CacheManager;
+import org.springframework.cache.annotation.Cacheable;
 import org.springframework.cache.annotation.CachingConfigurer;
+import org.springframework.cache.caffeine.CaffeineCacheManager;
 import org.springframework.cache.concurrent.ConcurrentMapCacheManager;
 import org.springframework.cache.interceptor.KeyGenerator;
 import org.springframework.cache.support.NoOpCacheManager;
+import org.springframework.context.annotation.Bean;
 import org.springframework.data.redis.cache.RedisCacheManager;
 import org.springframework.data.redis.connection.lettuce.LettuceConnectionFactory;
 import org.springframework.jdbc.datasource.DataSourceTransactionManager;
@@ -46,6 +53,9 @@ class SyncCacheAutoConfigurationTest {
     private final ApplicationContextRunner withBootModule =
             caching.withConfiguration(AutoConfigurations.of(CacheAutoConfiguration.class));
     private final ApplicationContextRunner enabled = withBootModule.withPropertyValues("sync.cache.enabled=true");
+    private final ApplicationContextRunner withoutCaffeine = bare.withUserConfiguration(CachingNodes.Caching.class)
+            .withConfiguration(AutoConfigurations.of(CacheAutoConfiguration.class))
+            .withClassLoader(new FilteredClassLoader("com.github.benmanes"));
 
     @Test
     void applicationWithoutCachesSeesNoChange() {
@@ -89,24 +99,59 @@ class SyncCacheAutoConfigurationTest {
                 .run(context -> assertThat(context.getBean(CacheManager.class)).isInstanceOf(RedisCacheManager.class));
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"spring.cache.type=caffeine", "spring.cache.caffeine.spec=maximumSize=5"})
+    void caffeinePropertyWithoutCaffeineNamesTheDependency(String property) {
+        withoutCaffeine
+                .withPropertyValues(property)
+                .run(context -> assertThat(context)
+                        .getFailure()
+                        .rootCause()
+                        .hasMessageContainingAll(property.split("=", 2)[0], "com.github.ben-manes.caffeine:caffeine"));
+    }
+
     @Test
-    void existingApplicationWithTheSimpleProviderStillCachesEveryForm() {
-        withBootModule.withPropertyValues("sync.enabled=false").run(context -> {
-            Thread caller = Thread.currentThread();
-            context.getBean(Prices.class).sync("thread", () -> {
-                assertThat(Thread.currentThread()).isSameAs(caller);
-                return new Prices.Price(1);
-            });
-            assertThatIllegalStateException()
-                    .isThrownBy(() -> context.getBean(Prices.class).sync("failure", () -> {
-                        throw new IllegalStateException();
-                    }));
-            for (Prices.Form form : Prices.Form.values()) {
-                Prices prices = context.getBean(Prices.class);
-                Prices.Price first = form.read(prices, form, () -> new Prices.Price(1));
-                assertThat(form.read(prices, form, () -> new Prices.Price(2))).isEqualTo(first);
-            }
-        });
+    void caffeineCustomizerWithoutCaffeineNamesTheDependency() {
+        withoutCaffeine
+                .withUserConfiguration(CaffeineCustomizer.class)
+                .run(context -> assertThat(context)
+                        .getFailure()
+                        .rootCause()
+                        .hasMessageContainingAll("boundedCaches", "com.github.ben-manes.caffeine:caffeine"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"spring.cache.type=simple", "spring.cache.type=none", "sync.cache.enabled=true"})
+    void chosenProviderIgnoresSettingsForCaffeine(String choice) {
+        withoutCaffeine
+                .withPropertyValues(choice, "spring.cache.caffeine.spec=maximumSize=5")
+                .run(context -> assertThat(context).hasSingleBean(CacheManager.class));
+    }
+
+    @Test
+    void endpointClearsCachesThatThisNodeHasNotUsed() {
+        try (LocalSyncBackend backend = LocalSyncBackend.create()) {
+            ApplicationContextRunner node =
+                    enabled.withInitializer(context -> context.getBeanFactory().registerSingleton("backend", backend));
+            node.run(busy -> node.run(idle -> {
+                Cache cache = busy.getBean(SyncCacheManager.class).getCache(Prices.STRICT);
+                cache.put("tea", 1);
+
+                new CachesEndpoint(idle.getBeansOfType(CacheManager.class)).clearCaches();
+
+                CachingNodes.eventually(() -> assertThat(cache.get("tea")).isNull());
+            }));
+        }
+    }
+
+    @Test
+    void namesIncludeTheCachesOfLazyBeansAndInterfacesButNotOfOtherManagers() {
+        bare.withPropertyValues("sync.cache.enabled=true")
+                .withUserConfiguration(CachingNodes.Caching.class)
+                .withBean("drafts", Drafts.class, Drafts::new, definition -> definition.setLazyInit(true))
+                .withBean(Catalog.class, () -> new Catalog() {})
+                .run(context -> assertThat(context.getBean(CacheManager.class).getCacheNames())
+                        .containsExactly("catalog", Drafts.CACHE));
     }
 
     @Test
@@ -126,8 +171,8 @@ class SyncCacheAutoConfigurationTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"true, old", "false, new"})
-    void rollbackDiscardsAPutOnlyIfTheCacheIsTransactionAware(boolean aware, String expected) {
+    @CsvSource({"true,", "false, new"})
+    void rollbackDiscardsAPutOnlyIfTheCacheIsTransactionAware(boolean aware, @Nullable String expected) {
         var transactions = new DataSourceTransactionManager(new DriverManagerDataSource("jdbc:h2:mem:"));
         enabled.withPropertyValues("sync.cache.transaction-aware=" + aware).run(context -> {
             Cache cache = context.getBean(SyncCacheManager.class).getCache("prices");
@@ -165,7 +210,8 @@ class SyncCacheAutoConfigurationTest {
                     CacheOptions defaults = CacheOptions.defaults()
                             .withTimeToLive(Duration.ofHours(1))
                             .withMaximumSize(5);
-                    assertThat(manager.getCacheNames()).containsExactly("a.b", "userNames");
+                    assertThat(manager.getCacheNames())
+                            .containsExactly("a.b", Prices.SETTLING, Prices.STRICT, "userNames");
                     assertThat(Stream.of("other", "userNames", "a.b")
                                     .map(name -> ((SyncCache<?, ?>)
                                                     manager.getCache(name).getNativeCache())
@@ -221,5 +267,26 @@ class SyncCacheAutoConfigurationTest {
                                     context.getBean(CachesSection.class).describe(10)))
                     .contains("\"name\":\"strict\"", "\"mode\":\"NORMAL\"", "\"memoryHits\":2");
         });
+    }
+
+    interface Catalog {
+
+        @Cacheable("catalog")
+        default int own() {
+            return 1;
+        }
+
+        @Cacheable(cacheNames = "foreign", cacheManager = "other")
+        default int foreign() {
+            return 1;
+        }
+    }
+
+    static class CaffeineCustomizer {
+
+        @Bean
+        CacheManagerCustomizer<CaffeineCacheManager> boundedCaches() {
+            return manager -> manager.setCacheSpecification("maximumSize=5");
+        }
     }
 }

@@ -1,0 +1,88 @@
+package io.distsync.boot.autoconfigure.cache;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.distsync.testsupport.redis.RedisServer;
+import io.distsync.testsupport.tier.FullBuildTest;
+import io.distsync.testsupport.tier.ServerTest;
+import java.util.HashMap;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+
+/** Starts applications with and without the jars of the starter, and compares their beans, caches and health. */
+@ServerTest
+class UnusedStarterTest {
+
+    private static final String APPLICATION = IsolatedClassPath.BOOT
+            + "|spring-boot-(actuator|cache|health|jackson|micrometer-(metrics|observation)|transaction)-.*"
+            + "|(spring-(context-support|tx|jdbc)|micrometer-core|HdrHistogram|h2|slf4j-api|logback)-.*"
+            + "|jackson-(annotations|(core|databind)-3).*";
+    private static final String CAFFEINE = "|caffeine-.*";
+    private static final String REDIS =
+            "|(spring-(boot-)?data|spring-boot-netty|lettuce|netty|redis-authx|reactor-core|reactive-streams)-.*";
+
+    @Test
+    void simpleProviderStays() throws Exception {
+        assertThat(compare(APPLICATION))
+                .containsEntry("provider", "ConcurrentMapCacheManager")
+                .containsEntry("hits", "10")
+                .containsEntry("futures", "cached");
+    }
+
+    @Test
+    void caffeineKeepsItsModeAndTheLimitOfACustomizer() throws Exception {
+        assertThat(compare(APPLICATION + CAFFEINE, "--spring.profiles.active=bounded"))
+                .containsEntry("provider", "CaffeineCacheManager")
+                .containsEntry("hits", "0")
+                .containsEntry("futures", "refused");
+    }
+
+    @Test
+    @FullBuildTest
+    void caffeineAcceptsSoftValues() throws Exception {
+        assertThat(compare(APPLICATION + CAFFEINE, "--spring.profiles.active=soft"))
+                .containsEntry("provider", "CaffeineCacheManager");
+    }
+
+    @Test
+    @FullBuildTest
+    void redisProviderStays() throws Exception {
+        try (RedisServer redis = RedisServer.start(RedisServer.Durability.NONE)) {
+            assertThat(compare(APPLICATION + REDIS, "--spring.data.redis.url=" + redis.uri()))
+                    .containsEntry("provider", "RedisCacheManager")
+                    .containsEntry("health redis", "UP");
+        }
+    }
+
+    /** Spring Boot's cache metrics open all declared caches while the context starts. */
+    @Test
+    @FullBuildTest
+    void onePropertySwitchesToNearCaches() throws Exception {
+        assertThat(describe(APPLICATION + CAFFEINE + "|" + IsolatedClassPath.STARTER, "--sync.cache.enabled=true"))
+                .containsEntry("provider", "SyncCacheManager")
+                .containsEntry("hits", "10")
+                .containsEntry("health", "UP");
+    }
+
+    /** Asserts that the starter only adds its own beans and health indicator, and returns the common facts. */
+    private static Map<String, String> compare(String libraries, String... arguments) throws Exception {
+        Map<String, String> without = describe(libraries, arguments);
+        Map<String, String> with = describe(libraries + "|" + IsolatedClassPath.STARTER, arguments);
+
+        assertThat(with).containsAllEntriesOf(without).containsEntry("health sync", "UP");
+        Map<String, String> added = new HashMap<>(with);
+        added.keySet().removeAll(without.keySet());
+        added.remove("health sync");
+        assertThat(added.entrySet())
+                .filteredOn(bean -> !bean.getValue().startsWith("io.distsync."))
+                .allMatch(bean -> bean.getKey().startsWith("bean sync"));
+        return without;
+    }
+
+    @SuppressWarnings("unchecked") // The type of TypicalApplication.run.
+    private static Map<String, String> describe(String libraries, String... arguments) throws Exception {
+        try (IsolatedClassPath application = new IsolatedClassPath(libraries)) {
+            return (Map<String, String>) application.run(TypicalApplication.class, arguments);
+        }
+    }
+}
