@@ -148,6 +148,7 @@ class RuntimeHintsTest {
                         "CacheValueFormat java.lang.reflect.Field.getDeclaringClass",
                         "CacheValueFormat java.lang.reflect.Field.getName",
                         "CacheValueFormat tools.jackson.databind.json.JsonMapper.readValue",
+                        "DeclaredCaches org.springframework.core.MethodIntrospector.selectMethods",
                         "ObjectLayout java.lang.Class.getClassLoader",
                         "ObjectLayout java.lang.ClassLoader.getPlatformClassLoader",
                         "ObjectLayout java.lang.reflect.Field.getDeclaringClass",
