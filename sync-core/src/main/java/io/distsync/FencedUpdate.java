@@ -7,6 +7,7 @@ import io.distsync.backend.Selection;
 import io.distsync.error.ConflictException;
 import io.distsync.error.StaleTokenException;
 import io.distsync.log.Text;
+import io.distsync.version.TokenFormat;
 import io.distsync.version.Version;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
@@ -117,8 +118,8 @@ final class FencedUpdate<T> {
                 Version newest = Objects.requireNonNull(failed.fence());
                 throw new StaleTokenException(
                         "topic '" + topic() + "' was not written: fence '" + Text.printable(fence)
-                                + "' has seen a newer token than (" + token.epoch() + ", " + token.revision() + "): ("
-                                + newest.epoch() + ", " + newest.revision() + ")",
+                                + "' has seen a newer token than " + TokenFormat.format(token) + ": "
+                                + TokenFormat.format(newest),
                         newest);
             }
         }

@@ -14,7 +14,7 @@ public final class StaleTokenException extends NotAppliedException {
         this.newest = newest;
     }
 
-    /** Returns the newest token that the topic has seen. */
+    /** Returns the newest token that the topic has seen. {@code FencingToken.of} converts it for display. */
     public Version newest() {
         return newest;
     }

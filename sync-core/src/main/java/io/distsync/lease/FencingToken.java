@@ -1,5 +1,6 @@
 package io.distsync.lease;
 
+import io.distsync.version.TokenFormat;
 import io.distsync.version.Version;
 import java.util.HexFormat;
 
@@ -14,7 +15,6 @@ import java.util.HexFormat;
  */
 public record FencingToken(long epoch, long revision) implements Comparable<FencingToken> {
 
-    private static final HexFormat HEX = HexFormat.of();
     private static final int DIGITS = 16;
 
     public FencingToken {
@@ -54,9 +54,12 @@ public record FencingToken(long epoch, long revision) implements Comparable<Fenc
         return version().compareTo(other.version());
     }
 
-    /** Returns 33 characters that sort in token order, suitable for a header or a database column. */
+    /**
+     * Returns 33 characters that sort in token order, suitable for a header or a database column. Log lines, exception
+     * messages and the endpoint show the same text.
+     */
     @Override
     public String toString() {
-        return HEX.toHexDigits(epoch) + "-" + HEX.toHexDigits(revision);
+        return TokenFormat.format(version());
     }
 }

@@ -100,7 +100,9 @@ class ClusterApiTest {
         assertProblem(rejected, 409);
         assertThat(rejected.json().at("/outcome").asString()).isEqualTo("not-applied");
         assertThat(rejected.json().at("/detail").asString())
-                .startsWith("topic 'guarded' was not written: fence 'demo' has seen a newer token than (");
+                .isEqualTo(
+                        "topic 'guarded' was not written: fence 'demo' has seen a newer token than %s: %s",
+                        old, newer.json().at("/token").asString());
         assertThat(write("").json().at("/value/writes").asLong()).isEqualTo(writes + 2);
     }
 

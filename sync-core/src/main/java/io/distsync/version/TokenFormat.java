@@ -1,0 +1,18 @@
+package io.distsync.version;
+
+import java.util.HexFormat;
+
+/**
+ * The one notation of a fencing token, for the packages that know a token only as a {@link Version}. Applications store
+ * and parse this text, so it must not change. Internal: not for applications.
+ */
+public final class TokenFormat {
+
+    private TokenFormat() {}
+
+    /** Returns the epoch and the revision with 16 hexadecimal digits each, joined by a hyphen. */
+    public static String format(Version token) {
+        HexFormat hex = HexFormat.of();
+        return hex.toHexDigits(token.epoch()) + "-" + hex.toHexDigits(token.revision());
+    }
+}
