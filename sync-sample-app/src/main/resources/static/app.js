@@ -2,18 +2,19 @@
 // The script is one long file because all panels share that model and the sample has no front-end build.
 // Text from the state is always inserted with textContent, never as markup.
 
+import { $, create, integers, pill, problemOf, setText } from './panels/panel.js';
+
 const MAX_ROWS = 60;
-const MAX_SAMPLES = 120;
 const MAX_TRACKED_CHANGES = 3000;
 const BURST = 500;
+const MAX_SAMPLES = BURST; // the figures after a burst describe exactly that burst
+const MIN_BARS = 60;
 const HOLD_SECONDS = 10;
 const CLICK_MATCH_MS = 1_500;
 const REQUEST_TIMEOUT_MS = 15_000;
 const RETRY_MS = { first: 1_000, max: 10_000 };
 const LONG_MAX = 2n ** 63n - 1n;
 
-const $ = (id) => document.getElementById(id);
-const integers = new Intl.NumberFormat('en');
 const reducedMotion = matchMedia('(prefers-reduced-motion: reduce)');
 
 /** Converts a timestamp to fractional Unix milliseconds, so that the tabs of one browser can compare times. */
@@ -68,7 +69,7 @@ const model = {
   cluster: null, // the latest list of nodes
 };
 const arrivals = new BoundedMap(); // key -> arrival time of the change
-const clicks = new BoundedMap(); // key -> { at, from } of the click that caused the change
+const clicks = new BoundedMap(); // key -> { at, from, latency } of the click that caused the change
 
 let clickMatchTimer = 0;
 
@@ -82,7 +83,7 @@ function onStateEvent(view, name, at) {
     model.seen += 1;
     arrivals.set(keyOf(view), at);
     addRow(rowOf(view, previous, name === 'reset'));
-    recordLatency(keyOf(view));
+    measureClick(keyOf(view));
     clickMatchTimer ||= setTimeout(() => {
       clickMatchTimer = 0;
       draw();
@@ -99,8 +100,6 @@ function rowOf(view, before, reset = false) {
     counter: view.value.counter,
     note: view.value.note,
     what: reset ? describeReset(view, before) : describeChange(view, before),
-    latency: null,
-    from: null,
   };
 }
 
@@ -137,43 +136,44 @@ function addRow(row) {
   model.rows.length = Math.min(model.rows.length, MAX_ROWS);
 }
 
-/** Records the latency of a change once both its click and its arrival are known. */
-function recordLatency(key) {
+/** Records the latency of a single change once both its click and its arrival are known. */
+function measureClick(key) {
   const click = clicks.get(key);
-  const arrival = arrivals.get(key);
-  if (!click || arrival === undefined || click.recorded) {
-    return;
+  if (click && click.latency === undefined && arrivals.has(key)) {
+    click.latency = Math.max(0, arrivals.get(key) - click.at);
+    addSample(click.latency);
   }
-  click.recorded = true;
-  const latency = Math.max(0, arrival - click.at);
+}
+
+function addSample(latency) {
   model.measured += 1;
   model.samples.push(latency);
   model.samples.splice(0, model.samples.length - MAX_SAMPLES);
-  const row = model.rows.find((candidate) => candidate.key === key);
-  if (row) {
-    row.latency = latency;
-    row.from = click.from;
-  }
 }
 
 // ------------------------------------------------------------------------------------------ clicks in other tabs
 
 const tabs = 'BroadcastChannel' in window ? new BroadcastChannel('distsync-sample') : null;
 
-function broadcastClick(keys, at) {
-  recordClick(keys, at, 'this tab');
-  tabs?.postMessage({ keys, at });
+/** Shares the changes of a click with all tabs. Each has its key, and the time of the click or its own latency. */
+function broadcastClick(changes) {
+  recordClick(changes, 'this tab');
+  tabs?.postMessage(changes);
 }
 
-function recordClick(keys, at, from) {
-  for (const key of keys) {
-    clicks.set(key, { at, from, recorded: false });
-    recordLatency(key);
+function recordClick(changes, from) {
+  for (const { key, at, latency } of changes) {
+    clicks.set(key, { at, from, latency });
+    if (latency === undefined) {
+      measureClick(key);
+    } else {
+      addSample(latency);
+    }
   }
   draw();
 }
 
-tabs?.addEventListener('message', ({ data }) => recordClick(data.keys, data.at, 'other tab'));
+tabs?.addEventListener('message', ({ data }) => recordClick(data, 'other tab'));
 
 // ------------------------------------------------------------------------------------------------------- drawing
 
@@ -190,7 +190,8 @@ function draw() {
       drawTiming();
       drawNodes();
       drawLock();
-      drawMessage();
+      drawReadiness();
+      drawReplies();
     });
   }
   // Background tabs get no animation frames, so a timer updates the title.
@@ -201,27 +202,38 @@ function updateTitle() {
   titleTimer = 0;
   const { view } = model;
   if (view) {
-    document.title = `${view.present ? integers.format(view.value.counter) : 'absent'} · distsync`;
+    document.title = `${view.present ? integers.format(view.value.counter) : presenceOf(view)} · distsync`;
   }
 }
 
 document.addEventListener('visibilitychange', draw);
+
+/** A node that is not current cannot know that nothing is stored. */
+const presenceOf = (view) => (view.present ? 'stored' : view.status === 'CURRENT' ? 'absent' : 'unknown');
+
+const EMPTY_NOTES = { stored: 'no note', absent: 'nothing is stored; an increment starts from zero', unknown: '' };
 
 function drawState() {
   const { view } = model;
   if (!view) {
     return;
   }
-  countTo(view.value.counter);
-  $('presence').textContent = view.present ? 'stored' : 'absent';
+  if (presenceOf(view) === 'unknown') {
+    animation.target = null;
+    $('counter').textContent = '–';
+  } else {
+    countTo(view.value.counter);
+  }
+  $('presence').textContent = presenceOf(view);
   $('presence').dataset.present = view.present;
   $('state').classList.toggle('absent', !view.present);
-  $('note').textContent = view.present ? view.value.note || 'no note' : 'nothing is stored; an increment starts from zero';
+  $('note').textContent = (view.present && view.value.note) || EMPTY_NOTES[presenceOf(view)];
   $('note').dataset.empty = !view.present || view.value.note === '';
   $('revision').textContent = integers.format(view.version);
   $('epoch').textContent = view.epoch;
   $('seen').textContent = integers.format(model.seen);
   $('node').textContent = view.node;
+  $('mode').textContent = view.mode;
   drawFeed(view);
   announce();
 }
@@ -237,9 +249,22 @@ function drawFeed(view) {
   }
 }
 
-function pill(element, text, level) {
-  element.textContent = text;
-  element.dataset.level = level;
+function drawReadiness() {
+  const { view, connected } = model;
+  if (!view) {
+    return;
+  }
+  if (!connected) {
+    pill($('readiness'), 'Not ready: this page is not connected to its node.', 'bad');
+  } else if (view.status === 'CURRENT') {
+    pill($('readiness'), 'Ready. Open a second tab and click.', 'idle');
+  } else if (view.status === 'RESYNCING') {
+    pill($('readiness'), 'Not ready: this node is catching up.', 'warn');
+  } else if (view.mode === 'raft') {
+    pill($('readiness'), 'Not ready: this node reaches no majority. Start the other Raft members.', 'bad');
+  } else {
+    pill($('readiness'), 'Not ready: this node does not reach its store.', 'bad');
+  }
 }
 
 const animation = { shown: 0, target: 0, from: 0, since: 0, running: false };
@@ -263,7 +288,7 @@ function countTo(target) {
 
 function count(time) {
   const { from, target, since } = animation;
-  if (typeof target === 'bigint' || typeof from === 'bigint') {
+  if (typeof target !== 'number' || typeof from === 'bigint') {
     animation.running = false;
     return;
   }
@@ -290,9 +315,9 @@ function announce() {
     announceTimer = setTimeout(() => {
       announceTimer = 0;
       const { view } = model;
-      $('announcement').textContent = view.present
+      setText($('announcement'), view.present
         ? `Counter ${view.value.counter}, revision ${view.version}.`
-        : `State absent, revision ${view.version}.`;
+        : `State ${presenceOf(view)}, revision ${view.version}.`);
     }, 1_500);
   }
 }
@@ -355,8 +380,9 @@ function cell(row, className, text = '') {
 }
 
 function drawLatency(element, row) {
-  element.querySelector('.from').textContent = row.from ?? unmatchedOrigin(row);
-  element.querySelector('.latency').textContent = row.latency === null ? '–' : formatDuration(row.latency);
+  const { from, latency } = clicks.get(row.key) ?? {};
+  element.querySelector('.from').textContent = from ?? unmatchedOrigin(row);
+  element.querySelector('.latency').textContent = latency === undefined ? '–' : formatDuration(latency);
 }
 
 /** Labels a change without a matching click. The label is blank while a click's response may still be in flight. */
@@ -388,14 +414,15 @@ function drawTiming() {
   drawFigure('fastest', sorted[0]);
   drawFigure('slowest', sorted[sorted.length - 1]);
   $('timing-count').textContent = samples.length === 1 ? 'one change' : `last ${samples.length} changes`;
-  const barSpacing = 240 / MAX_SAMPLES;
-  const first = MAX_SAMPLES - samples.length;
+  const bars = Math.max(MIN_BARS, samples.length);
+  const barSpacing = 240 / bars;
+  const first = bars - samples.length;
   $('chart').replaceChildren(...samples.map((sample, index) => {
     const height = Math.max(1, (sample / sorted[sorted.length - 1]) * 56);
     const bar = document.createElementNS('http://www.w3.org/2000/svg', 'rect');
     bar.setAttribute('x', ((first + index) * barSpacing).toFixed(2));
     bar.setAttribute('y', (56 - height).toFixed(2));
-    bar.setAttribute('width', (barSpacing * 0.7).toFixed(2));
+    bar.setAttribute('width', (barSpacing < 2 ? barSpacing : barSpacing * 0.7).toFixed(2));
     bar.setAttribute('height', height.toFixed(2));
     return bar;
   }));
@@ -443,8 +470,8 @@ function drawNodes() {
     cell(row, 'lock-part', node.lock ? node.lock.state.toLowerCase().replace('_', ' ') : '–');
     return row;
   }));
-  const leader = nodes.find(leads);
-  setLiveText($('leader'), leader ? `${leader.name} is the leader.` : 'No leader is known.');
+  const leader = model.connected && status === 'CURRENT' ? nodes.find(leads) : undefined;
+  setText($('leader'), leader ? `${leader.name} is the leader.` : 'No leader is known.');
   $('resign').setAttribute('aria-disabled', leader?.name !== here);
 }
 
@@ -453,21 +480,23 @@ function drawLock() {
   const held = holder(nodes);
   const lost = nodes.filter((node) => node.lock?.state === 'LOST')
     .map((node) => ` ${node.name} lost the lock at ${new Date(node.lock.at).toLocaleTimeString()}.`);
-  setLiveText($('lock-holder'), (held ? `${held.name} holds the lock with token ${shortToken(held.lock.token)}.` : 'The lock is free.') + lost.join(''));
-  $('lock-remaining').textContent = held ? `for ${seconds(Date.parse(held.lock.at) - Date.now())} more` : '';
+  const known = model.connected && model.cluster?.status === 'CURRENT';
+  const text = held ? `${held.name} holds the lock with this token:` : 'The lock is free.';
+  setText($('lock-holder'), (known ? text : 'The holder is unknown.') + lost.join(''));
+  showToken($('lock-token'), known && held ? held.lock.token : '');
+  $('lock-remaining').textContent = known && held ? `for ${seconds(Date.parse(held.lock.at) - Date.now())} more` : '';
   const waiting = nodes.filter((node) => node.lock?.state === 'WAITING').sort(byTime).map((node) => node.name);
   $('lock-waiting').textContent = waiting.length ? `Waiting: ${waiting.join(', ')}.` : 'No node is waiting.';
+  $('lock-waiting').hidden = !known;
 }
 
-/** Sets the text only if it differs, because screen readers announce every write to a live region. */
-function setLiveText(element, text) {
-  if (element.textContent !== text) {
-    element.textContent = text;
+/** Shows a token as the logs and exceptions do. The last digits are bold, because they differ between grants. */
+function showToken(element, token) {
+  if (element.textContent !== token) {
+    const [digits] = /[^0-][^-]*$|$/.exec(token);
+    element.replaceChildren(token.slice(0, token.length - digits.length), create('b', { textContent: digits }));
   }
 }
-
-/** Removes the leading zeros from both parts of a token. */
-const shortToken = (token) => token.split('-').map((number) => number.replace(/^0+(?=.)/, '')).join('-');
 
 // Refresh the displayed durations even if no event arrives.
 setInterval(() => {
@@ -476,19 +505,20 @@ setInterval(() => {
   }
 }, 1_000);
 
-let nextMessage = null;
+const followUps = new Map(); // id of a status line -> function that may return its next text
 
-/** Shows the result of a click. Each redraw calls `next`, and the first text that it returns replaces the message. */
-function showMessage(text, level = 'idle', next = null) {
-  $('message').textContent = text;
-  $('message').dataset.level = level;
-  nextMessage = next;
+/** Shows a reply below its button. Each redraw calls `next`, and the first text that it returns replaces the reply. */
+function reply(line, text, level = 'idle', next = null) {
+  pill($(line), text, level);
+  followUps.set(line, next);
 }
 
-function drawMessage() {
-  const text = nextMessage?.();
-  if (text) {
-    showMessage(text);
+function drawReplies() {
+  for (const [line, next] of followUps) {
+    const text = next?.();
+    if (text) {
+      reply(line, text);
+    }
   }
 }
 
@@ -573,8 +603,9 @@ async function fillFromHistory() {
 
 // -------------------------------------------------------------------------------------------------------- clicks
 
-/** Sends a request and resolves to the response and its JSON body. On failure, shows an error and resolves to null. */
-async function request(method, path, body) {
+/** Sends a request and resolves to the response and its JSON body. Without a response, replies and resolves to null. */
+async function request(line, method, path, body) {
+  reply(line, '', 'busy');
   try {
     const response = await fetch(path, {
       method,
@@ -584,25 +615,24 @@ async function request(method, path, body) {
     });
     return { response, json: parse(await response.text()) };
   } catch {
-    showMessage('No response from the node: the change may or may not have been applied.', 'bad');
+    reply(line, 'No response from the node: the change may or may not have been applied.', 'bad');
     return null;
   }
 }
 
-/** Sends a change and resolves to the result. On failure, shows an error (followed by `next`) and resolves to null. */
-async function sendChange(method, path, { body, next } = {}) {
-  const result = await request(method, path, body);
+/** Sends a change and resolves to the result. On failure, replies (followed by `next`) and resolves to null. */
+async function sendChange(line, method, path, { body, next } = {}) {
+  const result = await request(line, method, path, body);
   if (!result) {
     return null;
   }
   const { response, json } = result;
   if (!response.ok) {
-    const marked = (json.errors ?? []).map(({ field, message }) => setFieldError(field, message)).some(Boolean);
-    if (marked) {
-      showMessage('Not sent: please correct the marked field.', 'bad',
-        () => document.querySelector('[aria-invalid=true]') ? null : 'Ready to send.');
+    if ((json.errors ?? []).map(({ field, message }) => setFieldError(field, message)).some(Boolean)) {
+      askForCorrection();
     } else {
-      showMessage(json.detail ?? json.title ?? 'The node rejected the request.', 'bad', next);
+      const partial = json.applied > 0 ? `Only ${json.applied} of ${json.requested} increments were confirmed. ` : '';
+      reply(line, partial + problemOf(json), 'bad', next);
     }
     return null;
   }
@@ -610,38 +640,44 @@ async function sendChange(method, path, { body, next } = {}) {
   return { json, onNodeMs: onNode ? Number(onNode[1]) : null };
 }
 
-function showConfirmation(summary, at, onNodeMs) {
-  const share = onNodeMs === null ? '' : ` (the update took ${formatDuration(onNodeMs)} on the node)`;
-  showMessage(`${summary}, confirmed ${formatDuration(now() - at)} after the click${share}.`, 'good');
+function askForCorrection() {
+  reply('send-message', 'Not sent: please correct the marked field.', 'bad',
+    () => document.querySelector('[aria-invalid=true]') ? null : 'The field is corrected.');
+}
+
+function confirmChange(line, summary, at, onNodeMs) {
+  const share = onNodeMs === null ? '' : ` (${formatDuration(onNodeMs)} on the node)`;
+  reply(line, `${summary}, confirmed after ${formatDuration(now() - at)}${share}.`, 'good');
+}
+
+/** Handles the clicks of a button, but ignores them while the handler runs. */
+function onClickOnce(id, handler) {
+  const button = $(id);
+  button.addEventListener('click', () => {
+    if (button.getAttribute('aria-disabled') !== 'true') {
+      button.setAttribute('aria-disabled', 'true');
+      handler().finally(() => button.removeAttribute('aria-disabled'));
+    }
+  });
 }
 
 $('increment').addEventListener('click', async (event) => {
   const at = absolute(event.timeStamp);
-  const result = await sendChange('POST', 'api/state/increment');
+  const result = await sendChange('message', 'POST', 'api/state/increment');
   if (result) {
-    broadcastClick([keyOf(result.json)], at);
-    showConfirmation(`Revision ${integers.format(result.json.version)}`, at, result.onNodeMs);
+    broadcastClick([{ key: keyOf(result.json), at }]);
+    confirmChange('message', `Revision ${integers.format(result.json.version)}`, at, result.onNodeMs);
   }
 });
 
-$('burst').addEventListener('click', async (event) => {
-  const button = event.currentTarget;
-  if (button.getAttribute('aria-disabled') === 'true') {
-    return;
-  }
-  const at = absolute(event.timeStamp);
-  button.setAttribute('aria-disabled', 'true');
-  try {
-    const result = await sendChange('POST', `api/state/burst?n=${BURST}`);
-    if (result) {
-      const { increments, threads, micros, medianMicros, slowestMicros, revisions, state } = result.json;
-      broadcastClick(revisions.map((revision) => `${state.epoch}-${revision}`), at);
-      showMessage(`${increments} increments by ${threads} threads in ${formatDuration(micros / 1000)} on ${state.node}: `
-        + `${new Set(revisions).size} updates, each with its own revision. `
-        + `Median ${formatDuration(medianMicros / 1000)}, slowest ${formatDuration(slowestMicros / 1000)}.`, 'good');
-    }
-  } finally {
-    button.removeAttribute('aria-disabled');
+onClickOnce('burst', async () => {
+  const result = await sendChange('message', 'POST', `api/state/burst?n=${BURST}`);
+  if (result) {
+    const { increments, threads, micros, medianMicros, slowestMicros, revisions, latencyMicros, state } = result.json;
+    broadcastClick(revisions.map((version, index) =>
+      ({ key: keyOf({ epoch: state.epoch, version }), latency: latencyMicros[index] / 1000 })));
+    reply('message', `${increments} increments by ${threads} threads in ${formatDuration(micros / 1000)}. `
+      + `Median ${formatDuration(medianMicros / 1000)}, slowest ${formatDuration(slowestMicros / 1000)}.`, 'good');
   }
 });
 
@@ -653,68 +689,78 @@ $('send-form').addEventListener('submit', async (event) => {
   if (counter === null || counter > LONG_MAX || counter < -LONG_MAX - 1n) {
     setFieldError('counter', counter === null ? 'Please enter a whole number, such as 1,000.'
       : `Please enter a number from ${integers.format(-LONG_MAX - 1n)} to ${integers.format(LONG_MAX)}.`);
+    askForCorrection();
     $('send-counter').focus();
     return;
   }
   // JSON.stringify cannot serialize a BigInt.
   const body = `{"counter":${counter},"note":${JSON.stringify($('send-note').value)}}`;
-  const result = await sendChange('PUT', 'api/state', { body });
+  const result = await sendChange('send-message', 'PUT', 'api/state', { body });
   if (result) {
-    broadcastClick([keyOf(result.json)], at);
-    showConfirmation(`Sent as revision ${integers.format(result.json.version)}`, at, result.onNodeMs);
+    broadcastClick([{ key: keyOf(result.json), at }]);
+    confirmChange('send-message', `Revision ${integers.format(result.json.version)}`, at, result.onNodeMs);
   }
 });
 
 $('delete').addEventListener('click', async (event) => {
   const at = absolute(event.timeStamp);
-  const result = await sendChange('DELETE', 'api/state');
+  const result = await sendChange('send-message', 'DELETE', 'api/state');
   if (result && !result.json.deleted) {
-    showMessage('There was nothing to delete.');
+    reply('send-message', 'There was nothing to delete.');
   } else if (result) {
     const { state } = result.json;
     if (!state.present) {
-      broadcastClick([keyOf(state)], at);
+      broadcastClick([{ key: keyOf(state), at }]);
     }
-    showConfirmation('Deleted', at, result.onNodeMs);
+    confirmChange('send-message', 'Deleted', at, result.onNodeMs);
   }
 });
 
 $('resign').addEventListener('click', async (event) => {
   if (event.currentTarget.getAttribute('aria-disabled') === 'true') {
-    showMessage('This node is not the leader. Only the leader can resign.', 'idle',
-      () => thisNode()?.leaderSince ? 'This node is now the leader.' : null);
-  } else if (await sendChange('POST', 'api/nodes/resign')) {
-    showMessage('Resigned: the next candidate becomes the leader. If there is none, this node is elected again.', 'good');
+    reply('resign-message', 'Only the leader can resign.', 'idle',
+      () => $('resign').getAttribute('aria-disabled') === 'true' ? null : 'This node is now the leader.');
+  } else if (await sendChange('resign-message', 'POST', 'api/nodes/resign')) {
+    reply('resign-message', 'Resigned. The next candidate leads, or this node again if it is alone.', 'good');
   }
 });
 
 $('hold').addEventListener('click', async () => {
   const next = lockOutcome();
-  if (await sendChange('POST', `api/lock/hold?seconds=${HOLD_SECONDS}`, { next })) {
-    showMessage(`Requested the lock. After acquiring it, this node holds it for ${HOLD_SECONDS} s.`, 'good', next);
+  if (await sendChange('hold-message', 'POST', `api/lock/hold?seconds=${HOLD_SECONDS}`, { next })) {
+    reply('hold-message', 'This node has requested the lock.', 'good', next);
   }
 });
 
-$('fence').addEventListener('click', async (event) => {
-  const button = event.currentTarget;
-  if (button.getAttribute('aria-disabled') === 'true') {
+onClickOnce('fence', async () => {
+  const line = 'fence-message';
+  const steps = document.querySelectorAll('#fence-steps p');
+  steps.forEach((step) => step.replaceChildren());
+  const first = await sendChange(line, 'POST', 'api/guarded/token');
+  if (!first) {
     return;
   }
-  button.setAttribute('aria-disabled', 'true');
-  $('fence-result').textContent = 'Waiting for the lock …';
-  const released = await sendChange('POST', 'api/guarded/token');
-  const written = released && await sendChange('POST', 'api/guarded/write');
-  const staleWrite = written && await request('POST', `api/guarded/write?token=${released.json.token}`);
-  if (staleWrite) {
-    const { response, json } = staleWrite;
-    $('fence-result').textContent = `Acquired the lock with token ${shortToken(released.json.token)} and released it. `
-      + `The next holder wrote with ${shortToken(written.json.token)}: accepted as revision ${integers.format(written.json.version)}. `
-      + `Then a write with the old token: ${response.ok ? 'accepted' : `rejected (${response.status})`}. ${json.detail ?? ''}`;
-  } else {
-    $('fence-result').textContent = 'The demonstration failed. See the message above.';
+  const { token } = first.json;
+  showStep(steps[0], token, 'granted', 'idle');
+  const next = await sendChange(line, 'POST', 'api/guarded/write');
+  if (!next) {
+    return;
   }
-  button.removeAttribute('aria-disabled');
+  showStep(steps[1], next.json.token, 'accepted', 'good');
+  const late = await request(line, 'POST', `api/guarded/write?token=${token}`);
+  if (late?.response.status === 409) {
+    showStep(steps[2], token, 'rejected', 'bad');
+    reply(line, 'The write with the old token changed nothing.', 'good');
+  } else if (late) {
+    reply(line, late.response.ok ? 'The write with the old token was accepted.' : problemOf(late.json), 'bad');
+  }
 });
+
+function showStep(step, token, outcome, level) {
+  step.replaceChildren(create('code', { className: 'token' }), create('span', { className: 'tag' }));
+  showToken(step.firstChild, token);
+  pill(step.lastChild, outcome, level);
+}
 
 for (const field of ['counter', 'note']) {
   $(`send-${field}`).addEventListener('input', () => setFieldError(field, ''));

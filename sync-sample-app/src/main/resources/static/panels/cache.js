@@ -1,6 +1,6 @@
 // The near cache: reads by level, and a change that evicts a row on all nodes.
 
-import { addPanel, $, row, pill, setText, integers } from './panel.js';
+import { addPanel, $, create, row, pill, setText, integers } from './panel.js';
 
 const MODE_LEVELS = { NORMAL: 'good', L2_ONLY: 'warn', LOCAL_ONLY: 'bad' };
 
@@ -21,10 +21,11 @@ const panel = addPanel({
     <div class="actions">
       <button id="cache-read" class="button primary" type="button">Read all</button>
       <button id="cache-raise" class="button" type="button">Raise the price of tea</button>
-    </div>`,
+    </div>
+    <p id="cache-message" class="reply" role="status"></p>`,
 });
 
-const mode = Object.assign(document.createElement('span'), { id: 'cache-mode', className: 'pill' });
+const mode = create('span', { id: 'cache-mode', className: 'pill' });
 panel.card.querySelector('.head').append(mode);
 
 const rows = new Map();
@@ -47,11 +48,13 @@ async function read([name, { cells }]) {
     setText(cells[1], price(reading.product));
     setText(cells[2], reading.micros < 1_000 ? `${reading.micros} µs` : `${Math.round(reading.micros / 1_000)} ms`);
   }
+  return reading;
 }
 
 $('cache-read').addEventListener('click', async () => {
-  panel.say('');
-  await Promise.all([...rows].map(read));
+  if ((await Promise.all([...rows].map(read))).every(Boolean)) {
+    panel.say(`Read ${rows.size} products.`, 'good');
+  }
   refresh();
 });
 

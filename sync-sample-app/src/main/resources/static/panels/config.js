@@ -21,17 +21,20 @@ const panel = addPanel({
         <button id="config-apply" class="button primary" type="submit">Apply on all nodes</button>
         <button id="config-rollback" class="button" type="button">Roll back</button>
       </div>
+      <p id="config-message" class="reply" role="status"></p>
     </form>`,
 });
 
 let version = 0;
+let origin = 0; // the version that a rollback has copied, otherwise the current version
 
 const refresh = panel.poll('api/config', (view) => {
   const { text, discount } = view.banner;
-  version = view.version;
+  ({ version, origin } = view);
+  const copy = origin === version ? '' : `, a copy of ${origin > 0 ? `version ${origin}` : 'the defaults'}`;
   setText($('config-banner'), discount > 0 ? `${text}: ${discount}% off` : text);
-  setText($('config-version'), version > 0 ? `Version ${version}, written by ${view.author}` : 'Default values');
-  $('config-rollback').setAttribute('aria-disabled', version === 0);
+  setText($('config-version'), version > 0 ? `Version ${version}${copy}, written by ${view.author}` : 'Default values');
+  $('config-rollback').setAttribute('aria-disabled', origin === 0);
 });
 
 async function write(method, path, body) {
@@ -48,8 +51,10 @@ $('config-form').addEventListener('submit', (event) => {
 });
 
 $('config-rollback').addEventListener('click', () => {
-  if (version > 0) {
+  if (origin > 0) {
     write('POST', `api/config/rollback?version=${version}`);
+  } else {
+    panel.say('There is no earlier banner.', 'warn');
   }
 });
 

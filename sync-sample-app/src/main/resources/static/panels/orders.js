@@ -1,4 +1,4 @@
-import { $, addPanel, integers, pill, row, setText } from './panel.js';
+import { $, addPanel, integers, pill, row, setText, statusLine } from './panel.js';
 
 const ITEMS = ['coffee', 'tea'];
 const LEVELS = { RUNNING: 'good', FAILED: 'bad' };
@@ -13,6 +13,7 @@ const panel = addPanel({
       <button id="orders-ship" class="button" type="button">Ship</button>
       <button id="orders-cancel" class="button danger" type="button">Cancel</button>
     </div>
+    <p id="orders-message" class="reply" role="status"></p>
     <table aria-label="Sales">
       <thead>
         <tr><th scope="col">Item</th><th scope="col">Open</th><th scope="col">Shipped</th><th scope="col">Cancelled</th></tr>
@@ -22,8 +23,10 @@ const panel = addPanel({
     <p class="result"><span id="orders-state" class="pill">–</span> <span id="orders-projection"></span></p>
     <div class="actions">
       <button id="orders-replay" class="button" type="button">Replay all events</button>
-    </div>`,
+    </div>
+    <p id="replay-message" class="reply" role="status"></p>`,
 });
+const replay = statusLine('replay-message');
 
 const refresh = panel.poll('api/sales', ({ items, projection }) => {
   $('orders-sales').replaceChildren(...ITEMS.map((item) =>
@@ -61,8 +64,8 @@ for (const command of ['ship', 'cancel']) {
 }
 
 $('orders-replay').addEventListener('click', async () => {
-  if (await panel.send('POST', 'api/sales/replay')) {
-    panel.say('Replay requested. The table shows the old generation until the new one has caught up.', 'good');
+  if (await replay.send('POST', 'api/sales/replay')) {
+    replay.say('Replay requested. The table switches when the new generation has caught up.', 'good');
     refresh();
   }
 });

@@ -1,35 +1,21 @@
-// The functions that the scripts in this directory share. Each script adds one panel to the live page.
+// The functions that the scripts of the page share. Each other script in this directory adds one panel to the live page.
 // Text from a node or a user is always inserted with textContent, never as markup.
 
 const REQUEST_TIMEOUT_MS = 15_000;
 const NO_RESPONSE = 'No response from the node: the change may or may not have been applied.';
 
 export const $ = (id) => document.getElementById(id);
+export const create = (name, properties) => Object.assign(document.createElement(name), properties);
 export const integers = new Intl.NumberFormat('en');
 
-/** Adds a card to the page. The markup must be a constant. The card ends with the status line `<id>-message`. */
+/** Adds a card to the page. The markup must be a constant. Returns the functions of the status line `<id>-message`. */
 export function addPanel({ id, title, markup, wide = false }) {
   const card = document.createElement('section');
   card.id = id;
   card.className = wide ? 'card panel wide' : 'card panel';
   card.setAttribute('aria-labelledby', `${id}-title`);
-  card.innerHTML = `<div class="head"><h2 id="${id}-title">${title}</h2></div>${markup}
-    <p id="${id}-message" class="result outcome" role="status"></p>`;
+  card.innerHTML = `<div class="head"><h2 id="${id}-title">${title}</h2></div>${markup}`;
   $('panels').append(card);
-
-  /** Shows a text in the status line. The level is idle, good, warn or bad. */
-  function say(text, level = 'idle') {
-    pill($(`${id}-message`), text, level);
-  }
-
-  /** Sends a request and resolves to the JSON response. On failure, shows the reason and resolves to null. */
-  async function send(method, path, body) {
-    const { ok, json } = await request(method, path, body);
-    if (!ok) {
-      say(json.detail ?? json.title ?? 'The node rejected the request.', 'bad');
-    }
-    return ok ? json : null;
-  }
 
   /** Draws a resource at regular intervals while the page is visible. Returns a function that refreshes it at once. */
   function poll(path, draw, intervalMs = 1_000) {
@@ -57,8 +43,30 @@ export function addPanel({ id, title, markup, wide = false }) {
     return refresh;
   }
 
-  return { card, say, send, poll };
+  return { card, poll, ...statusLine(`${id}-message`) };
 }
+
+/** Returns the functions that reply in a status line. The line belongs directly below the buttons that use it. */
+export function statusLine(id) {
+  /** Shows a text. The level is idle, busy, good, warn or bad. */
+  function say(text, level = 'idle') {
+    pill($(id), text, level);
+  }
+
+  /** Sends a request and resolves to the JSON response. On failure, shows the reason and resolves to null. */
+  async function send(method, path, body) {
+    say('', 'busy'); // screen readers announce a repeated reply only if the line was empty in between
+    const { ok, json } = await request(method, path, body);
+    if (!ok) {
+      say(problemOf(json), 'bad');
+    }
+    return ok ? json : null;
+  }
+
+  return { say, send };
+}
+
+export const problemOf = (json) => json.detail ?? json.title ?? 'The node rejected the request.';
 
 async function request(method, path, body) {
   try {

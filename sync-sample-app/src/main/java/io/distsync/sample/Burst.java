@@ -3,6 +3,7 @@ package io.distsync.sample;
 import io.distsync.Versioned;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
@@ -13,6 +14,7 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.DisposableBean;
 import org.springframework.http.HttpStatus;
@@ -78,6 +80,7 @@ final class Burst implements DisposableBean {
      * @param medianMicros the median latency of an increment
      * @param slowestMicros the maximum latency of an increment
      * @param revisions the revisions of the increments in ascending order; other writers may cause gaps
+     * @param latencyMicros the latency of each of these revisions, from the start of its own increment
      */
     record Result(
             int increments,
@@ -86,6 +89,7 @@ final class Burst implements DisposableBean {
             double medianMicros,
             double slowestMicros,
             List<Long> revisions,
+            List<Double> latencyMicros,
             StateView state) {}
 
     private static double micros(long nanos) {
@@ -117,6 +121,11 @@ final class Burst implements DisposableBean {
             start.countDown();
             awaitAll(running);
             long elapsed = System.nanoTime() - begin;
+            List<Double> latencies = IntStream.range(0, increments)
+                    .boxed()
+                    .sorted(Comparator.comparingLong(i -> revisions[i]))
+                    .map(i -> micros(nanos[i]))
+                    .toList();
             Arrays.sort(nanos);
             Arrays.sort(revisions);
             return new Result(
@@ -126,6 +135,7 @@ final class Burst implements DisposableBean {
                     micros(nanos[increments / 2]),
                     micros(nanos[increments - 1]),
                     Arrays.stream(revisions).boxed().toList(),
+                    latencies,
                     view.latest());
         }
 

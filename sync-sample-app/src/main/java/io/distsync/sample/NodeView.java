@@ -3,6 +3,7 @@ package io.distsync.sample;
 import io.distsync.Delivery;
 import io.distsync.DistributedSync;
 import io.distsync.SyncListenerCallbacks;
+import io.distsync.SyncService;
 import io.distsync.Versioned;
 import io.distsync.backend.Subscription;
 import org.springframework.stereotype.Component;
@@ -13,10 +14,12 @@ final class NodeView {
 
     private final DistributedSync<AppState> state;
     private final String node;
+    private final String mode;
 
-    NodeView(DistributedSync<AppState> state, SampleProperties properties) {
+    NodeView(DistributedSync<AppState> state, SyncService sync, SampleProperties properties) {
         this.state = state;
         this.node = properties.node();
+        this.mode = sync.status().backend().name();
     }
 
     Versioned<AppState> versioned() {
@@ -35,7 +38,8 @@ final class NodeView {
                 versioned.version().revision(),
                 versioned.version().epoch(),
                 status(),
-                node);
+                node,
+                mode);
     }
 
     String status() {

@@ -9,5 +9,14 @@ package io.distsync.sample;
  * @param epoch the epoch of that revision
  * @param status the feed status of this node's view: {@code CURRENT}, {@code STALE} or {@code RESYNCING}
  * @param node the name of the responding node
+ * @param mode the mode of that node, such as {@code local} or {@code redis}
  */
-record StateView(String topic, AppState value, boolean present, long version, long epoch, String status, String node) {}
+record StateView(
+        String topic,
+        AppState value,
+        boolean present,
+        long version,
+        long epoch,
+        String status,
+        String node,
+        String mode) {}

@@ -23,6 +23,8 @@ import org.springframework.boot.test.web.server.LocalServerPort;
 @ServerTest
 class LivePageTest {
 
+    private static final String TOKEN = "[0-9a-f]{16}-[0-9a-f]{16}";
+
     private static Browser browser;
 
     @LocalServerPort
@@ -76,6 +78,21 @@ class LivePageTest {
     }
 
     @Test
+    void pageShowsTheMode() {
+        browser.awaitText("mode", "local");
+    }
+
+    @Test
+    void latencyOfABurstCountsFromTheStartOfEachUpdate() {
+        browser.click("burst");
+        browser.await(driver -> browser.text("message").startsWith("500 increments"));
+
+        browser.await(driver -> browser.text("message")
+                .contains("Median " + browser.text("median") + " " + browser.text("median-unit") + ", slowest "
+                        + browser.text("slowest") + " " + browser.text("slowest-unit")));
+    }
+
+    @Test
     void clickInOneTabShowsInTheOther() {
         String other = openTab();
         browser.awaitText("counter", "10");
@@ -105,7 +122,7 @@ class LivePageTest {
 
         browser.awaitText("counter", "510");
         browser.await(driver -> browser.text("message").startsWith("500 increments by 50 threads in "));
-        browser.awaitText("timing-count", "last 120 changes");
+        browser.awaitText("timing-count", "last 500 changes");
         browser.show(other);
         browser.awaitText("counter", "510");
         browser.awaitText("seen", "500");
@@ -140,7 +157,7 @@ class LivePageTest {
         browser.await(driver -> newest("what").equals("deleted"));
 
         browser.click("delete");
-        browser.awaitText("message", "There was nothing to delete.");
+        browser.awaitText("send-message", "There was nothing to delete.");
 
         browser.click("increment");
         browser.awaitText("counter", "1");
@@ -169,6 +186,7 @@ class LivePageTest {
         browser.type("send-counter", "a lot");
         browser.click("send");
         browser.awaitText("send-counter-error", "Please enter a whole number, such as 1,000.");
+        browser.awaitText("send-message", "Not sent: please correct the marked field.");
 
         browser.type("send-counter", "9,223,372,036,854,775,808");
         browser.click("send");
@@ -219,6 +237,7 @@ class LivePageTest {
         streams.stop();
         browser.await(driver -> !browser.text("stream").equals("live"));
         browser.awaitText("feed", "unknown");
+        browser.awaitText("readiness", "Not ready: this page is not connected to its node.");
         api.put(20, "while away");
 
         streams.start();
@@ -255,7 +274,7 @@ class LivePageTest {
 
         browser.click("resign");
 
-        browser.await(driver -> browser.text("message").startsWith("Resigned: "));
+        browser.await(driver -> browser.text("resign-message").startsWith("Resigned. "));
         browser.awaitText("leader", "tester is the leader.");
     }
 
@@ -263,26 +282,74 @@ class LivePageTest {
     @FullBuildTest
     void nodeCannotHoldTheLockTwice() {
         browser.click("hold");
-        browser.await(driver -> browser.text("lock-holder").startsWith("tester holds the lock with token "));
+        browser.awaitText("lock-holder", "tester holds the lock with this token:");
+        assertThat(browser.text("lock-token")).matches(TOKEN);
         browser.await(driver -> browser.text("lock-remaining").matches("for \\d+ s more"));
 
         browser.click("hold");
-        browser.awaitText("message", "This node already holds the lock or is waiting for it.");
+        browser.awaitText("hold-message", "This node already holds the lock or is waiting for it.");
         assertThat(browser.consoleWarnings()).singleElement().asString().contains("status of 409");
 
         browser.awaitText("lock-holder", "The lock is free.");
-        browser.awaitText("message", "This node has released the lock.");
+        browser.awaitText("hold-message", "This node has released the lock.");
     }
 
     @Test
     @FullBuildTest
-    void writeWithAnOldTokenIsRejected() {
+    void fencingTakesThreeStepsAndShowsTokensAsTheExceptionDoes() {
+        assertThat(browser.all("#fence-steps li")).hasSize(3);
+
         browser.click("fence");
 
-        browser.await(driver -> browser.text("fence-result").contains("accepted as revision"));
-        assertThat(browser.text("fence-result"))
-                .contains("with the old token: rejected (409). topic 'guarded' was not written: fence 'demo' has seen");
+        browser.awaitText("fence-message", "The write with the old token changed nothing.");
+        List<String> tokens = browser.all("#fence-steps .token").stream()
+                .map(WebElement::getText)
+                .toList();
+        assertThat(tokens).hasSize(3).allMatch(token -> token.matches(TOKEN)).endsWith(tokens.get(0));
+        assertThat(browser.all("#fence-steps .tag"))
+                .extracting(WebElement::getText)
+                .containsExactly("granted", "accepted", "rejected");
+        assertThat(api.post("/api/guarded/write?token=" + tokens.get(0)).text()).contains(tokens.get(0), tokens.get(1));
         assertThat(browser.consoleWarnings()).singleElement().asString().contains("status of 409");
+    }
+
+    @Test
+    @FullBuildTest
+    void unknownOutcomeOfTheStaleWriteIsNotShownAsRejected() {
+        browser.script("""
+            const original = window.fetch;
+            window.fetch = (path, options) => path.includes('?token=')
+              ? Promise.resolve(new Response('{"detail": "The outcome is unknown."}', { status: 504 }))
+              : original(path, options)\
+            """);
+
+        browser.click("fence");
+
+        browser.awaitText("fence-message", "The outcome is unknown.");
+        assertThat(browser.text("fence-steps")).contains("accepted").doesNotContain("rejected");
+    }
+
+    @Test
+    @FullBuildTest
+    void failedBurstReportsItsConfirmedIncrements() {
+        browser.script("""
+            const problem = { detail: 'No majority.', outcome: 'not-applied', applied: 3, requested: 500 };
+            window.fetch = async () => Response.json(problem, { status: 503 })\
+            """);
+
+        browser.click("burst");
+
+        browser.awaitText("message", "Only 3 of 500 increments were confirmed. No majority.");
+    }
+
+    @Test
+    @FullBuildTest
+    void latenciesFitOnAPhone() {
+        browser.emulatePhone(320, 844);
+        browser.click("increment");
+        browser.await(driver -> newest("latency").endsWith("s"));
+
+        assertThat(browser.clippedTexts("#rows .latency")).isEmpty();
     }
 
     @Test

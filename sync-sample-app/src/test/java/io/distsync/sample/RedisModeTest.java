@@ -130,6 +130,8 @@ class RedisModeTest {
         try (RedisServer redis = RedisServer.start(Durability.NONE);
                 ConfigurableApplicationContext one = start(redis, "one");
                 ConfigurableApplicationContext other = start(redis, "other")) {
+            assertThat(apiOf(one).get("/api/state").json().at("/mode").asString())
+                    .isEqualTo("redis");
             String old =
                     apiOf(one).post("/api/guarded/token").json().at("/token").asString();
             assertThat(apiOf(other).post("/api/guarded/write").status()).isEqualTo(200);
@@ -138,7 +140,7 @@ class RedisModeTest {
                 Response rejected = apiOf(node).post("/api/guarded/write?token=" + old);
                 assertThat(rejected.status()).isEqualTo(409);
                 assertThat(rejected.json().at("/detail").asString())
-                        .contains("fence 'demo' has seen a newer token than (");
+                        .contains("fence 'demo' has seen a newer token than " + old);
             }
         }
     }

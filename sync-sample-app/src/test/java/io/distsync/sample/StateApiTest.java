@@ -48,7 +48,7 @@ class StateApiTest {
         assertThat(state.status()).isEqualTo(200);
         assertThat(state.header("Content-Type")).isEqualTo("application/json");
         assertThat(state.json().propertyNames())
-                .containsExactlyInAnyOrder("topic", "value", "present", "version", "epoch", "status", "node");
+                .containsExactlyInAnyOrder("topic", "value", "present", "version", "epoch", "status", "node", "mode");
         assertThat(state.json().at("/topic").asString()).isEqualTo("app_state");
         assertThat(state.json().at("/value")).isEqualTo(Api.JSON.readTree("{\"counter\":7,\"note\":\"seven\"}"));
         assertThat(state.json().at("/present").asBoolean()).isTrue();
@@ -161,6 +161,7 @@ class StateApiTest {
         assertThat(burst.revisions())
                 .containsExactly(
                         LongStream.rangeClosed(before + 1, before + 500).toArray());
+        assertThat(burst.json().at("/latencyMicros")).hasSize(500);
         assertThat(burst.json().at("/micros").asDouble())
                 .isGreaterThanOrEqualTo(burst.json().at("/slowestMicros").asDouble());
         assertThat(api.get("/api/state").counter()).isEqualTo(500);

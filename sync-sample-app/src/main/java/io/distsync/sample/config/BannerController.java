@@ -11,6 +11,8 @@ import io.distsync.sample.InvalidInputException;
 import io.distsync.sample.SampleProperties;
 import java.util.List;
 import java.util.function.UnaryOperator;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.springframework.http.HttpStatus;
 import org.springframework.web.bind.annotation.GetMapping;
@@ -26,6 +28,11 @@ import org.springframework.web.server.ResponseStatusException;
 @RestController
 @RequestMapping("/api/config")
 final class BannerController {
+
+    /** The reason of a rollback names the restored version, so that the next rollback on any node continues there. */
+    private static final String ROLLBACK = "Rollback to version ";
+
+    private static final Pattern ROLLBACK_REASON = Pattern.compile(ROLLBACK + "(\\d{1,18})");
 
     private final LiveProperties<BannerProperties> banner;
     private final SyncConfig config;
@@ -43,7 +50,7 @@ final class BannerController {
     @GetMapping
     BannerView view() {
         ConfigDocument document = stored.get();
-        return new BannerView(banner.get(), document.version(), document.author());
+        return new BannerView(banner.get(), document.version(), origin(document), document.author());
     }
 
     @PutMapping
@@ -54,9 +61,30 @@ final class BannerController {
                         .set("banner.discount", literal("discount", request.discount())));
     }
 
+    /** Undoes the latest change that is not undone yet. Each rollback stores a new version. */
     @PostMapping("/rollback")
     Written rollBack(@RequestParam long version) {
-        return write(version, change -> change.rollBackTo(version - 1));
+        return write(version, change -> {
+            long undone = origin(version);
+            if (undone == 0) {
+                throw new ResponseStatusException(HttpStatus.CONFLICT, "There is no earlier banner.");
+            }
+            long restored = origin(undone - 1);
+            return change.rollBackTo(restored).reason(ROLLBACK + restored);
+        });
+    }
+
+    /** A version that is not stored counts as its own origin. The write then reports the problem. */
+    private long origin(long version) {
+        return config.read(ConfigDocument.DEFAULT_PROFILE, version)
+                .map(BannerController::origin)
+                .orElse(version);
+    }
+
+    /** Returns the version that a rollback has copied, or the version of any other document. */
+    private static long origin(ConfigDocument document) {
+        Matcher rollback = ROLLBACK_REASON.matcher(document.reason());
+        return rollback.matches() ? Long.parseLong(rollback.group(1)) : document.version();
     }
 
     private Written write(long version, UnaryOperator<ConfigChange> edit) {
@@ -83,7 +111,7 @@ final class BannerController {
         return text;
     }
 
-    record BannerView(BannerProperties banner, long version, String author) {}
+    record BannerView(BannerProperties banner, long version, long origin, String author) {}
 
     /** The discount is text, so that the page can show how the binder rejects a value. */
     record BannerRequest(

@@ -11,6 +11,7 @@ import io.distsync.testsupport.tier.FullBuildTest;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
@@ -106,6 +107,59 @@ class RaftProfileTest {
             browser.awaitText("raft-message", "This node reaches a majority.");
             assertThat(browser.consoleWarnings()).isEmpty();
         }
+    }
+
+    @Test
+    void pageOfALoneNodeIsNotReadyUntilTheOthersStart() throws IOException {
+        try (Browser browser = Browser.open()) {
+            configure("a", "b");
+            start("a");
+            browser.openTab("http://localhost:" + port("a") + "/");
+
+            assertThat(browser.all("main").get(0).getText()).doesNotContain("Ready", "The lock is free");
+            browser.awaitText("readiness", "Not ready: this node reaches no majority. Start the other Raft members.");
+            browser.awaitText("mode", "raft");
+            browser.awaitText("presence", "unknown");
+            browser.awaitText("counter", "–");
+
+            start("b");
+
+            browser.await(driver -> browser.text("readiness").startsWith("Ready."));
+            browser.awaitText("presence", "absent");
+            browser.awaitText("counter", "0");
+        }
+    }
+
+    @Test
+    void pageMarksAStoppedMemberAsDown() throws IOException {
+        try (Browser browser = Browser.open()) {
+            configure("a", "b", "c");
+            start("a");
+            start("b", "--sample.node=other-name");
+            start("c");
+            browser.openTab("http://localhost:" + port("a") + "/");
+            awaitMembers(browser, "up", "up", "up");
+
+            node("c").close();
+            awaitMembers(browser, "up", "up", "down");
+
+            start("c");
+            awaitMembers(browser, "up", "up", "up");
+
+            node("c").close();
+            node("b").close();
+            awaitMembers(browser, "up", "unknown", "unknown");
+            assertThat(browser.text("raft-leader")).isEqualTo("–");
+            browser.emulatePhone(320, 844);
+            assertThat(browser.wrappedTexts("#raft-members .pill")).isEmpty();
+            assertThat(browser.clippedTexts("#raft-members td")).isEmpty();
+        }
+    }
+
+    private static void awaitMembers(Browser browser, String... states) {
+        String script = "return [...document.querySelectorAll('#raft-members .pill')].map(pill => pill.textContent)";
+        await().atMost(TIMEOUT)
+                .untilAsserted(() -> assertThat(browser.script(script)).isEqualTo(List.of(states)));
     }
 
     private static long increment(Api node) {
