@@ -1,6 +1,7 @@
 package io.distsync;
 
 import io.distsync.backend.Check;
+import io.distsync.version.TokenFormat;
 import io.distsync.version.Version;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -65,5 +66,12 @@ public sealed interface CommitOutcome<V> {
     record Failed<V>(
             Check check,
             @Nullable Versioned<V> current,
-            @Nullable Version fence) {}
+            @Nullable Version fence) {
+
+        @Override
+        public String toString() {
+            String token = fence == null ? null : TokenFormat.format(fence);
+            return "Failed[check=" + check + ", current=" + current + ", fence=" + token + "]";
+        }
+    }
 }

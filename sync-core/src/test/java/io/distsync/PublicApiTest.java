@@ -24,6 +24,7 @@ class PublicApiTest {
             "io.distsync.lease.Callbacks",
             "io.distsync.lease.CloseAwaiter",
             "io.distsync.registry.balance.XxHash64",
+            "io.distsync.version.TokenFormat",
             "io.distsync.version.TopicName",
             "io.distsync.cache.InternalAccessOrder",
             "io.distsync.cache.InternalCacheFormat",

@@ -1,6 +1,7 @@
 package io.distsync.backend;
 
 import io.distsync.version.Limits;
+import io.distsync.version.TokenFormat;
 import io.distsync.version.Version;
 
 /** A precondition of a commit. */
@@ -30,6 +31,11 @@ public sealed interface Check {
     record Fence(String name, Version token) implements Check {
         public Fence {
             Limits.checkKey(name);
+        }
+
+        @Override
+        public String toString() {
+            return "Fence[name=" + name + ", token=" + TokenFormat.format(token) + "]";
         }
     }
 

@@ -1,5 +1,6 @@
 package io.distsync.backend;
 
+import io.distsync.version.TokenFormat;
 import io.distsync.version.Version;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -52,5 +53,12 @@ public sealed interface CommitResult {
      * @param fence the highest recorded token if the check is a fence, otherwise {@code null}
      */
     record FailedCheck(
-            Check check, @Nullable Entry entry, @Nullable Version fence) {}
+            Check check, @Nullable Entry entry, @Nullable Version fence) {
+
+        @Override
+        public String toString() {
+            String token = fence == null ? null : TokenFormat.format(fence);
+            return "FailedCheck[check=" + check + ", entry=" + entry + ", fence=" + token + "]";
+        }
+    }
 }
