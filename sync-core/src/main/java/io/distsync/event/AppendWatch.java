@@ -16,7 +16,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Wakes the readers of an event store after each append, and keeps its {@link Totals} recent. All readers share one
+ * Wakes the readers of a whole event store after each append, and keeps its {@link Totals} recent. All readers share one
  * subscription, which starts with the first use. Readers fetch the events themselves, so a slow reader buffers nothing.
  */
 final class AppendWatch implements MapListener<byte[]> {
@@ -52,7 +52,7 @@ final class AppendWatch implements MapListener<byte[]> {
         return totals;
     }
 
-    void wakeReaders() {
+    private void wakeReaders() {
         readers.forEach(Runnable::run);
     }
 

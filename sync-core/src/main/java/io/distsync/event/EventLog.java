@@ -18,6 +18,10 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.UUID;
 import java.util.concurrent.Executor;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiFunction;
 import java.util.function.Function;
@@ -33,6 +37,9 @@ final class EventLog<E> {
     private static final long REDIS_MAX_BYTES = 1L << 30;
     private static final long OTHER_MAX_BYTES = 256L << 20;
 
+    /** The subscriptions share these threads for their reads, so the number of threads does not grow with theirs. */
+    private static final int READ_THREADS = 8;
+
     private final SyncService service;
     private final String name;
     private final EventTypes<E> types;
@@ -40,8 +47,11 @@ final class EventLog<E> {
     private final InternalRawMap topic;
     private final long maxBytes;
     private final Callbacks threads = new Callbacks("distsync-events");
+    private final Callbacks readThreads = new Callbacks(readPool());
+    private final InternalEventWork work = new InternalEventWork();
     private final Appender appender;
     private final AppendWatch watch;
+    private final StreamWatch streamWatch;
     private final UUID firstId = UUID.randomUUID();
     private final AtomicLong generatedIds = new AtomicLong();
     private volatile boolean closed;
@@ -61,6 +71,18 @@ final class EventLog<E> {
         this.maxBytes = maxBytes == null ? defaultMaxBytes(topic.limits().name()) : maxBytes;
         this.appender = new Appender(name, topic, this.maxBytes, idempotencyWindow, threads::run);
         this.watch = new AppendWatch(topic);
+        this.streamWatch = new StreamWatch(topic.map(), readThreads::run);
+    }
+
+    private static ExecutorService readPool() {
+        ThreadPoolExecutor pool = new ThreadPoolExecutor(
+                READ_THREADS, READ_THREADS, 1, TimeUnit.MINUTES, new LinkedBlockingQueue<>(), task -> {
+                    Thread thread = new Thread(task, "distsync-events-read");
+                    thread.setDaemon(true);
+                    return thread;
+                });
+        pool.allowCoreThreadTimeOut(true);
+        return pool;
     }
 
     private static long defaultMaxBytes(String mode) {
@@ -182,6 +204,19 @@ final class EventLog<E> {
         return threads::run;
     }
 
+    /** Returns the threads for tasks that read from the store and call no application code. */
+    Executor readThreads() {
+        return readThreads::run;
+    }
+
+    InternalEventWork work() {
+        return work;
+    }
+
+    StreamWatch streamWatch() {
+        return streamWatch;
+    }
+
     /** Returns the watch, and starts it unless the event store is closed. */
     synchronized AppendWatch watch() {
         if (!isClosed()) {
@@ -206,7 +241,8 @@ final class EventLog<E> {
         }
         CloseAwaiter.await(appender.flush());
         topic.map().close();
-        watch.wakeReaders();
+        work.await(work.suspend());
+        readThreads.close();
         threads.close();
     }
 }

@@ -7,6 +7,7 @@ import io.distsync.backend.Subscription;
 import io.distsync.error.RejectedException;
 import io.distsync.error.UndecodableStateException;
 import io.distsync.log.Text;
+import io.distsync.time.Scheduler;
 import io.distsync.version.Limits;
 import io.distsync.version.Version;
 import java.time.Duration;
@@ -43,6 +44,7 @@ public final class EventStore<E> implements AutoCloseable {
     public static final int MAX_EVENTS_PER_APPEND = 250;
 
     private static final int MAX_EVENTS_PER_READ = 100_000;
+    private static final Duration DEFAULT_RETRY_TIME = Duration.ofSeconds(30);
 
     private final EventLog<E> log;
     private final Erasures erasures;
@@ -50,11 +52,14 @@ public final class EventStore<E> implements AutoCloseable {
     private final TrimGuard trimGuard;
     private final ProjectionRegistry projections;
 
-    private EventStore(EventLog<E> log) {
+    private EventStore(EventLog<E> log, @Nullable Scheduler scheduler) {
         this.log = log;
         this.erasures = new Erasures(log.topic());
         this.trimGuard = new TrimGuard(log.topic(), deciders);
-        this.projections = new ProjectionRegistry(log.service(), log.name());
+        this.projections = new ProjectionRegistry(
+                log.service(),
+                log.name(),
+                Objects.requireNonNullElse(scheduler, log.topic().timer()));
     }
 
     /** Opens an event store with default settings, without I/O. The caller closes it before the service. */
@@ -244,13 +249,13 @@ public final class EventStore<E> implements AutoCloseable {
      */
     public Flow.Publisher<RecordedEvent<E>> publisher(Version after) {
         Objects.requireNonNull(after, "after");
-        return subscriber -> new EventSubscription<>(log, new StoreCursor(log.map(), after)).start(subscriber);
+        return subscriber -> new EventSubscription<>(log, new StoreCursor(log.map(), after), null).start(subscriber);
     }
 
-    /** Returns a {@linkplain #publisher(Version) publisher} of one stream's events after the given number. */
+    /** Returns a {@linkplain #publisher(Version) publisher} of one stream's events after the given number. Its subscribers read only when that stream changes. */
     public Flow.Publisher<RecordedEvent<E>> publisher(String stream, long after) {
         Supplier<Cursor> cursors = streamCursors(stream, after);
-        return subscriber -> new EventSubscription<>(log, cursors.get()).start(subscriber);
+        return subscriber -> new EventSubscription<>(log, cursors.get(), stream).start(subscriber);
     }
 
     private Supplier<Cursor> streamCursors(String stream, long after) {
@@ -283,14 +288,21 @@ public final class EventStore<E> implements AutoCloseable {
         return projection(name, model, FailurePolicy.STOP);
     }
 
+    /** Defines a projection that retries a failing event for 30 seconds before the policy applies. */
+    public Projection projection(String name, ReadModel<E> model, FailurePolicy policy) {
+        return projection(name, model, policy, DEFAULT_RETRY_TIME);
+    }
+
     /**
      * Defines a projection. It runs after {@link Projection#start}, which the Spring Boot starter calls for beans.
      *
+     * @param retryTime the sum of the growing delays between the attempts at a failing event, after which the policy
+     *     applies: 0 to 1 day. Each event gets at least three attempts
      * @throws IllegalArgumentException if this object already has an open projection with that name
      */
-    public Projection projection(String name, ReadModel<E> model, FailurePolicy policy) {
+    public Projection projection(String name, ReadModel<E> model, FailurePolicy policy, Duration retryTime) {
         log.requireOpen();
-        return projections.define(new ProjectionDefinition<>(log, name, model, policy));
+        return projections.define(new ProjectionDefinition<>(log, name, model, policy, retryTime));
     }
 
     /** Returns the open projections that this object has defined, sorted by name. */
@@ -399,9 +411,14 @@ public final class EventStore<E> implements AutoCloseable {
         return log.maxBytes();
     }
 
-    /** Closes the projections, waits up to five seconds for pending appends, and ends the subscriptions. */
+    InternalEventWork work() {
+        return log.work();
+    }
+
+    /** Closes the projections and ends the subscriptions. Waits up to five seconds each for pending appends and running callbacks. */
     @Override
     public void close() {
+        var unused = log.work().suspend(); // All projections stop at once, although they close one by one.
         projections.close();
         log.close();
     }
@@ -415,6 +432,7 @@ public final class EventStore<E> implements AutoCloseable {
         private Supplier<Map<String, String>> metadata = Map::of;
         private @Nullable Long maxBytes;
         private Duration idempotencyWindow = Duration.ofHours(24);
+        private @Nullable Scheduler scheduler;
 
         private Builder(SyncService service, String name, EventTypes<E> types) {
             this.service = Objects.requireNonNull(service, "service");
@@ -445,8 +463,15 @@ public final class EventStore<E> implements AutoCloseable {
             return this;
         }
 
+        /** Sets the scheduler for the back-off of projections in a test. */
+        Builder<E> scheduler(Scheduler value) {
+            scheduler = value;
+            return this;
+        }
+
         public EventStore<E> build() {
-            return new EventStore<>(new EventLog<>(service, name, types, metadata, maxBytes, idempotencyWindow));
+            return new EventStore<>(
+                    new EventLog<>(service, name, types, metadata, maxBytes, idempotencyWindow), scheduler);
         }
     }
 }

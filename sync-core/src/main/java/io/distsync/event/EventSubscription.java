@@ -2,59 +2,66 @@ package io.distsync.event;
 
 import io.distsync.backend.Subscription;
 import io.distsync.concurrent.Backoff;
-import io.distsync.concurrent.Mailbox;
 import io.distsync.error.UndecodableStateException;
 import io.distsync.lease.Callbacks;
 import java.time.Duration;
-import java.util.List;
+import java.util.ArrayDeque;
 import java.util.Objects;
+import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Flow;
-import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /** Delivers the events of a cursor to one subscriber. It reads only as many events as the subscriber has requested. */
-final class EventSubscription<E> implements Flow.Subscription {
+final class EventSubscription<E> implements Flow.Subscription, InternalEventWork.Worker {
 
     /*
-     * Threads. The mailbox owns the cursor and makes all calls to the subscriber. It occupies a thread only while it
-     * reads or delivers. Any thread may request, cancel or wake.
+     * Threads. Any thread may request, cancel or wake. The wake-up that raises the count from zero starts a turn, and
+     * the turn owns the cursor and the page. A turn reads on one of the few read threads. It moves to a
+     * thread of its own only to call the subscriber, which may block.
      */
 
     private static final Backoff BACKOFF = new Backoff(Duration.ofMillis(50), Duration.ofSeconds(2));
 
     private final EventLog<E> events;
     private final Cursor cursor;
-    private final Mailbox mailbox;
+    private final @Nullable String stream;
+    private final Queue<StoredEvent> page = new ArrayDeque<>();
     private final AtomicLong demand = new AtomicLong();
-    private final AtomicBoolean scheduled = new AtomicBoolean();
+    private final AtomicInteger wakeUps = new AtomicInteger(1); // The first turn calls onSubscribe.
     private volatile Flow.@Nullable Subscriber<? super RecordedEvent<E>> subscriber;
-    private volatile Subscription wakeUps = () -> {};
-    private volatile boolean invalidRequest;
+    private volatile Subscription registrations = () -> {};
+    private volatile CompletableFuture<Void> delivery = CompletableFuture.completedFuture(null);
+    private volatile @Nullable RuntimeException failure;
     private int retries;
 
-    EventSubscription(EventLog<E> events, Cursor cursor) {
+    /** @param stream the only stream that the cursor reads, or {@code null} if it reads all streams */
+    EventSubscription(EventLog<E> events, Cursor cursor, @Nullable String stream) {
         this.events = events;
         this.cursor = cursor;
-        this.mailbox = Mailbox.on(events.threads(), failure -> {
-            cancel();
-            Callbacks.logFailure(failure);
-        });
+        this.stream = stream;
     }
 
     void start(Flow.Subscriber<? super RecordedEvent<E>> target) {
         subscriber = Objects.requireNonNull(target, "subscriber");
-        mailbox.post(() -> {
-            wakeUps = events.watch().onAppend(this::wake);
-            target.onSubscribe(this);
-            drain();
-        });
+        Subscription worker = events.work().register(this);
+        Subscription changes = stream == null
+                ? events.watch().onAppend(this::wake)
+                : events.streamWatch().onChange(stream, this::wake);
+        registrations = () -> {
+            changes.close();
+            worker.close();
+        };
+        guarded(() -> target.onSubscribe(this));
+        events.readThreads().execute(this::turn);
     }
 
     @Override
     public void request(long count) {
         if (count < 1) {
-            invalidRequest = true;
+            failure = new IllegalArgumentException("non-positive subscription request (rule 3.9)");
         } else {
             demand.accumulateAndGet(count, (a, b) -> a + b < 0 ? Long.MAX_VALUE : a + b);
         }
@@ -64,70 +71,117 @@ final class EventSubscription<E> implements Flow.Subscription {
     @Override
     public void cancel() {
         subscriber = null;
-        wakeUps.close();
+        var unused = delivery.thenRun(registrations::close); // A shutdown still waits for a running callback.
+    }
+
+    @Override
+    public CompletableFuture<Void> suspend() {
+        wake(); // The event store may have closed.
+        return delivery;
+    }
+
+    @Override
+    public void resume() {
+        wake();
     }
 
     private void wake() {
-        if (subscriber != null && !scheduled.getAndSet(true)) {
-            mailbox.post(this::drain);
+        if (subscriber != null && wakeUps.getAndIncrement() == 0) {
+            events.readThreads().execute(this::turn);
         }
     }
 
-    private void drain() {
-        scheduled.set(false);
-        Flow.Subscriber<? super RecordedEvent<E>> target = subscriber;
-        if (target == null) {
-            return;
+    private void turn() {
+        int served = wakeUps.get();
+        if (mayDeliver() && !page.isEmpty()) {
+            wake(); // A suspension has interrupted this page, so the next turn must read.
+        } else if (mayDeliver() && demand.get() > 0) {
+            guarded(this::read);
         }
-        if (invalidRequest) {
-            fail(target, new IllegalArgumentException("non-positive subscription request (rule 3.9)"));
-        } else if (events.isClosed()) {
-            cancel();
-            target.onComplete();
-        } else if (demand.get() > 0) {
-            deliver(target, read(target));
+        if (events.isClosed() || (!events.work().isSuspended() && (failure != null || !page.isEmpty()))) {
+            events.threads().execute(() -> {
+                CompletableFuture<Void> delivered = new CompletableFuture<>();
+                delivery = delivered;
+                events.work().run(() -> guarded(this::deliver));
+                delivered.complete(null);
+                endTurn(served);
+            });
+        } else {
+            endTurn(served);
         }
     }
 
-    private List<StoredEvent> read(Flow.Subscriber<?> target) {
+    private void endTurn(int served) {
+        if (subscriber != null && wakeUps.addAndGet(-served) > 0) {
+            events.readThreads().execute(this::turn);
+        }
+    }
+
+    private boolean mayDeliver() {
+        return subscriber != null
+                && failure == null
+                && !events.isClosed()
+                && !events.work().isSuspended();
+    }
+
+    private void read() {
         try {
-            List<StoredEvent> page = cursor.next((int) Math.min(demand.get(), StoreCursor.MAX_PAGE_EVENTS));
+            if (stream != null) {
+                events.streamWatch().start();
+            }
+            cursor.next((int) Math.min(demand.get(), StoreCursor.MAX_PAGE_EVENTS)).stream()
+                    .filter(StoredEvent::isLive)
+                    .forEach(page::add);
             retries = 0;
             if (!cursor.isAtEnd()) {
                 wake();
             }
-            return page;
         } catch (RuntimeException e) {
-            if (events.isClosed()) {
-                wake();
-            } else if (Outages.isOutage(e)) {
+            if (Outages.isOutage(e)) {
                 events.topic().timer().schedule(this::wake, BACKOFF.delay(retries++));
             } else {
-                fail(target, e);
+                failure = e;
             }
-            return List.of();
         }
     }
 
-    private void deliver(Flow.Subscriber<? super RecordedEvent<E>> target, List<StoredEvent> page) {
-        for (StoredEvent stored : page) {
-            if (subscriber == null || !stored.isLive()) {
-                continue;
-            }
-            RecordedEvent<E> event;
-            try {
-                event = events.decode(stored);
-            } catch (UndecodableStateException e) {
-                fail(target, e);
-                return;
-            }
-            demand.decrementAndGet();
-            target.onNext(event);
+    private void deliver() {
+        Flow.Subscriber<? super RecordedEvent<E>> target = subscriber;
+        if (target == null) {
+            return;
+        }
+        while (mayDeliver() && !page.isEmpty()) {
+            deliverNext(target);
+        }
+        RuntimeException cause = failure;
+        if (subscriber != null && events.isClosed()) {
+            cancel();
+            target.onComplete();
+        } else if (subscriber != null && cause != null && !events.work().isSuspended()) {
+            cancel();
+            target.onError(cause);
         }
     }
 
-    private void fail(Flow.Subscriber<?> target, RuntimeException failure) {
-        cancel();
-        target.onError(failure);
+    private void deliverNext(Flow.Subscriber<? super RecordedEvent<E>> target) {
+        RecordedEvent<E> event;
+        try {
+            event = events.decode(page.remove());
+        } catch (UndecodableStateException e) {
+            failure = e;
+            return;
+        }
+        demand.decrementAndGet();
+        target.onNext(event);
+    }
+
+    /** A subscriber that throws has cancelled its subscription (rule 2.13). */
+    private void guarded(Runnable call) {
+        try {
+            call.run();
+        } catch (Throwable e) {
+            cancel();
+            Callbacks.logFailure(e);
+        }
     }
 }

@@ -1,8 +1,9 @@
 package io.distsync.event;
 
 /**
- * The reaction of a projection to an event that has failed three times. An outage of the store or the database does not
- * count: the projection retries until the outage ends.
+ * The reaction of a projection to an event that has failed for the whole retry time. Failures during a shutdown do not
+ * count. Outages, timeouts and other transient failures do not count either: the projection retries until they end, or
+ * until an operator {@linkplain Projection#skip() skips} the event.
  */
 public enum FailurePolicy {
 

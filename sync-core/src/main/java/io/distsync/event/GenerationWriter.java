@@ -7,7 +7,13 @@ import io.distsync.lease.FencingToken;
 import io.distsync.log.LogEvent;
 import io.distsync.version.Version;
 import java.sql.SQLException;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Deque;
 import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -15,20 +21,26 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Applies batches of events to one generation of a read model. A failing batch is halved until one event remains, which
- * also finds an event that fails only at commit. Outages propagate to the {@link Projector}. Not thread-safe.
+ * also finds an event that times out or fails only at commit. That event is retried with a back-off. If a write without
+ * events fails too, the outage propagates to the {@link Projector}. Not thread-safe.
  */
 final class GenerationWriter<E> {
 
     private static final Logger log = LoggerFactory.getLogger(GenerationWriter.class);
-    private static final int ATTEMPTS = 3;
 
     private final ProjectionDefinition<E> definition;
+    private final Tenure<E> tenure;
     private final FencingToken token;
+    private final boolean needsAllEvents;
     private final List<Version> skips;
     private final Consumer<Progress> store;
-    private final StoreCursor cursor;
+    private final Deque<List<StoredEvent>> batches = new ArrayDeque<>();
+    private StoreCursor cursor;
     private Checkpoint checkpoint;
     private Progress progress;
+    private @Nullable FailedEvent suspect;
+    private Attempts attempts = Attempts.NONE;
+    private Future<?> backOff = CompletableFuture.completedFuture(null);
 
     /**
      * Opens the generation at its checkpoint.
@@ -37,54 +49,74 @@ final class GenerationWriter<E> {
      * @param store makes the progress durable before it returns
      */
     GenerationWriter(
-            ProjectionDefinition<E> definition,
-            FencingToken token,
-            Progress reported,
-            boolean needsAllEvents,
-            List<Version> skips,
-            Consumer<Progress> store)
+            Tenure<E> tenure, Progress reported, boolean needsAllEvents, List<Version> skips, Consumer<Progress> store)
             throws SQLException {
-        this.definition = definition;
-        this.token = token;
+        this.definition = tenure.definition();
+        this.tenure = tenure;
+        this.token = tenure.token();
+        this.needsAllEvents = needsAllEvents;
         this.skips = skips;
         this.store = store;
         this.checkpoint = definition.model().open(token, reported.generation());
-        this.cursor = needsAllEvents
-                ? StoreCursor.strict(definition.events().map(), checkpoint.position())
-                : new StoreCursor(definition.events().map(), checkpoint.position());
+        this.cursor = cursorAtCheckpoint();
+        this.suspect = reported.failed();
         long retried = checkpoint.retriedRevision();
         this.progress = reported.at(checkpoint.position())
                 .withoutParked(event -> event.position().revision() == retried);
+    }
+
+    private StoreCursor cursorAtCheckpoint() {
+        return needsAllEvents
+                ? StoreCursor.strict(definition.events().map(), checkpoint.position())
+                : new StoreCursor(definition.events().map(), checkpoint.position());
     }
 
     Progress progress() {
         return progress;
     }
 
+    /** Returns the progress with the event that is being retried, if there is one. */
+    Optional<Progress> retrying() {
+        return progress.halted() || attempts.delay().isZero()
+                ? Optional.empty()
+                : Optional.of(progress.failingAt(suspect));
+    }
+
     /** Returns whether readers lose nothing if this generation replaces the other. */
     boolean hasCaughtUpWith(GenerationWriter<E> active) {
         return !progress.halted()
-                && (cursor.isAtEnd()
+                && (isAtEnd()
                         || (!active.progress.halted()
                                 && !active.progress.position().isNewerThan(progress.position())));
     }
 
-    /** Processes one page, and returns whether more events are waiting. */
+    private boolean isAtEnd() {
+        return batches.isEmpty() && cursor.isAtEnd();
+    }
+
+    /** Makes one attempt at one batch unless a back-off is running, and returns whether more work may be waiting. */
     boolean step() throws SQLException {
-        if (progress.halted()) {
+        if (progress.halted() || !backOff.isDone()) {
             return false;
         }
         try {
-            List<StoredEvent> page = cursor.next(StoreCursor.MAX_PAGE_EVENTS);
-            if (page.isEmpty() && cursor.position().isNewerThan(checkpoint.position())) {
-                apply(List.of(), checkpoint.at(cursor.position())); // All events were trimmed before the start.
-            }
-            process(page, 1);
+            process(batches.isEmpty() ? readPage() : batches.pop());
         } catch (EventsGoneException e) {
             verifyCheckpoint(); // A read model that has lost the same commits needs no rebuild.
             halt(progress.asGone(), e);
         }
-        return !cursor.isAtEnd();
+        return !isAtEnd();
+    }
+
+    private List<StoredEvent> readPage() throws SQLException {
+        List<StoredEvent> page = cursor.next(suspect == null ? StoreCursor.MAX_PAGE_EVENTS : 1);
+        if (page.isEmpty() && cursor.position().isNewerThan(checkpoint.position())) {
+            apply(List.of(), checkpoint.at(cursor.position())); // All events were trimmed before the start.
+        }
+        if (suspect != null && (page.isEmpty() || !page.get(0).position().equals(suspect.position()))) {
+            clearSuspect();
+        }
+        return page;
     }
 
     /** Fails as an outage does if the read model no longer has the checkpoint of this writer. */
@@ -94,28 +126,55 @@ final class GenerationWriter<E> {
         }
     }
 
-    private void process(List<StoredEvent> candidates, int attempt) throws SQLException {
+    private void process(List<StoredEvent> candidates) throws SQLException {
         List<StoredEvent> batch =
                 candidates.stream().filter(this::isUnprocessed).toList();
-        if (batch.isEmpty() || progress.halted()) {
+        if (batch.isEmpty()) {
             return;
         }
-        Checkpoint next = checkpoint.at(batch.get(batch.size() - 1).position());
+        StoredEvent last = batch.get(batch.size() - 1);
         Throwable failure = tryApply(
                 batch.stream()
                         .filter(event -> !progress.omits(event.position()))
                         .toList(),
-                next);
-        if (failure == null) {
+                checkpoint.at(last.position()));
+        if (failure == null || !isUnprocessed(last)) {
+            clearSuspect();
+        } else if (batch.size() > 1) {
+            batches.push(batch.subList(batch.size() / 2, batch.size()));
+            batches.push(batch.subList(0, batch.size() / 2));
+        } else {
+            onFailedAttempt(last, failure);
+        }
+    }
+
+    private void clearSuspect() {
+        suspect = null;
+        attempts = Attempts.NONE;
+    }
+
+    private void onFailedAttempt(StoredEvent event, Throwable failure) throws SQLException {
+        FailedEvent failed = new FailedEvent(
+                event.stream(),
+                event.number(),
+                event.position(),
+                failure.getClass().getName());
+        Duration retryTime = definition.retryTime();
+        attempts = Outages.isOutage(failure) ? attempts.afterTransientFailure() : attempts.afterFailure(retryTime);
+        if (skips.contains(event.position()) || attempts.isExhausted(retryTime)) {
+            clearSuspect();
+            giveUp(event, failed, failure);
             return;
         }
-        if (batch.size() > 1) {
-            process(batch.subList(0, batch.size() / 2), 1);
-            process(batch.subList(batch.size() / 2, batch.size()), 1);
-        } else if (attempt < ATTEMPTS) {
-            process(batch, attempt + 1);
-        } else if (isUnprocessed(batch.get(0))) {
-            onFailedEvent(batch.get(0), failure);
+        suspect = failed;
+        // The next attempt reads again, because events may be erased or redacted during the back-off.
+        batches.clear();
+        cursor = cursorAtCheckpoint();
+        if (!attempts.delay().isZero()) {
+            backOff = tenure.control().wakeAfter(attempts.delay());
+            if (attempts.failures() == 1) {
+                tenure.logRetry(progress.failingAt(failed).retryProblem(), failure);
+            }
         }
     }
 
@@ -123,17 +182,18 @@ final class GenerationWriter<E> {
         return event.position().isNewerThan(checkpoint.position());
     }
 
-    /** Returns the failure that the events have caused, or {@code null} if they were applied. */
+    /** Returns the failure that the events may have caused, or {@code null} if they were applied. */
     private @Nullable Throwable tryApply(List<StoredEvent> events, Checkpoint next) throws SQLException {
         try {
             apply(events, next);
             return null;
         } catch (Throwable failure) {
-            if (Outages.isOutage(failure)) {
+            if (tenure.isEnding()) {
                 throw failure;
             }
             Checkpoint stored = definition.model().open(token, progress.generation());
-            if (checkpoint.position().isNewerThan(stored.position())) {
+            if (checkpoint.position().isNewerThan(stored.position())
+                    || (Outages.isOutage(failure) && !stored.equals(checkpoint))) {
                 throw failure;
             }
             checkpoint = stored;
@@ -146,20 +206,20 @@ final class GenerationWriter<E> {
     private void apply(List<StoredEvent> events, Checkpoint next) throws SQLException {
         definition
                 .model()
-                .apply(token, progress.generation(), definition.events().decode(events), checkpoint, next);
+                .apply(
+                        token,
+                        progress.generation(),
+                        definition.events().decode(events),
+                        checkpoint,
+                        next,
+                        tenure::requireValid);
         checkpoint = next;
         progress = progress.at(next.position());
     }
 
-    private void onFailedEvent(StoredEvent event, Throwable failure) throws SQLException {
+    private void giveUp(StoredEvent event, FailedEvent failed, Throwable failure) throws SQLException {
         FailurePolicy policy = policyFor(event, failure);
-        Progress next = progress.afterFailure(
-                new FailedEvent(
-                        event.stream(),
-                        event.number(),
-                        event.position(),
-                        failure.getClass().getName()),
-                policy);
+        Progress next = progress.afterFailure(failed, policy);
         if (next.halted()) {
             halt(next, failure);
             return;

@@ -77,6 +77,10 @@ final class Keys {
         return key.startsWith(GROUPS);
     }
 
+    static boolean isSharedChunk(String key) {
+        return isOfGroup(key) && key.contains("/") && !key.equals(seal(groupOf(key)));
+    }
+
     static String groupOf(String key) {
         int slash = key.indexOf('/');
         return slash < 0 ? key : key.substring(0, slash);

@@ -158,8 +158,14 @@ public final class MapReadModel<E, V> extends ReadModel<E> {
     }
 
     @Override
-    void apply(FencingToken token, long generation, List<RecordedEvent<E>> events, Checkpoint from, Checkpoint to) {
-        if (tryApply(token, generation, events, from, to)) {
+    void apply(
+            FencingToken token,
+            long generation,
+            List<RecordedEvent<E>> events,
+            Checkpoint from,
+            Checkpoint to,
+            Runnable guard) {
+        if (tryApply(token, generation, events, from, to, guard)) {
             return;
         }
         if (events.size() < 2) {
@@ -168,15 +174,21 @@ public final class MapReadModel<E, V> extends ReadModel<E> {
         }
         int half = events.size() / 2;
         Checkpoint middle = from.at(events.get(half - 1).position());
-        apply(token, generation, events.subList(0, half), from, middle);
-        apply(token, generation, events.subList(half, events.size()), middle, to);
+        apply(token, generation, events.subList(0, half), from, middle, guard);
+        apply(token, generation, events.subList(half, events.size()), middle, to, guard);
     }
 
     /** Returns false if the changes do not fit into one commit. */
     private boolean tryApply(
-            FencingToken token, long generation, List<RecordedEvent<E>> events, Checkpoint from, Checkpoint to) {
+            FencingToken token,
+            long generation,
+            List<RecordedEvent<E>> events,
+            Checkpoint from,
+            Checkpoint to,
+            Runnable guard) {
         Map<String, List<RecordedEvent<E>>> eventsByKey = new HashMap<>();
         for (RecordedEvent<E> event : events) {
+            guard.run();
             keys.apply(event)
                     .forEach(key -> eventsByKey
                             .computeIfAbsent(key, absent -> new ArrayList<>())
@@ -197,7 +209,7 @@ public final class MapReadModel<E, V> extends ReadModel<E> {
         puts.put(checkpointKey, Binary.encode(out -> out.writeText(to.text())));
         eventsByKey.forEach((key, changes) -> {
             String rowKey = rowKey(generation, key);
-            evolve(key, stored.get(rowKey), changes).ifPresent(row -> puts.put(rowKey, row));
+            evolve(key, stored.get(rowKey), changes, guard).ifPresent(row -> puts.put(rowKey, row));
         });
         if (puts.values().stream().mapToLong(value -> value.length).sum()
                 > topic.limits().maxPayloadBytes()) {
@@ -211,9 +223,11 @@ public final class MapReadModel<E, V> extends ReadModel<E> {
         return true;
     }
 
-    private Optional<byte[]> evolve(String key, @Nullable Versioned<byte[]> stored, List<RecordedEvent<E>> events) {
+    private Optional<byte[]> evolve(
+            String key, @Nullable Versioned<byte[]> stored, List<RecordedEvent<E>> events, Runnable guard) {
         V row = stored == null ? null : format.decode(stored.value());
         for (RecordedEvent<E> event : events) {
+            guard.run();
             row = update.apply(key, row, event);
         }
         if (row == null) {
@@ -231,10 +245,11 @@ public final class MapReadModel<E, V> extends ReadModel<E> {
     }
 
     @Override
-    void deleteBefore(FencingToken token, long generation) {
+    void deleteBefore(FencingToken token, long generation, Runnable guard) {
         Selection older = new Selection.Range(
                 GENERATIONS, checkpointKey(generation), MAX_ROWS_PER_COMMIT, Selection.Order.DESCENDING);
         while (true) {
+            guard.run();
             List<MapEntry<byte[]>> entries = topic.map().read(older).entries();
             if (entries.isEmpty()) {
                 return;

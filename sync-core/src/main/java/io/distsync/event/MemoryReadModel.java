@@ -16,7 +16,7 @@ import java.util.function.Supplier;
  */
 public final class MemoryReadModel<E, S> extends ReadModel<E> {
 
-    /* Threads. Only the projection's thread writes. Readers see the state through two volatile fields. */
+    /* Threads. Only the projection's thread writes the contents. Readers see the state through two volatile fields. */
 
     private final Supplier<S> initial;
     private final BiFunction<S, RecordedEvent<E>, S> evolve;
@@ -73,9 +73,16 @@ public final class MemoryReadModel<E, S> extends ReadModel<E> {
     }
 
     @Override
-    void apply(FencingToken token, long generation, List<RecordedEvent<E>> events, Checkpoint from, Checkpoint to) {
+    void apply(
+            FencingToken token,
+            long generation,
+            List<RecordedEvent<E>> events,
+            Checkpoint from,
+            Checkpoint to,
+            Runnable guard) {
         Contents contents = contents(generation);
         for (RecordedEvent<E> event : events) {
+            guard.run();
             S previous = contents.state;
             contents.state = Objects.requireNonNull(evolve.apply(previous, event), "evolve returned null");
             contents.checkpoint = from.at(event.position());
@@ -89,7 +96,7 @@ public final class MemoryReadModel<E, S> extends ReadModel<E> {
     }
 
     @Override
-    void deleteBefore(FencingToken token, long generation) {
+    void deleteBefore(FencingToken token, long generation, Runnable guard) {
         generations.keySet().removeIf(each -> each < generation);
     }
 

@@ -4,6 +4,7 @@ import io.distsync.event.ProjectionStatus.FailedEvent;
 import io.distsync.log.Text;
 import io.distsync.version.Version;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -53,6 +54,10 @@ record Progress(
         return new Progress(generation, position, false, event, parked, skipped, lastSkipped);
     }
 
+    Progress failingAt(@Nullable FailedEvent event) {
+        return new Progress(generation, position, gone, event, parked, skipped, lastSkipped);
+    }
+
     Progress withoutParked(Predicate<FailedEvent> resolved) {
         return new Progress(
                 generation,
@@ -89,8 +94,17 @@ record Progress(
         return failed == null
                 ? "checkpoint " + position
                         + " is gone, because the store has lost or trimmed events; rebuild the projection"
-                : "event " + failed.number() + " of stream '" + Text.quote(failed.stream()) + "' failed with "
-                        + failed.exception() + "; resume the projection or skip the event";
+                : describe(failed) + "; resume the projection or skip the event";
+    }
+
+    /** Describes the retries of the failed event. The text is stored, and marks this generation as not halted. */
+    String retryProblem() {
+        return describe(Objects.requireNonNull(failed)) + "; generation " + generation + " retries it";
+    }
+
+    private static String describe(FailedEvent event) {
+        return "event " + event.number() + " of stream '" + Text.quote(event.stream()) + "' failed with "
+                + event.exception();
     }
 
     ProjectionStatus.Generation status(long lastRevision) {

@@ -3,20 +3,14 @@ package io.distsync.event;
 import io.distsync.backend.Subscription;
 import io.distsync.election.ElectionView;
 import io.distsync.election.Leader;
-import io.distsync.election.LeaderTerm;
-import io.distsync.election.LeadershipListener;
-import io.distsync.election.RevocationReason;
 import io.distsync.election.SyncElections;
 import io.distsync.error.RejectedException;
 import io.distsync.error.ServiceClosedException;
-import io.distsync.lease.CloseAwaiter;
-import io.distsync.lease.FencingToken;
 import io.distsync.version.Version;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -28,16 +22,13 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Projection implements AutoCloseable {
 
-    /*
-     * Threads. The monitor orders start and close. The projector runs on the election's callback thread for a whole
-     * term, or on a thread of the event store for a read model in memory.
-     */
-
-    private static final FencingToken NO_TOKEN = new FencingToken(0, 0);
+    /* Threads. The monitor guards the resources and the participation, and is not held while a handler is awaited. */
 
     private final ProjectionDefinition<?> definition;
     private final ProjectionControl control;
     private final Deque<Subscription> resources = new ArrayDeque<>();
+    private CompletableFuture<Void> left = CompletableFuture.completedFuture(null);
+    private volatile @Nullable Participation<?> participation;
     private volatile @Nullable ElectionView election;
     private volatile boolean started;
     private volatile boolean closed;
@@ -66,19 +57,16 @@ public final class Projection implements AutoCloseable {
         if (started) {
             return this;
         }
+        Runner runner = new Runner(definition.inContainer(), elections);
         resources.push(control.follow());
         resources.push(definition.events().watch().onAppend(control::wake));
         if (definition.model().isShared()) {
             ElectionView view = elections.observe(definition.election());
             election = view;
             resources.push(view::close);
-            resources.push(elections.join(definition.election(), new Ownership())::close);
-        } else {
-            CompletableFuture<Void> run = CompletableFuture.runAsync(
-                    new Projector<>(definition, control, NO_TOKEN, this::isOpen),
-                    definition.events().threads());
-            resources.push(() -> CloseAwaiter.await(run));
         }
+        resources.push(work().register(runner));
+        runner.resume();
         started = true;
         return this;
     }
@@ -88,7 +76,7 @@ public final class Projection implements AutoCloseable {
         ProjectionRecord record = control.current();
         ElectionView view = election;
         String owner = view == null ? null : view.leader().map(Leader::owner).orElse(null);
-        boolean runs = started && !closed && (view == null || owner != null);
+        boolean runs = started && !closed && (view == null ? participation != null : owner != null);
         long lastRevision = definition.events().watch().totals().lastRevision();
         Progress rebuild = record.rebuild();
         return new ProjectionStatus(
@@ -161,15 +149,13 @@ public final class Projection implements AutoCloseable {
     }
 
     /**
-     * Skips the event that {@link #status()} shows as failed. Later rebuilds also skip it if it still fails.
+     * Skips the event that {@link #status()} shows as failed, even while it is retried. Later rebuilds also skip it if it still fails.
      *
      * @throws IllegalStateException if no event has failed
      */
     public void skip() {
         ProjectionStatus.FailedEvent failed = control.current()
-                .generations()
-                .flatMap(progress -> Stream.ofNullable(progress.failed()))
-                .findFirst()
+                .failedEvent()
                 .orElseThrow(
                         () -> new IllegalStateException("projection " + definition + " has no failed event to skip"));
         control.command(commands -> commands.skip(failed.position()));
@@ -180,15 +166,33 @@ public final class Projection implements AutoCloseable {
         control.command(ProjectionRecord.Commands::retryParked);
     }
 
-    /** Ends this node's participation, so another node can become the owner. Waits up to five seconds for the current batch. */
+    /**
+     * Ends this node's participation, so another node can become the owner. Waits up to five seconds for the current
+     * event. If its handler takes longer, this node remains the owner until the handler returns.
+     */
     @Override
-    public synchronized void close() {
+    public void close() {
         closed = true;
-        control.wake();
-        while (!resources.isEmpty()) {
-            resources.pop().close();
+        work().await(leave());
+        synchronized (this) {
+            while (!resources.isEmpty()) {
+                resources.pop().close();
+            }
         }
         control.failWaiters(closedException());
+    }
+
+    private synchronized CompletableFuture<Void> leave() {
+        Participation<?> current = participation;
+        if (current != null) {
+            participation = null;
+            left = current.stop();
+        }
+        return left;
+    }
+
+    InternalEventWork work() {
+        return definition.events().work();
     }
 
     /** Returns the record as this node knows it, which can be newer than the stored record. */
@@ -196,25 +200,34 @@ public final class Projection implements AutoCloseable {
         return control.current();
     }
 
-    private boolean isOpen() {
-        return !closed && !definition.events().isClosed();
-    }
-
     private ServiceClosedException closedException() {
         return new ServiceClosedException("projection " + definition + " is closed");
     }
 
-    private final class Ownership implements LeadershipListener {
+    private final class Runner implements InternalEventWork.Worker {
 
-        @Override
-        public void elected(LeaderTerm term) {
-            term.onLost(reason -> control.wake());
-            new Projector<>(definition, control, term.token(), () -> isOpen() && term.isValid()).run();
+        private final ProjectionDefinition<?> effective;
+        private final SyncElections elections;
+
+        Runner(ProjectionDefinition<?> effective, SyncElections elections) {
+            this.effective = effective;
+            this.elections = elections;
         }
 
         @Override
-        public void revoked(LeaderTerm term, RevocationReason reason) {
-            control.show(null);
+        public CompletableFuture<Void> suspend() {
+            return leave();
+        }
+
+        @Override
+        public void resume() {
+            synchronized (Projection.this) {
+                if (participation == null && !closed && !work().isSuspended()) {
+                    Participation<?> next = new Participation<>(effective, control, elections);
+                    next.startAfter(left);
+                    participation = next;
+                }
+            }
         }
     }
 }

@@ -11,6 +11,7 @@ import io.distsync.error.NotAppliedException;
 import io.distsync.event.ProjectionRecord.Commands;
 import io.distsync.event.ProjectionRecord.Report;
 import io.distsync.lease.FencingToken;
+import io.distsync.time.Scheduler;
 import io.distsync.version.Version;
 import java.time.Duration;
 import java.util.List;
@@ -18,6 +19,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Future;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -34,6 +36,7 @@ final class ProjectionControl implements MapListener<ProjectionRecord> {
 
     private final ProjectionDefinition<?> definition;
     private final SyncMap<ProjectionRecord> records;
+    private final Scheduler scheduler;
     private final Semaphore wakeUps = new Semaphore(0);
     private final Set<Waiter> waiters = ConcurrentHashMap.newKeySet();
     private final AtomicBoolean commandsChanged = new AtomicBoolean();
@@ -42,9 +45,10 @@ final class ProjectionControl implements MapListener<ProjectionRecord> {
 
     private record Waiter(Version position, CompletableFuture<Void> future) {}
 
-    ProjectionControl(ProjectionDefinition<?> definition, SyncMap<ProjectionRecord> records) {
+    ProjectionControl(ProjectionDefinition<?> definition, SyncMap<ProjectionRecord> records, Scheduler scheduler) {
         this.definition = definition;
         this.records = records;
+        this.scheduler = scheduler;
     }
 
     Subscription follow() {
@@ -89,6 +93,10 @@ final class ProjectionControl implements MapListener<ProjectionRecord> {
         return commandsChanged.getAndSet(false);
     }
 
+    boolean hasChangedCommands() {
+        return commandsChanged.get();
+    }
+
     /** Creates the record if necessary, excludes the reports of earlier owners, and returns the stored record. */
     ProjectionRecord claim(FencingToken token) {
         if (definition.model().isShared()) {
@@ -129,6 +137,18 @@ final class ProjectionControl implements MapListener<ProjectionRecord> {
         if (wakeUps.availablePermits() == 0) {
             wakeUps.release();
         }
+    }
+
+    /** Returns a future that is done after the delay, and wakes the projector then. */
+    Future<?> wakeAfter(Duration delay) {
+        CompletableFuture<Void> elapsed = new CompletableFuture<>();
+        scheduler.schedule(
+                () -> {
+                    elapsed.complete(null);
+                    wake();
+                },
+                delay);
+        return elapsed;
     }
 
     /** Treats an interrupt as a wake-up, because only the end of its term may stop a projector. */

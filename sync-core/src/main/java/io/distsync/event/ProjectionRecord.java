@@ -2,6 +2,7 @@ package io.distsync.event;
 
 import io.distsync.version.Version;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -74,7 +75,8 @@ record ProjectionRecord(Commands commands, Report report) {
      * The progress of the owner.
      *
      * @param parkedRetries the number of requests to retry the parked events that have been served
-     * @param outage the class of the exception after which the owner retries
+     * @param outage the reason why the owner retries. If it is the {@link Progress#retryProblem} of a generation, that
+     *     generation has a failed event but has not halted. Release 7b9415ca shows it as halted
      */
     record Report(
             Version token,
@@ -108,8 +110,23 @@ record ProjectionRecord(Commands commands, Report report) {
             return new Report(token, active, rebuild, value, outage);
         }
 
+        /** Replaces the reason for retrying, and removes the failed event that the previous reason refers to. */
         Report withOutage(@Nullable String value) {
-            return new Report(token, active, rebuild, parkedRetries, value);
+            return new Report(
+                    token, withoutRetry(active), rebuild == null ? null : withoutRetry(rebuild), parkedRetries, value);
+        }
+
+        /** Shows that a generation retries its failed event. */
+        Report withRetry(Progress failing) {
+            return withOutage(failing.retryProblem()).with(failing);
+        }
+
+        private Progress withoutRetry(Progress progress) {
+            return retries(progress) ? progress.failingAt(null) : progress;
+        }
+
+        private boolean retries(Progress progress) {
+            return progress.failed() != null && progress.retryProblem().equals(outage);
         }
     }
 
@@ -148,7 +165,7 @@ record ProjectionRecord(Commands commands, Report report) {
         if (commands.stopped()) {
             return ProjectionStatus.State.STOPPED;
         }
-        if (generations().anyMatch(Progress::halted)) {
+        if (halted().findAny().isPresent()) {
             return ProjectionStatus.State.FAILED;
         }
         if (report.outage() != null) {
@@ -159,10 +176,17 @@ record ProjectionRecord(Commands commands, Report report) {
 
     @Nullable
     String problem() {
-        return generations()
-                .filter(Progress::halted)
-                .map(Progress::problem)
-                .findFirst()
-                .orElse(report.outage());
+        return halted().map(Progress::problem).findFirst().orElse(report.outage());
+    }
+
+    /** Returns the event that {@link #problem()} describes, or else any failed event. */
+    Optional<ProjectionStatus.FailedEvent> failedEvent() {
+        return Stream.concat(halted(), generations())
+                .flatMap(progress -> Stream.ofNullable(progress.failed()))
+                .findFirst();
+    }
+
+    private Stream<Progress> halted() {
+        return generations().filter(progress -> progress.halted() && !report.retries(progress));
     }
 }

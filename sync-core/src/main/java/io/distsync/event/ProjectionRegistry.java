@@ -6,6 +6,7 @@ import io.distsync.Topic;
 import io.distsync.backend.TopicOptions;
 import io.distsync.error.RejectedException;
 import io.distsync.log.Text;
+import io.distsync.time.Scheduler;
 import io.distsync.version.Limits;
 import io.distsync.version.TopicName;
 import io.distsync.version.Version;
@@ -18,10 +19,12 @@ import java.util.concurrent.ConcurrentHashMap;
 final class ProjectionRegistry {
 
     private final SyncMap<ProjectionRecord> records;
+    private final Scheduler scheduler;
     private final Map<String, Projection> open = new ConcurrentHashMap<>();
 
-    ProjectionRegistry(SyncService service, String store) {
-        records = records(service, store);
+    ProjectionRegistry(SyncService service, String store, Scheduler scheduler) {
+        this.records = records(service, store);
+        this.scheduler = scheduler;
     }
 
     static SyncMap<ProjectionRecord> records(SyncService service, String store) {
@@ -32,7 +35,9 @@ final class ProjectionRegistry {
 
     Projection define(ProjectionDefinition<?> definition) {
         Projection projection = new Projection(
-                definition, new ProjectionControl(definition, records), () -> open.remove(definition.name()));
+                definition,
+                new ProjectionControl(definition, records, scheduler),
+                () -> open.remove(definition.name()));
         if (open.putIfAbsent(definition.name(), projection) != null) {
             throw new IllegalArgumentException("projection " + definition + " is already defined");
         }

@@ -27,7 +27,7 @@ public record ProjectionStatus(
         WAITING,
         /** The projection processes events or waits for them. */
         RUNNING,
-        /** The store or the read model is unavailable. The projection continues by itself. */
+        /** The projection retries after an outage, a failed event or a failed deletion of replaced generations. */
         RETRYING,
         /** An operator has stopped the projection. */
         STOPPED,
@@ -40,7 +40,7 @@ public record ProjectionStatus(
      *
      * @param checkpoint the position of the last processed event
      * @param lag the revisions of the event store's topic up to its last event, or 0 if no event is waiting
-     * @param failed the event before which this generation has stopped
+     * @param failed the event that this generation retries, or before which it has stopped
      */
     public record Generation(
             long number,

@@ -10,7 +10,8 @@ import io.distsync.time.TimeSource;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.Objects;
-import java.util.function.BooleanSupplier;
+import java.util.Optional;
+import java.util.concurrent.Future;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -32,7 +33,8 @@ final class Projector<E> implements Runnable {
     private final ReadModel<E> model;
     private final ProjectionControl control;
     private final FencingToken token;
-    private final BooleanSupplier isOwner;
+    private final Tenure<E> tenure;
+    private final Cleanup cleanup;
     private final TimeSource time;
     private Report report = ProjectionRecord.INITIAL.report();
     private @Nullable Report storedReport;
@@ -40,28 +42,26 @@ final class Projector<E> implements Runnable {
     private long verifiedAtNanos;
     private int retries;
 
-    Projector(
-            ProjectionDefinition<E> definition,
-            ProjectionControl control,
-            FencingToken token,
-            BooleanSupplier isOwner) {
-        this.definition = definition;
+    Projector(Tenure<E> tenure) {
+        this.definition = tenure.definition();
         this.model = definition.model();
-        this.control = control;
-        this.token = token;
-        this.isOwner = isOwner;
+        this.control = tenure.control();
+        this.token = tenure.token();
+        this.tenure = tenure;
+        this.cleanup = new Cleanup(tenure);
         this.time = definition.events().topic().time();
     }
 
     @Override
     public void run() {
-        while (isOwner.getAsBoolean()) {
+        while (tenure.isValid()) {
             try {
                 runUntilCommand();
             } catch (Throwable e) { // Even after an Error, this node holds the term and must report the problem.
                 onOutage(e);
             }
         }
+        cleanup.await();
     }
 
     /** Returns when the commands change, a rebuild finishes or the term ends. */
@@ -73,7 +73,7 @@ final class Projector<E> implements Runnable {
             active.retryParked();
             store(report.with(active.progress()).withParkedRetries(commands.parkedRetries()));
         }
-        while (isOwner.getAsBoolean() && !control.takeCommandsChanged()) {
+        while (tenure.isValid() && !control.takeCommandsChanged()) {
             verifyIfDue(active);
             boolean hasMore = !commands.stopped() && active.step();
             if (!commands.stopped() && rebuild != null) {
@@ -84,12 +84,23 @@ final class Projector<E> implements Runnable {
                 }
             }
             retries = 0;
-            publish(report.withGenerations(active.progress(), rebuild == null ? null : rebuild.progress())
-                    .withOutage(null));
+            if (!commands.stopped()) {
+                cleanup.step();
+            }
+            publish(reportOf(active, rebuild));
             if (!hasMore) {
                 control.awaitWakeUp(report.equals(storedReport) ? POLL_INTERVAL : REPORT_INTERVAL);
             }
         }
+    }
+
+    private Report reportOf(GenerationWriter<E> active, @Nullable GenerationWriter<E> rebuild) {
+        Report next = report.withOutage(cleanup.problem())
+                .withGenerations(active.progress(), rebuild == null ? null : rebuild.progress());
+        return active.retrying()
+                .or(() -> Optional.ofNullable(rebuild).flatMap(GenerationWriter::retrying))
+                .map(next::withRetry)
+                .orElse(next);
     }
 
     /** The read model decides which generation is active, because the record may have been lost separately. */
@@ -108,9 +119,7 @@ final class Projector<E> implements Runnable {
             model.activate(token, requested);
             active = requested;
         }
-        if (active > 1) {
-            model.deleteBefore(token, active);
-        }
+        cleanup.request(active);
         report = report.withGenerations(
                 report.of(active), record.commands().replaces(active) ? report.of(requested) : null);
         if (!Objects.equals(report.rebuild(), record.report().rebuild())) {
@@ -137,17 +146,16 @@ final class Projector<E> implements Runnable {
         // Commands and events are in different topics, so a trim can overtake the check in Projection.rebuild.
         boolean needsAllEvents = reported.generation() > report.active().generation() && !commands.acceptsLoss();
         return new GenerationWriter<>(
-                definition,
-                token,
+                tenure,
                 reported,
                 needsAllEvents,
                 commands.skips(),
-                progress -> store(report.with(progress)));
+                progress -> store(report.withOutage(cleanup.problem()).with(progress)));
     }
 
     private void finishRebuild(Progress rebuilt) throws SQLException {
         model.activate(token, rebuilt.generation());
-        store(report.withGenerations(rebuilt, null));
+        store(report.withOutage(null).withGenerations(rebuilt, null));
         LogEvent.PROJECTION_REBUILT
                 .on(log)
                 .log("Projection {} now serves generation {}", definition, rebuilt.generation());
@@ -170,14 +178,11 @@ final class Projector<E> implements Runnable {
     }
 
     private void onOutage(Throwable failure) {
-        if (!isOwner.getAsBoolean()) {
+        if (!tenure.isValid()) {
             return;
         }
         if (retries == 0) {
-            LogEvent.PROJECTION_RETRYING
-                    .on(log)
-                    .setCause(failure)
-                    .log("Projection {} cannot continue and retries", definition);
+            tenure.logRetry("it cannot continue", failure);
         }
         Report retrying = report.withOutage(failure.getClass().getName());
         control.show(retrying);
@@ -188,9 +193,9 @@ final class Projector<E> implements Runnable {
         } catch (RuntimeException e) {
             log.debug("Failed to report the outage of projection {}", definition, e);
         }
-        long endNanos = time.nanos() + BACKOFF.delay(retries++).toNanos();
-        while (isOwner.getAsBoolean() && endNanos - time.nanos() > 0) {
-            control.awaitWakeUp(Duration.ofNanos(endNanos - time.nanos()));
+        Future<?> backOff = control.wakeAfter(BACKOFF.delay(retries++));
+        while (tenure.isValid() && !backOff.isDone() && !control.hasChangedCommands()) {
+            control.awaitWakeUp(POLL_INTERVAL);
         }
     }
 }

@@ -30,16 +30,23 @@ public abstract sealed class ReadModel<E> permits MemoryReadModel, MapReadModel,
     /**
      * Applies the events if the generation is at {@code from}, and moves it to {@code to}. After a failure, the stored
      * checkpoint shows which events were applied.
+     *
+     * @param guard runs before each event, and throws if the work must end
      */
     abstract void apply(
-            FencingToken token, long generation, List<RecordedEvent<E>> events, Checkpoint from, Checkpoint to)
+            FencingToken token,
+            long generation,
+            List<RecordedEvent<E>> events,
+            Checkpoint from,
+            Checkpoint to,
+            Runnable guard)
             throws SQLException;
 
     /** Directs readers to an open generation. */
     abstract void activate(FencingToken token, long generation) throws SQLException;
 
-    /** Deletes the generations before the active generation. */
-    abstract void deleteBefore(FencingToken token, long generation) throws SQLException;
+    /** Deletes the generations before the active generation. It runs beside the other methods, and calls the guard before each step. */
+    abstract void deleteBefore(FencingToken token, long generation, Runnable guard) throws SQLException;
 
     static NotAppliedException superseded(String name) {
         return new NotAppliedException("read model '" + Text.quote(name) + "' has a newer owner or another checkpoint");

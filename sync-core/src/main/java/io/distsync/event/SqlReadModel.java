@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.Function;
 import javax.sql.DataSource;
 
 /**
@@ -18,9 +19,9 @@ import javax.sql.DataSource;
 public final class SqlReadModel<E> extends ReadModel<E> {
 
     /*
-     * Threads. This class has no mutable state. Each transaction ends with a conditional update of the read model's
+     * Threads. This class has no mutable state. Each batch ends with a conditional update of the read model's
      * row, and rolls back if no row matches. The update comes last, so a paused owner does not lock that row against
-     * its successor.
+     * its successor. The deletion of replaced generations only reads the row, so it does not conflict with a batch.
      */
 
     /** The statement that creates the checkpoint table. The column {@code generation} holds the active generation. */
@@ -44,7 +45,7 @@ public final class SqlReadModel<E> extends ReadModel<E> {
         /** Applies an event to the rows of a generation. */
         void apply(Connection connection, long generation, RecordedEvent<E> event) throws SQLException;
 
-        /** Deletes the rows of all lower generations. */
+        /** Deletes the rows of all lower generations. It may run while another thread calls {@link #apply}. */
         void deleteBefore(Connection connection, long generation) throws SQLException;
     }
 
@@ -65,21 +66,40 @@ public final class SqlReadModel<E> extends ReadModel<E> {
 
     private record Row(long generation, String progress, long nextGeneration, String nextProgress) {}
 
+    private record PlainTransactions(DataSource dataSource) implements Transactions {
+
+        @Override
+        public void run(Work work) throws SQLException {
+            inTransaction(dataSource, work);
+        }
+    }
+
     private SqlReadModel(Transactions transactions, String name, Handler<E> handler) {
         this.transactions = Objects.requireNonNull(transactions, "transactions");
         this.name = Arguments.name("read model name", name);
         this.handler = Objects.requireNonNull(handler, "handler");
     }
 
-    /** Returns a read model that uses plain JDBC transactions. The name identifies its row in the checkpoint table. */
+    /**
+     * Returns a read model that uses plain JDBC transactions, so the handler must write through the connection that it
+     * receives. For an {@link EventStore} bean, the Spring Boot starter uses Spring's transactions instead.
+     *
+     * @param name identifies the row in the checkpoint table
+     */
     public static <E> SqlReadModel<E> of(DataSource dataSource, String name, Handler<E> handler) {
-        Objects.requireNonNull(dataSource, "dataSource");
-        return of(work -> inTransaction(dataSource, work), name, handler);
+        return of(new PlainTransactions(Objects.requireNonNull(dataSource, "dataSource")), name, handler);
     }
 
     /** Returns a read model that uses the application's transaction management. */
     public static <E> SqlReadModel<E> of(Transactions transactions, String name, Handler<E> handler) {
         return new SqlReadModel<>(transactions, name, handler);
+    }
+
+    /** Replaces plain JDBC transactions, and keeps transactions that the application has chosen. */
+    SqlReadModel<E> withTransactions(Function<DataSource, Transactions> source) {
+        return transactions instanceof PlainTransactions plain
+                ? of(source.apply(plain.dataSource()), name, handler)
+                : this;
     }
 
     private static void inTransaction(DataSource dataSource, Work work) throws SQLException {
@@ -147,7 +167,13 @@ public final class SqlReadModel<E> extends ReadModel<E> {
     }
 
     @Override
-    void apply(FencingToken token, long generation, List<RecordedEvent<E>> events, Checkpoint from, Checkpoint to)
+    void apply(
+            FencingToken token,
+            long generation,
+            List<RecordedEvent<E>> events,
+            Checkpoint from,
+            Checkpoint to,
+            Runnable guard)
             throws SQLException {
         transactions.run(connection -> {
             String change =
@@ -155,6 +181,7 @@ public final class SqlReadModel<E> extends ReadModel<E> {
                             ? "progress = ? WHERE generation = ? AND progress = ?"
                             : "next_progress = ? WHERE next_generation = ? AND next_progress = ?";
             for (RecordedEvent<E> event : events) {
+                guard.run();
                 handler.apply(connection, generation, event);
             }
             update(connection, token, change, to.text(), generation, from.text());
@@ -172,10 +199,13 @@ public final class SqlReadModel<E> extends ReadModel<E> {
     }
 
     @Override
-    void deleteBefore(FencingToken token, long generation) throws SQLException {
+    void deleteBefore(FencingToken token, long generation, Runnable guard) throws SQLException {
         transactions.run(connection -> {
+            guard.run();
             handler.deleteBefore(connection, generation);
-            update(connection, token, "token = ? WHERE generation = ?", token.toString(), generation);
+            if (select(connection).filter(row -> row.generation() >= generation).isEmpty()) {
+                throw superseded(name); // A failover has undone the activation.
+            }
         });
     }
 

@@ -174,7 +174,7 @@ public enum LogEvent {
     PROJECTION_RETRYING(
             "sync.projection.retrying",
             Level.WARN,
-            "a projection cannot reach the store or its read model, and retries"),
+            "a projection retries after an outage, a failed event or a failed deletion of old rows"),
     PROJECTION_REBUILT(
             "sync.projection.rebuilt", Level.INFO, "a rebuilt read model has replaced the previous generation"),
     SNAPSHOT_FAILED(

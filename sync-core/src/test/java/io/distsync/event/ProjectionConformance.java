@@ -210,8 +210,8 @@ abstract class ProjectionConformance extends ProjectionTestBase {
         previous.claim(oldToken);
         Checkpoint from = previous.open(oldToken, 1);
         previous.activate(oldToken, 1);
-        CompletableFuture<Throwable> lateWrite =
-                inBackground(() -> catchThrowable(() -> previous.apply(oldToken, 1, node.all(), from, from.at(end))));
+        CompletableFuture<Throwable> lateWrite = inBackground(
+                () -> catchThrowable(() -> previous.apply(oldToken, 1, node.all(), from, from.at(end), () -> {})));
         inTransaction.awaitReached();
 
         // The successor has not moved the checkpoint yet, so only the token can defeat the late write.

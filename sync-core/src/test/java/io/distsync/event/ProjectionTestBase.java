@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.distsync.event.Accounts.Event;
 import io.distsync.event.ProjectionStatus.State;
 import io.distsync.version.Version;
+import java.time.Duration;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
@@ -76,6 +77,9 @@ abstract class ProjectionTestBase extends EventTestBase {
     Running start(Node node, Kind kind, FailurePolicy policy, ToLongFunction<Event> value) {
         Model model = model(node, kind, value);
         return new Running(
-                node.store.projection("sum", model.contents(), policy).start(node.elections), model);
+                node.store
+                        .projection("sum", model.contents(), policy, Duration.ZERO)
+                        .start(node.elections),
+                model);
     }
 }

@@ -71,12 +71,11 @@ abstract class RebuildConformance extends ProjectionTestBase {
         CompletableFuture<Void> released = new CompletableFuture<>();
         repaired = true;
         Running running = start(node, Kind.MAP, FailurePolicy.PARK, event -> {
-            if (repaired) {
-                return event.amount();
+            if (!repaired) {
+                entered.complete(null);
+                released.join();
             }
-            entered.complete(null);
-            released.join();
-            throw new ArithmeticException("poison");
+            return event.amount();
         });
         assertThat(running.sumAt(end)).isEqualTo(POISON + 1);
         // This trim succeeds once the progress of the active generation is stored.
@@ -92,10 +91,8 @@ abstract class RebuildConformance extends ProjectionTestBase {
         } finally {
             released.complete(null);
         }
-        assertThat(running.when(status -> status.active().number() == 2)
-                        .active()
-                        .parked())
-                .hasSize(1);
+        running.when(status -> status.active().number() == 2);
+        assertThat(running.sum()).isEqualTo(POISON);
     }
 
     @Test

@@ -14,6 +14,7 @@ import io.distsync.event.Accounts.Noted;
 import io.distsync.event.ProjectionStatus.State;
 import io.distsync.version.Version;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -242,7 +243,9 @@ abstract class RemovalConformance extends ProjectionTestBase {
                 event -> Set.of(event.stream()),
                 (key, row, event) ->
                         event.data() instanceof Noted opened ? opened.text() : Objects.requireNonNull(row));
-        Projection projection = node.store.projection("addresses", addresses).start(node.elections);
+        Projection projection = node.store
+                .projection("addresses", addresses, FailurePolicy.STOP, Duration.ZERO)
+                .start(node.elections);
         node.store.append("a", Expected.any(), List.of(new Noted(0, "1 Main Street")));
         assertThat(projection.whenProcessed(node.book("a", 5))).succeedsWithin(BOUND);
         node.store.erase("a", 1);

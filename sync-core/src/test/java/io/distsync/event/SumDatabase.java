@@ -14,6 +14,9 @@ final class SumDatabase implements AutoCloseable {
     private final JdbcDataSource source = new JdbcDataSource();
     private boolean created;
 
+    /** Runs at the start of each deletion of replaced generations. */
+    volatile Runnable beforeDeletion = () -> {};
+
     SumDatabase() {
         source.setURL("jdbc:h2:mem:" + UUID.randomUUID() + ";DB_CLOSE_DELAY=-1;LOCK_TIMEOUT=30000");
     }
@@ -33,6 +36,7 @@ final class SumDatabase implements AutoCloseable {
 
             @Override
             public void deleteBefore(Connection connection, long generation) throws SQLException {
+                beforeDeletion.run();
                 execute(connection, "DELETE FROM booking WHERE generation < " + generation);
             }
         });

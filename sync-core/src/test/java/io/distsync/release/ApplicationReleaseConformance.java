@@ -166,6 +166,19 @@ abstract class ApplicationReleaseConformance extends TwoReleases<KilledApplicati
     }
 
     @Test
+    void appendsOfThePublishedNodeWakeTheSubscriberOfTheirStream() {
+        String stream = BUSY_STREAMS.get(BUSY_STREAMS.size() - 1);
+        current.subscribeToStream("watched", stream);
+
+        for (int round = 0; round < 3; round++) {
+            published.appendToStreams("watched", BUSY_STREAMS, 5);
+
+            List<Event> stored = current.streamEvents("watched", stream);
+            eventually().until(() -> current.receivedEvents("watched"), stored::equals);
+        }
+    }
+
+    @Test
     void commandsThatBothNodesReceiveAreHandledOnce() {
         int commands = 20;
         onBothNodes(node -> {

@@ -40,6 +40,9 @@ interface EventCommands {
 
     void subscribe(String store);
 
+    /** Subscribes to one stream instead. */
+    void subscribeToStream(String store, String stream);
+
     List<Event> receivedEvents(String store);
 
     /** Handles a command that causes one event, and returns whether the store remembered the command. */

@@ -30,6 +30,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.Flow;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -75,9 +76,17 @@ final class EventNode implements EventCommands {
         /** Defines the projection on first use, because a projection that never runs prevents trims. */
         Projection projection() {
             if (projection == null) {
-                projection = events.projection("sums", sums, FailurePolicy.PARK);
+                projection = defineWithoutBackOff();
             }
             return projection;
+        }
+
+        private Projection defineWithoutBackOff() {
+            try {
+                return events.projection("sums", sums, FailurePolicy.PARK, Duration.ZERO);
+            } catch (NoSuchMethodError e) { // Release 7b9415ca never backs off.
+                return events.projection("sums", sums, FailurePolicy.PARK);
+            }
         }
 
         private Sum evolve(Sum sum, Document event) {
@@ -161,6 +170,30 @@ final class EventNode implements EventCommands {
         Store opened = open(store);
         opened.events.subscribe(
                 Version.ABSENT, event -> opened.received.add(describe(event)), Throwable::printStackTrace);
+    }
+
+    @Override
+    public void subscribeToStream(String store, String stream) {
+        Store opened = open(store);
+        opened.events.publisher(stream, 0).subscribe(new Flow.Subscriber<>() {
+            @Override
+            public void onSubscribe(Flow.Subscription subscription) {
+                subscription.request(Long.MAX_VALUE);
+            }
+
+            @Override
+            public void onNext(RecordedEvent<Document> event) {
+                opened.received.add(describe(event));
+            }
+
+            @Override
+            public void onError(Throwable failure) {
+                throw new AssertionError(failure);
+            }
+
+            @Override
+            public void onComplete() {}
+        });
     }
 
     @Override

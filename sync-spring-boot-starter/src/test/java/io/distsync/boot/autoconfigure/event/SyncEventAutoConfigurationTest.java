@@ -17,6 +17,7 @@ import io.distsync.election.SyncElections;
 import io.distsync.event.EventStore;
 import io.distsync.event.EventTypes;
 import io.distsync.event.Expected;
+import io.distsync.event.FailurePolicy;
 import io.distsync.event.MemoryReadModel;
 import io.distsync.event.Projection;
 import io.distsync.event.ProjectionStatus;
@@ -64,7 +65,7 @@ class SyncEventAutoConfigurationTest {
 
         @Bean
         Projection projection() {
-            return store.projection("sum", sum);
+            return store.projection("sum", sum, FailurePolicy.STOP, Duration.ZERO);
         }
 
         void append(String... texts) {

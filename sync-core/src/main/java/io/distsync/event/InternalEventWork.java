@@ -1,0 +1,118 @@
+package io.distsync.event;
+
+import io.distsync.backend.Subscription;
+import io.distsync.lease.CloseAwaiter;
+import java.util.HashSet;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
+import javax.sql.DataSource;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The projections and subscriptions of one event store, which a container stops and starts with the application.
+ * Thread-safe. Internal: not for applications.
+ */
+public final class InternalEventWork {
+
+    /* Threads. The monitor guards the threads, so an interrupt never reaches a thread that has finished its work. */
+
+    /** A projection or a subscription. Its methods do not block, and a repeated call has no further effect. */
+    interface Worker {
+
+        /** Returns a future that completes when the worker no longer runs application code. */
+        CompletableFuture<Void> suspend();
+
+        void resume();
+    }
+
+    private final Set<Worker> workers = ConcurrentHashMap.newKeySet();
+    private final Set<Thread> threads = new HashSet<>();
+    private volatile @Nullable Function<DataSource, SqlReadModel.Transactions> transactions;
+    private volatile boolean shuttingDown;
+    private volatile boolean suspended;
+
+    InternalEventWork() {}
+
+    /** Returns the work of an {@link EventStore}, or of the event store of a {@link Projection}. A mock has none. */
+    public static Optional<InternalEventWork> of(Object bean) {
+        if (bean instanceof EventStore<?> store) {
+            return Optional.ofNullable(store.work());
+        }
+        return bean instanceof Projection projection ? Optional.ofNullable(projection.work()) : Optional.empty();
+    }
+
+    /** Replaces the plain JDBC transactions of the projections that start later. */
+    public void useTransactions(Function<DataSource, SqlReadModel.Transactions> source) {
+        transactions = source;
+    }
+
+    /** Announces a shutdown. The work continues, but failures no longer count against events. */
+    public void beginShutdown() {
+        shuttingDown = true;
+    }
+
+    /** Stops all work after its current event. The future completes when no handler runs and all terms have ended. */
+    public CompletableFuture<Void> suspend() {
+        shuttingDown = true;
+        suspended = true;
+        return CompletableFuture.allOf(workers.stream().map(Worker::suspend).toArray(CompletableFuture[]::new));
+    }
+
+    /** Continues the work, including projections and subscriptions that were started during the suspension. */
+    public void resume() {
+        suspended = false;
+        shuttingDown = false;
+        workers.forEach(Worker::resume);
+    }
+
+    /** Interrupts the handlers that are still running. */
+    public synchronized void interrupt() {
+        threads.forEach(Thread::interrupt);
+    }
+
+    Subscription register(Worker worker) {
+        workers.add(worker);
+        return () -> workers.remove(worker);
+    }
+
+    boolean isShuttingDown() {
+        return shuttingDown;
+    }
+
+    boolean isSuspended() {
+        return suspended;
+    }
+
+    <E> ReadModel<E> withTransactions(ReadModel<E> model) {
+        Function<DataSource, SqlReadModel.Transactions> source = transactions;
+        return source != null && model instanceof SqlReadModel<E> sql ? sql.withTransactions(source) : model;
+    }
+
+    /** Runs a task that calls application code. */
+    void run(Runnable task) {
+        synchronized (this) {
+            threads.add(Thread.currentThread());
+        }
+        try {
+            task.run();
+        } finally {
+            synchronized (this) {
+                threads.remove(Thread.currentThread());
+            }
+        }
+    }
+
+    /** Waits up to five seconds for stopping work, unless the caller is a handler, which could wait for itself. */
+    void await(CompletableFuture<Void> stopped) {
+        if (!isHandlerThread()) {
+            CloseAwaiter.await(stopped);
+        }
+    }
+
+    private synchronized boolean isHandlerThread() {
+        return threads.contains(Thread.currentThread());
+    }
+}
