@@ -3,6 +3,7 @@ package io.distsync.boot.docs;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.distsync.SyncService;
+import io.distsync.boot.SqlReadModels;
 import io.distsync.election.SyncElections;
 import io.distsync.event.AppendResult;
 import io.distsync.event.Decider;
@@ -18,11 +19,13 @@ import io.distsync.event.RecordedEvent;
 import io.distsync.event.SqlReadModel;
 import io.distsync.version.Version;
 import java.sql.Connection;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
+import javax.sql.DataSource;
 import org.h2.jdbcx.JdbcDataSource;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -30,7 +33,7 @@ import org.junit.jupiter.api.Timeout;
 import org.springframework.context.annotation.Bean;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.support.JdbcTransactionManager;
-import org.springframework.transaction.support.TransactionTemplate;
+import org.springframework.transaction.PlatformTransactionManager;
 
 /** Runs the examples of docs/events.md. */
 @Timeout(60)
@@ -86,6 +89,11 @@ class EventExamplesTest {
         @Bean
         Projection balanceProjection(EventStore<AccountEvent> events, MapReadModel<AccountEvent, Long> balances) {
             return events.projection("balances", balances, FailurePolicy.STOP);
+        }
+
+        @Bean
+        SqlReadModel<AccountEvent> bookings(DataSource source, PlatformTransactionManager manager, JdbcTemplate jdbc) {
+            return SqlReadModels.of(source, manager, "bookings", new Bookings(jdbc));
         }
     }
 
@@ -191,20 +199,15 @@ class EventExamplesTest {
         JdbcDataSource database = new JdbcDataSource();
         database.setURL("jdbc:h2:mem:" + UUID.randomUUID() + ";DB_CLOSE_DELAY=-1");
         JdbcTemplate jdbc = new JdbcTemplate(database);
-        TransactionTemplate transaction = new TransactionTemplate(new JdbcTransactionManager(database));
         jdbc.execute(SqlReadModel.SCHEMA);
         jdbc.execute("CREATE TABLE booking (generation BIGINT, account VARCHAR(400), cents BIGINT CHECK (cents <> 0))");
         events.append("account-7", Expected.any(), List.of(new Deposited(5), new Deposited(0), new Deposited(2)));
 
-        SqlReadModel.Transactions transactions =
-                work -> transaction.executeWithoutResult(status -> jdbc.execute((Connection connection) -> {
-                    work.run(connection);
-                    return true;
-                }));
-        SqlReadModel<AccountEvent> bookings = SqlReadModel.of(transactions, "bookings", new Bookings(jdbc));
+        SqlReadModel<AccountEvent> bookings =
+                new Beans().bookings(database, new JdbcTransactionManager(database), jdbc);
 
-        try (Projection projection =
-                events.projection("bookings", bookings, FailurePolicy.PARK).start(elections)) {
+        try (Projection projection = events.projection("bookings", bookings, FailurePolicy.PARK, Duration.ZERO)
+                .start(elections)) {
             projection.whenProcessed(events.position()).get();
         }
         assertThat(jdbc.queryForList(

@@ -2,20 +2,25 @@ package io.distsync.boot.autoconfigure.event;
 
 import io.distsync.boot.autoconfigure.StoreResetListener;
 import io.distsync.election.SyncElections;
+import io.distsync.event.EventStore;
+import io.distsync.event.InternalEventWork;
 import io.distsync.event.Projection;
+import io.distsync.lease.CloseAwaiter;
 import io.distsync.log.Text;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
+import org.springframework.beans.factory.DisposableBean;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.context.SmartLifecycle;
 
 /**
- * Starts the {@link Projection} beans after all beans exist, so database migrations have run. The container closes each
- * projection before the beans that it depends on.
+ * Starts the {@link Projection} beans after all beans exist, so database migrations have run. Stops all projections and
+ * subscriptions of the {@link EventStore} beans before the container destroys any bean, and continues them on a restart.
  */
-final class ProjectionLifecycle implements SmartLifecycle, StoreResetListener {
+final class ProjectionLifecycle implements SmartLifecycle, DisposableBean, StoreResetListener {
 
     /** Precedes the web server, whose requests may wait for a projection. */
     private static final int PHASE = SmartLifecycle.DEFAULT_PHASE - 3072;
@@ -25,22 +30,51 @@ final class ProjectionLifecycle implements SmartLifecycle, StoreResetListener {
 
     private final List<Projection> projections;
     private final ObjectProvider<SyncElections> elections;
+    private final List<InternalEventWork> work;
     private volatile boolean running;
 
-    ProjectionLifecycle(List<Projection> projections, ObjectProvider<SyncElections> elections) {
+    /** @param ownBeans the event stores and projections of this context. A parent context stops its own */
+    ProjectionLifecycle(List<Projection> projections, ObjectProvider<SyncElections> elections, Stream<?> ownBeans) {
         this.projections = projections;
         this.elections = elections;
+        this.work = ownBeans.flatMap(bean -> InternalEventWork.of(bean).stream())
+                .distinct()
+                .toList();
     }
 
     @Override
     public void start() {
+        work.forEach(InternalEventWork::resume);
         projections.forEach(projection -> projection.start(elections.getObject()));
         running = true;
     }
 
+    void beginShutdown() {
+        work.forEach(InternalEventWork::beginShutdown);
+    }
+
     @Override
     public void stop() {
+        CloseAwaiter.await(suspend());
+    }
+
+    @Override
+    public void stop(Runnable callback) {
+        var unused = suspend().whenComplete((ignored, failure) -> callback.run());
+    }
+
+    /** Interrupts the handlers that have outlasted the shutdown phase, because their beans are destroyed next. */
+    @Override
+    public void destroy() {
+        CompletableFuture<Void> stopped = suspend();
+        work.forEach(InternalEventWork::interrupt);
+        CloseAwaiter.await(stopped);
+    }
+
+    private CompletableFuture<Void> suspend() {
         running = false;
+        return CompletableFuture.allOf(
+                work.stream().map(InternalEventWork::suspend).toArray(CompletableFuture[]::new));
     }
 
     @Override

@@ -9,6 +9,7 @@ import io.distsync.event.Projection;
 import io.distsync.event.ProjectionStatus;
 import io.micrometer.core.instrument.binder.MeterBinder;
 import java.util.List;
+import java.util.stream.Stream;
 import org.springframework.aot.hint.annotation.RegisterReflectionForBinding;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.actuate.autoconfigure.endpoint.condition.ConditionalOnAvailableEndpoint;
@@ -17,8 +18,12 @@ import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
+import org.springframework.context.ApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
+import org.springframework.context.annotation.ImportRuntimeHints;
+import org.springframework.jdbc.support.JdbcTransactionManager;
+import org.springframework.transaction.PlatformTransactionManager;
 
 /** Auto-configuration that starts and monitors projections. It applies only if the application has an {@link EventStore} bean. */
 @AutoConfiguration(after = SyncAutoConfiguration.class)
@@ -27,8 +32,19 @@ public final class SyncEventAutoConfiguration {
 
     @Bean
     ProjectionLifecycle syncProjectionLifecycle(
-            ObjectProvider<Projection> projections, ObjectProvider<SyncElections> elections) {
-        return new ProjectionLifecycle(projections.orderedStream().toList(), elections);
+            ObjectProvider<Projection> projections,
+            ObjectProvider<SyncElections> elections,
+            ApplicationContext context) {
+        return new ProjectionLifecycle(
+                projections.orderedStream().toList(),
+                elections,
+                Stream.of(EventStore.class, Projection.class)
+                        .flatMap(type -> context.getBeansOfType(type, false, true).values().stream()));
+    }
+
+    @Bean
+    ShutdownNotice syncProjectionShutdownNotice(ApplicationContext context, ProjectionLifecycle lifecycle) {
+        return new ShutdownNotice(context, lifecycle::beginShutdown);
     }
 
     @Bean
@@ -40,6 +56,17 @@ public final class SyncEventAutoConfiguration {
                 usesRedis && properties.redis().replicas() == 0
                         ? "A Redis failover can lose acknowledged events; set sync.redis.replicas"
                         : null);
+    }
+
+    @Configuration(proxyBeanMethods = false)
+    @ConditionalOnClass({JdbcTransactionManager.class, PlatformTransactionManager.class})
+    @ImportRuntimeHints(ReadModelTransactions.Hints.class)
+    static class JdbcConfiguration {
+
+        @Bean
+        static ReadModelTransactions syncReadModelTransactions(ObjectProvider<PlatformTransactionManager> managers) {
+            return new ReadModelTransactions(managers);
+        }
     }
 
     @Configuration(proxyBeanMethods = false)
