@@ -32,6 +32,7 @@ class PublicApiTest {
             "io.distsync.cache.InternalCopier",
             "io.distsync.cache.InternalPinnedKey",
             "io.distsync.codec.InternalExactFormat",
+            "io.distsync.event.InternalEventWork",
             "io.distsync.InternalMapCalls",
             "io.distsync.InternalRawMap");
 

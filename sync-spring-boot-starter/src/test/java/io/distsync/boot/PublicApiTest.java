@@ -46,6 +46,7 @@ class PublicApiTest {
             StatusSection.class,
             DocumentedMeter.class,
             MeterTag.class,
+            InternalSqlTransactions.class,
             ConditionalOnMode.class,
             SeparateCacheStore.class,
             CurrentInjection.class,

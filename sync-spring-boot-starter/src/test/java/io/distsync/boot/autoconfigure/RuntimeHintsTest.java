@@ -133,6 +133,9 @@ class RuntimeHintsTest {
                         .filter(access -> REFLECTIVE.matcher(target(access)).matches())
                         .map(access -> access.getOriginOwner().getSimpleName() + " " + target(access)))
                 .containsOnly(
+                        // ReadModelTransactions.Hints registers the getter of each transaction manager.
+                        "InternalSqlTransactions org.springframework.util.ClassUtils.getMethodIfAvailable",
+                        "InternalSqlTransactions org.springframework.util.ReflectionUtils.invokeMethod",
                         // Annotated methods and their declarations in proxied interfaces.
                         "AnnotatedMethods org.springframework.core.MethodIntrospector.selectMethods",
                         "InterceptedMethod org.springframework.util.ClassUtils.hasMethod",
