@@ -18,15 +18,20 @@ import io.distsync.registry.SyncRegistry;
 import io.distsync.semaphore.Permit;
 import io.distsync.semaphore.SyncSemaphore;
 import io.distsync.semaphore.SyncSemaphores;
+import java.io.BufferedReader;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
+import org.springframework.mock.env.MockEnvironment;
 
 class RecipeConfigurationTest {
 
@@ -95,6 +100,16 @@ class RecipeConfigurationTest {
                     assertThat(elected).succeedsWithin(Duration.ofSeconds(10));
                     assertThat(elected.join().remaining()).isBetween(Duration.ofMinutes(9), Duration.ofMinutes(10));
                 });
+    }
+
+    @Test
+    @EnabledOnOs({OS.LINUX, OS.MAC})
+    void ownerNameIncludesHostWithoutTheVariable() throws IOException {
+        try (BufferedReader output = new ProcessBuilder("uname", "-n").start().inputReader()) {
+            assertThat(ProcessName.of(new MockEnvironment()))
+                    .isEqualTo("application@" + output.readLine() + ":"
+                            + ProcessHandle.current().pid());
+        }
     }
 
     @Test
