@@ -11,7 +11,8 @@ public abstract sealed class SyncConfigurationException extends RuntimeException
                 RaftConfigurationException,
                 TopicTypeMismatchException,
                 UnsuitableKafkaConnectionException,
-                UnsuitableRedisConnectionException {
+                UnsuitableRedisConnectionException,
+                UnsupportedSpringBootException {
 
     private static final long serialVersionUID = 1L;
 
