@@ -158,10 +158,24 @@ public enum LogEvent {
     CONFIG_MISSING(
             "sync.config.missing", Level.WARN, "the store has no configuration, but `sync.config.cache-file` has one"),
     CONFIG_LISTENER_FAILED("sync.config.listener_failed", Level.ERROR, "a configuration listener threw"),
+    STORE_SELECTED("sync.startup.store", Level.INFO, "the application uses this mode, store and prefix"),
+    MODE_NOT_SET(
+            "sync.startup.mode_not_set",
+            Level.WARN,
+            "a lock, semaphore, election or shard group is used without `sync.mode`, so it excludes no other instance"),
+    SETTINGS_IGNORED("sync.startup.settings_ignored", Level.WARN, "these `sync.*` settings have no effect"),
+    ENDPOINT_WRITES_OPEN(
+            "sync.startup.endpoint_writes_open",
+            Level.WARN,
+            "the default access of all endpoints opens the write operations of this endpoint"),
     CONFIG_IMPORT_SKIPPED(
             "sync.config.import_skipped",
             Level.WARN,
             "the application started although the import could not read the store"),
+    CONFIG_READ_EARLY(
+            "sync.config.read_early",
+            Level.WARN,
+            "a condition or a bean has read these keys before they were imported"),
     CONFIG_KEYS_IGNORED(
             "sync.config.keys_ignored", Level.WARN, "stored keys are reserved or outside `sync.config.prefixes`"),
     CONFIG_CACHE_FAILED("sync.config.cache_failed", Level.WARN, "the node could not write `sync.config.cache-file`"),

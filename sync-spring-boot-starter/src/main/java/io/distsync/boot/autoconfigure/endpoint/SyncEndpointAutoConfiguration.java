@@ -12,6 +12,7 @@ import io.distsync.registry.SyncRegistry;
 import io.distsync.registry.balance.Balancer;
 import io.distsync.semaphore.SyncSemaphores;
 import io.distsync.time.TimeSource;
+import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.actuate.autoconfigure.endpoint.condition.ConditionalOnAvailableEndpoint;
 import org.springframework.boot.actuate.autoconfigure.endpoint.expose.EndpointExposure;
@@ -22,48 +23,59 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
 import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Configuration;
+import org.springframework.core.env.Environment;
 
-/** Auto-configuration for the Actuator endpoint {@code sync}. */
+/** Auto-configuration for the Actuator endpoint {@code sync}, and for the check of all endpoints' access. */
 @AutoConfiguration(after = {SyncAutoConfiguration.class, SyncListenerAutoConfiguration.class})
 @ConditionalOnClass({Endpoint.class, ConditionalOnAvailableEndpoint.class})
 @ConditionalOnBean(SyncService.class)
-@ConditionalOnAvailableEndpoint(SyncEndpoint.class)
-@EnableConfigurationProperties(SyncEndpointProperties.class)
 public final class SyncEndpointAutoConfiguration {
 
     @Bean
-    @ConditionalOnMissingBean
-    SyncEndpoint syncEndpoint(
-            SyncService service,
-            ObjectProvider<ActiveService> active,
-            ObjectProvider<SyncListenerRegistry> listeners,
-            ObjectProvider<SyncLocks> locks,
-            ObjectProvider<SyncSemaphores> semaphores,
-            ObjectProvider<SyncElections> elections,
-            ObjectProvider<SyncRegistry> registry,
-            ObjectProvider<Balancer> balancers,
-            ObjectProvider<StatusSection> sections,
-            SyncEndpointProperties properties,
-            ObjectProvider<TimeSource> time) {
-        return new SyncEndpoint(
-                ActiveService.of(active, service),
-                listeners::getIfAvailable,
-                new Recipes(
-                        locks::getIfUnique,
-                        semaphores::getIfUnique,
-                        elections::getIfUnique,
-                        registry::getIfUnique,
-                        balancers::stream),
-                sections,
-                properties.showValues(),
-                time.getIfUnique(TimeSource::system));
+    OpenWritesCheck syncOpenWritesCheck(ListableBeanFactory beans, Environment environment) {
+        return new OpenWritesCheck(beans, environment);
     }
 
-    @Bean
-    @ConditionalOnMissingBean
-    @ConditionalOnBean(SyncEndpoint.class)
-    @ConditionalOnAvailableEndpoint(exposure = EndpointExposure.WEB)
-    SyncEndpointWebExtension syncEndpointWebExtension(SyncEndpoint endpoint, SyncEndpointProperties properties) {
-        return new SyncEndpointWebExtension(endpoint, properties.showValues(), properties.roles());
+    @Configuration(proxyBeanMethods = false)
+    @ConditionalOnAvailableEndpoint(SyncEndpoint.class)
+    @EnableConfigurationProperties(SyncEndpointProperties.class)
+    static class EndpointConfiguration {
+
+        @Bean
+        @ConditionalOnMissingBean
+        SyncEndpoint syncEndpoint(
+                SyncService service,
+                ObjectProvider<ActiveService> active,
+                ObjectProvider<SyncListenerRegistry> listeners,
+                ObjectProvider<SyncLocks> locks,
+                ObjectProvider<SyncSemaphores> semaphores,
+                ObjectProvider<SyncElections> elections,
+                ObjectProvider<SyncRegistry> registry,
+                ObjectProvider<Balancer> balancers,
+                ObjectProvider<StatusSection> sections,
+                SyncEndpointProperties properties,
+                ObjectProvider<TimeSource> time) {
+            return new SyncEndpoint(
+                    ActiveService.of(active, service),
+                    listeners::getIfAvailable,
+                    new Recipes(
+                            locks::getIfUnique,
+                            semaphores::getIfUnique,
+                            elections::getIfUnique,
+                            registry::getIfUnique,
+                            balancers::stream),
+                    sections,
+                    properties.showValues(),
+                    time.getIfUnique(TimeSource::system));
+        }
+
+        @Bean
+        @ConditionalOnMissingBean
+        @ConditionalOnBean(SyncEndpoint.class)
+        @ConditionalOnAvailableEndpoint(exposure = EndpointExposure.WEB)
+        SyncEndpointWebExtension syncEndpointWebExtension(SyncEndpoint endpoint, SyncEndpointProperties properties) {
+            return new SyncEndpointWebExtension(endpoint, properties.showValues(), properties.roles());
+        }
     }
 }
