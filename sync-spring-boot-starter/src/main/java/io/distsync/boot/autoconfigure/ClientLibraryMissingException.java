@@ -7,6 +7,11 @@ public final class ClientLibraryMissingException extends SyncConfigurationExcept
 
     private static final long serialVersionUID = 1L;
 
+    /** Applications with Jedis or Redisson have the Redis starter, but exclude Lettuce. */
+    private static final String LETTUCE =
+            ". If you use Jedis or Redisson, add io.lettuce:lettuce-core instead of removing"
+                    + " the exclusion, and keep Jedis with spring.data.redis.client-type=jedis";
+
     /**
      * Creates an exception for the given mode.
      *
@@ -18,7 +23,7 @@ public final class ClientLibraryMissingException extends SyncConfigurationExcept
                         + "', but the client library of this mode is not on the class path: missing class "
                         + missingClass
                         + ".",
-                "Add " + describe(mode.dependencies())
+                "Add " + describe(mode.dependencies()) + (missingClass.startsWith("io.lettuce.") ? LETTUCE : "")
                         + ", or set sync.mode=local to keep the state in the memory of this process.");
     }
 

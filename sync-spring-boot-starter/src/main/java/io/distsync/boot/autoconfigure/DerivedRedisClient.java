@@ -15,6 +15,7 @@ import io.lettuce.core.resource.ClientResources;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
@@ -129,6 +130,23 @@ final class DerivedRedisClient implements AutoCloseable {
         return uri;
     }
 
+    /** Describes the server for a log line, without credentials. */
+    String address() {
+        if (client instanceof RedisClusterClient) {
+            return hostAndPort(uri) + " (cluster)";
+        }
+        String server = uri.getSentinels().isEmpty()
+                ? Objects.requireNonNullElseGet(uri.getSocket(), () -> hostAndPort(uri))
+                : uri.getSentinels().stream()
+                                .map(DerivedRedisClient::hostAndPort)
+                                .toList() + " (sentinels of '" + uri.getSentinelMasterId() + "')";
+        return server + ", database " + uri.getDatabase();
+    }
+
+    private static String hostAndPort(RedisURI uri) {
+        return uri.getHost() + ":" + uri.getPort();
+    }
+
     ClientOptions options() {
         return client.getOptions();
     }
@@ -175,7 +193,11 @@ final class DerivedRedisClient implements AutoCloseable {
         } else if (socket != null) {
             uri = authenticated(RedisURI.Builder.socket(socket.getSocket()), socket, settings);
         } else {
-            RedisStandaloneConfiguration server = factory.getStandaloneConfiguration();
+            // A factory that was created from a plain RedisConfiguration reports localhost as its standalone server.
+            RedisStandaloneConfiguration server =
+                    new RedisStandaloneConfiguration(factory.getHostName(), factory.getPort());
+            server.setUsername(factory.getStandaloneConfiguration().getUsername());
+            server.setPassword(RedisPassword.of(factory.getPassword()));
             uri = authenticated(RedisURI.Builder.redis(server.getHostName(), server.getPort()), server, settings);
         }
         uri.setDatabase(factory.getDatabase());

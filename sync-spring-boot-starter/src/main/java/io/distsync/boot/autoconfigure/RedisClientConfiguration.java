@@ -2,18 +2,21 @@ package io.distsync.boot.autoconfigure;
 
 import java.util.List;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
-import org.springframework.beans.factory.ListableBeanFactory;
+import org.springframework.beans.factory.BeanFactoryUtils;
 import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.boot.data.redis.autoconfigure.DataRedisConnectionDetails;
+import org.springframework.boot.data.redis.autoconfigure.DataRedisProperties;
 import org.springframework.boot.ssl.SslBundles;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.core.env.Environment;
+import org.springframework.data.redis.connection.RedisConfiguration;
 import org.springframework.data.redis.connection.RedisConnectionFactory;
 import org.springframework.data.redis.connection.RedisStandaloneConfiguration;
 import org.springframework.data.redis.connection.RedisStaticMasterReplicaConfiguration;
 import org.springframework.data.redis.connection.lettuce.LettuceConnectionFactory;
+import org.springframework.util.StringUtils;
 
 /** Configures the Redis client. Imported by the configurations of Redis mode and Kafka mode. */
 @Configuration(proxyBeanMethods = false)
@@ -31,10 +34,10 @@ class RedisClientConfiguration {
             ObjectProvider<RedisStaticMasterReplicaConfiguration> masterReplica,
             ObjectProvider<SslBundles> sslBundles,
             Environment environment,
-            ListableBeanFactory beans) {
+            ConfigurableListableBeanFactory beans) {
         LettuceConnectionFactory factory = factories.getIfUnique();
         if (factory == null) {
-            throw noSingleFactory(properties.mode(), beans);
+            factory = fromProperties(properties.mode(), details, environment, beans);
         }
         if (isUnset(factory) && (hasMasterReplica(details) || masterReplica.getIfAvailable() != null)) {
             throw UnsuitableRedisConnectionException.masterReplica(properties.mode());
@@ -48,20 +51,50 @@ class RedisClientConfiguration {
                 factory, options -> ReloadingSslOptions.following(() -> bundles.getBundle(bundle), options));
     }
 
-    private static UnsuitableRedisConnectionException noSingleFactory(SyncMode mode, ListableBeanFactory beans) {
-        List<String> lettuce = List.of(beans.getBeanNamesForType(LettuceConnectionFactory.class, true, false));
-        if (!lettuce.isEmpty()) {
-            return UnsuitableRedisConnectionException.ambiguous(mode, lettuce);
-        }
-        return UnsuitableRedisConnectionException.noLettuce(
-                mode,
-                Stream.of(beans.getBeanNamesForType(RedisConnectionFactory.class, true, false))
-                        .map(name -> "'" + name + "' (" + simpleName(beans.getType(name)) + ")")
-                        .toList());
+    /** Returns whether the connection follows from the properties alone, without any bean of the application. */
+    static boolean isAutoConfigured(ConfigurableListableBeanFactory beans) {
+        return Stream.of(RedisConnectionFactory.class, RedisConfiguration.class, DataRedisConnectionDetails.class)
+                .allMatch(type -> StoreOrigin.isAutoConfigured(beans, type));
     }
 
-    private static String simpleName(@Nullable Class<?> type) {
-        return type == null ? "unknown type" : type.getSimpleName();
+    /** Returns the settings for an application that uses another client, such as Jedis or Redisson. */
+    private static LettuceConnectionFactory fromProperties(
+            SyncMode mode,
+            ObjectProvider<DataRedisConnectionDetails> details,
+            Environment environment,
+            ConfigurableListableBeanFactory beans) {
+        List<String> lettuce = namesOf(LettuceConnectionFactory.class, beans);
+        if (!lettuce.isEmpty()) {
+            throw UnsuitableRedisConnectionException.ambiguous(mode, lettuce);
+        }
+        DataRedisConnectionDetails known = details.getIfUnique();
+        if (known == null) {
+            throw UnsuitableRedisConnectionException.noLettuce(mode);
+        }
+        if (known.getMasterReplica() != null) {
+            throw UnsuitableRedisConnectionException.masterReplica(mode);
+        }
+        // Without an address, the details mean localhost, whereas a factory from code or from a file may lead
+        // elsewhere.
+        if (!isAutoConfigured(beans)
+                && StoreOrigin.isAutoConfigured(beans, DataRedisConnectionDetails.class)
+                && !hasAddress(environment, known)) {
+            throw UnsuitableRedisConnectionException.noAddress(mode, namesOf(RedisConnectionFactory.class, beans));
+        }
+        return new LettuceSettings(
+                        known, beans.getBeanProvider(DataRedisProperties.class).getIfUnique(DataRedisProperties::new))
+                .toFactory();
+    }
+
+    private static boolean hasAddress(Environment environment, DataRedisConnectionDetails details) {
+        return details.getSentinel() != null
+                || details.getCluster() != null
+                || StringUtils.hasText(environment.getProperty("spring.data.redis.url"))
+                || StringUtils.hasText(environment.getProperty("spring.data.redis.host"));
+    }
+
+    private static List<String> namesOf(Class<?> type, ConfigurableListableBeanFactory beans) {
+        return List.of(BeanFactoryUtils.beanNamesForTypeIncludingAncestors(beans, type, true, false));
     }
 
     private static boolean isUnset(LettuceConnectionFactory factory) {

@@ -18,8 +18,8 @@ public enum SyncMode {
             List.of("org.springframework.boot:spring-boot-starter-data-redis"),
             List.of(
                     "org.springframework.boot.data.redis.autoconfigure.DataRedisAutoConfiguration",
-                    "org.springframework.data.redis.connection.lettuce.LettuceConnectionFactory",
-                    "io.lettuce.core.RedisClient")),
+                    "io.lettuce.core.RedisClient",
+                    "org.springframework.data.redis.connection.lettuce.LettuceConnectionFactory")),
 
     /** Stores the state in Redis and broadcasts changes through Kafka. */
     KAFKA(
@@ -55,6 +55,11 @@ public enum SyncMode {
     static SyncMode configured(Environment environment) {
         BindResult<SyncMode> mode = Binder.get(environment).bind("sync.mode", SyncMode.class);
         return mode.isBound() ? mode.get() : LOCAL;
+    }
+
+    /** Returns whether the application has chosen a mode. */
+    static boolean isSet(Environment environment) {
+        return Binder.get(environment).bind("sync.mode", SyncMode.class).isBound();
     }
 
     /** Returns the coordinates of the artifacts that provide the required client libraries. */

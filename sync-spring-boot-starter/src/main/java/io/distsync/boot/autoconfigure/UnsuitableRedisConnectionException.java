@@ -24,19 +24,20 @@ public final class UnsuitableRedisConnectionException extends SyncConfigurationE
                 TOPOLOGY_ACTION);
     }
 
-    /** @param others the names and types of the connection factories that do not use Lettuce */
-    static UnsuitableRedisConnectionException noLettuce(SyncMode mode, List<String> others) {
-        String description = "there is no bean of type LettuceConnectionFactory";
-        return others.isEmpty()
-                ? new UnsuitableRedisConnectionException(
-                        mode,
-                        description + ".",
-                        "Do not exclude DataRedisAutoConfiguration, or define a LettuceConnectionFactory; or ")
-                : new UnsuitableRedisConnectionException(
-                        mode,
-                        description + ", only " + String.join(" and ", others) + ".",
-                        "Use Lettuce, Spring Boot's default client: remove spring.data.redis.client-type and other "
-                                + "connection factories; or, to keep them, ");
+    static UnsuitableRedisConnectionException noLettuce(SyncMode mode) {
+        return new UnsuitableRedisConnectionException(
+                mode,
+                "there is no bean of type LettuceConnectionFactory.",
+                "Do not exclude DataRedisAutoConfiguration, or define a LettuceConnectionFactory; or ");
+    }
+
+    /** @param others the bean names of the connection factories that do not use Lettuce */
+    static UnsuitableRedisConnectionException noAddress(SyncMode mode, List<String> others) {
+        return new UnsuitableRedisConnectionException(
+                mode,
+                "spring.data.redis.* names no server, and distsync cannot take the address from the connection factory '"
+                        + String.join("' or '", others) + "', which does not use Lettuce.",
+                "Set spring.data.redis.url, .host, .sentinel.* or .cluster.*, with the credentials; or ");
     }
 
     /** @param names the bean names of the factories */

@@ -107,13 +107,11 @@ class FailureAnalysisTest {
     }
 
     @Test
-    void jedisIsRejected(CapturedOutput output) {
-        startAndExpectFailure(Redis.class, null, "--sync.mode=redis", "--spring.data.redis.client-type=jedis");
+    void missingLettuceIsNamedForUsersOfOtherClients(CapturedOutput output) {
+        startAndExpectFailure(
+                App.class, new DefaultResourceLoader(new FilteredClassLoader("io.lettuce")), "--sync.mode=redis");
 
-        assertThat(output)
-                .containsPattern("sync\\.mode is 'redis', but there is no bean of type LettuceConnectionFactory, only"
-                        + " 'redisConnectionFactory(VirtualThreads)?' \\(JedisConnectionFactory\\)\\.")
-                .contains("remove spring.data.redis.client-type");
+        assertThat(output).contains("add io.lettuce:lettuce-core", "spring.data.redis.client-type=jedis");
     }
 
     @Test

@@ -102,6 +102,8 @@ class StarterArchitectureTest {
             .and()
             .doNotHaveSimpleName("DerivedRedisClient")
             .and()
+            .doNotHaveSimpleName("LettuceSettings")
+            .and()
             .doNotHaveSimpleName("ReloadingSslOptions")
             .and()
             .haveNameNotMatching(".*\\.StartupBackend\\$.*")
