@@ -66,9 +66,11 @@ final class SyncAotProcessor implements BeanFactoryInitializationAotProcessor {
         }
         return (context, code) -> {
             ReflectionHints hints = context.getRuntimeHints().reflection();
-            Stream.concat(
+            Stream.of(
                             OPTIONAL_CLASSES.stream(),
+                            IgnoredSettings.LIBRARIES.stream().map(IgnoredSettings.Library::className),
                             Stream.of(SyncMode.values()).flatMap(mode -> mode.clientClasses().stream()))
+                    .flatMap(names -> names)
                     .forEach(name -> hints.registerTypeIfPresent(beans.getBeanClassLoader(), name));
             HintRegistrar registrar = new HintRegistrar(hints);
             annotatedTypes(beans).forEach(registrar::registerState);

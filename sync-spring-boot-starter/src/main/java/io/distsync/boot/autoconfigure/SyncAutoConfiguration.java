@@ -22,6 +22,7 @@ import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.boot.autoconfigure.condition.SearchStrategy;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
+import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Fallback;
 import org.springframework.context.annotation.Import;
@@ -78,9 +79,14 @@ public final class SyncAutoConfiguration {
             ObjectProvider<Codec> codec,
             ObjectProvider<SyncMetrics> metrics,
             ObjectProvider<SyncTracing> tracing,
-            ObjectProvider<SyncServiceCustomizer> customizers) {
+            ObjectProvider<SyncServiceCustomizer> customizers,
+            ConfigurableApplicationContext context) {
+        boolean isModeForgotten = !SyncMode.isSet(context.getEnvironment())
+                && StoreOrigin.of(context.getBeanFactory()) == StoreOrigin.STARTER;
         SyncService.Builder builder = SyncService.builder(
-                        guard.getIfAvailable(() -> BackendGuard.NONE).guard(backend))
+                        isModeForgotten
+                                ? new DefaultModeBackend(backend)
+                                : guard.getIfAvailable(() -> BackendGuard.NONE).guard(backend))
                 .time(time)
                 .timeout(properties.timeout())
                 .shutdownGrace(properties.shutdownGrace())
@@ -111,6 +117,11 @@ public final class SyncAutoConfiguration {
     @ConditionalOnMissingBean(search = SearchStrategy.CURRENT)
     ActiveService syncGivenService(SyncService service, HierarchicalBeanFactory beans) {
         return ActiveService.external(service, beans.getParentBeanFactory());
+    }
+
+    @Bean
+    StartupReport syncStartupReport(ConfigurableApplicationContext context, SyncProperties properties) {
+        return new StartupReport(context, properties);
     }
 
     @Bean

@@ -215,6 +215,7 @@ class RuntimeHintsTest {
                         "CallerTransaction org.springframework.util.ClassUtils.isPresent",
                         "ConfigFiles java.lang.Class.getClassLoader",
                         "ConfigFiles org.springframework.util.ClassUtils.isPresent",
+                        "IgnoredSettings org.springframework.util.ClassUtils.isPresent",
                         "OnNearCacheCondition org.springframework.util.ClassUtils.isPresent",
                         "SeparateCacheStore org.springframework.util.ClassUtils.isPresent",
                         "StartupBackend java.lang.Class.getClassLoader",

@@ -1,0 +1,299 @@
+package io.distsync.boot.autoconfigure;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.distsync.SyncService;
+import io.distsync.backend.SyncBackend;
+import io.distsync.backend.local.LocalSyncBackend;
+import io.distsync.boot.SyncLocked;
+import io.distsync.boot.autoconfigure.cache.SyncCacheAutoConfiguration;
+import io.distsync.boot.autoconfigure.config.SyncConfigAutoConfiguration;
+import io.distsync.boot.autoconfigure.lock.SyncLockAutoConfiguration;
+import io.distsync.boot.autoconfigure.registry.SyncRegistrationAutoConfiguration;
+import io.distsync.boot.autoconfigure.shard.SyncShardsAutoConfiguration;
+import io.distsync.boot.test.SyncTestAutoConfiguration;
+import io.distsync.election.LeadershipListener;
+import io.distsync.election.SyncElections;
+import io.distsync.lock.SyncLocks;
+import io.distsync.semaphore.SyncSemaphores;
+import io.distsync.shard.SyncShards;
+import io.distsync.testsupport.net.Ports;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import net.javacrumbs.shedlock.core.LockConfiguration;
+import net.javacrumbs.shedlock.core.LockProvider;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.mockito.Mockito;
+import org.springframework.boot.LazyInitializationBeanFactoryPostProcessor;
+import org.springframework.boot.autoconfigure.AutoConfigurations;
+import org.springframework.boot.data.redis.autoconfigure.DataRedisAutoConfiguration;
+import org.springframework.boot.logging.LogLevel;
+import org.springframework.boot.logging.LoggingSystem;
+import org.springframework.boot.test.context.FilteredClassLoader;
+import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
+import org.springframework.cache.annotation.EnableCaching;
+import org.springframework.context.ApplicationContext;
+import org.springframework.context.annotation.Bean;
+import org.springframework.core.env.MapPropertySource;
+import org.springframework.core.env.MutablePropertySources;
+import org.springframework.core.env.SystemEnvironmentPropertySource;
+import org.springframework.integration.support.locks.LockRegistry;
+import org.springframework.util.ClassUtils;
+
+@ExtendWith(OutputCaptureExtension.class)
+class StartupReportTest {
+
+    private static final String NO_MODE = "because sync.mode is not set. Each instance";
+
+    private final ApplicationContextRunner runner = new ApplicationContextRunner()
+            .withConfiguration(AutoConfigurations.of(
+                    SyncAutoConfiguration.class,
+                    SyncCacheAutoConfiguration.class,
+                    SyncConfigAutoConfiguration.class,
+                    SyncLockAutoConfiguration.class,
+                    SyncRegistrationAutoConfiguration.class,
+                    SyncShardsAutoConfiguration.class));
+
+    private final LoggingSystem logging = LoggingSystem.get(getClass().getClassLoader());
+
+    @BeforeEach
+    void logInfo() {
+        logging.setLogLevel("io.distsync.boot.autoconfigure.StartupReport", LogLevel.INFO);
+    }
+
+    @AfterEach
+    void resetLevel() {
+        logging.setLogLevel("io.distsync.boot.autoconfigure.StartupReport", null);
+    }
+
+    @Test
+    void unusedStarterLogsOneLine(CapturedOutput output) {
+        runner.run(context -> context.getBean(SyncService.class).optimisticUpdate(AppState.class, AppState::increment));
+
+        assertThat(output.getAll())
+                .containsOnlyOnce("Using mode local with the store in the memory of this process and no prefix")
+                .doesNotContain(NO_MODE, "Ignoring");
+    }
+
+    @Test
+    void lineNamesRedisAndThePrefixButNoPassword(CapturedOutput output) {
+        int port = Ports.free();
+        runner.withConfiguration(AutoConfigurations.of(DataRedisAutoConfiguration.class))
+                .withPropertyValues(
+                        "sync.mode=redis",
+                        "sync.prefix=shop:",
+                        "sync.heartbeat=2s",
+                        "sync.redis.start-timeout=0s",
+                        "sync.kafka.partitions=3",
+                        "spring.data.redis.url=redis://user:hunter2@127.0.0.1:" + port + "/2")
+                .run(context -> assertThat(context).hasNotFailed());
+
+        assertThat(output)
+                .contains("Using mode redis with the store in Redis at 127.0.0.1:" + port
+                        + ", database 2 and the prefix 'shop:'")
+                .doesNotContain("hunter2");
+        assertThat(ignored(output)).containsExactly("sync.kafka.partitions, because sync.mode is redis");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"annotation", "lock", "semaphore", "election", "shards", "shedlock", "integration"})
+    void firstUseWithoutAModeWarnsOnce(String recipe, CapturedOutput output) {
+        runner.withBean(Job.class).run(context -> {
+            assertThat(output).doesNotContain(NO_MODE);
+            use(recipe, context);
+            await().atMost(Duration.ofSeconds(20)).until(() -> output.getAll().contains(NO_MODE));
+            use("annotation", context);
+        });
+
+        assertThat(output.getAll()).containsOnlyOnce(NO_MODE);
+    }
+
+    @Test
+    void chosenStoreCausesNoWarningAboutTheMode(CapturedOutput output) {
+        Stream.of(
+                        runner.withPropertyValues("sync.mode=local"),
+                        runner.withBean(SyncBackend.class, LocalSyncBackend::create),
+                        runner.withConfiguration(AutoConfigurations.of(SyncTestAutoConfiguration.class))
+                                .withPropertyValues("sync.prefix=shop:", "sync.redis.replicas=1"))
+                .forEach(each -> each.run(context -> use("lock", context)));
+
+        assertThat(output).doesNotContain(NO_MODE, "Ignoring");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "sync.mod=redis, distsync has no such setting",
+        "sync.lock.leese=1s, distsync has no such setting",
+        "sync.shards.groups.tenants.wieght=2, distsync has no such setting",
+        "sync.prefix=shop:, sync.mode is not set",
+        "sync.heartbeat=2s, sync.mode is not set",
+        "sync.redis.replicas=1, sync.mode is not set",
+        "sync.raft.name=a, sync.mode is not set",
+        "sync.circuit-breaker.open-after=1s, sync.mode is not set",
+        "sync.config.cache-file=file, spring.config.import has no sync: location",
+        "sync.registry.weight=2, the application does not register itself",
+        "sync.cache.defaults.time-to-live=1m, near caches are not the provider"
+    })
+    void settingWithoutEffectWarns(String setting, String reason, CapturedOutput output) {
+        runner.withPropertyValues(setting, "sync.shards.groups.tenants.count=2")
+                .run(context -> assertThat(context).hasNotFailed());
+
+        assertThat(ignored(output))
+                .singleElement()
+                .asString()
+                .startsWith(setting.substring(0, setting.indexOf('=')) + ", because " + reason);
+    }
+
+    @Test
+    void settingOfAMissingLibraryWarns(CapturedOutput output) {
+        runner.withClassLoader(new FilteredClassLoader("net.javacrumbs.shedlock"))
+                .withPropertyValues("sync.lock.shedlock.enabled=true", "sync.lock.integration.enabled=true")
+                .run(context -> assertThat(context).hasNotFailed());
+
+        assertThat(ignored(output))
+                .containsExactly("sync.lock.shedlock.enabled, because shedlock-core is not on the class path");
+    }
+
+    @Test
+    void libraryClassesExist() {
+        assertThat(IgnoredSettings.LIBRARIES).allMatch(library -> ClassUtils.isPresent(library.className(), null));
+    }
+
+    @Test
+    void ownBeansOverrideTheirSettings(CapturedOutput output) {
+        ApplicationContextRunner configured = runner.withPropertyValues("sync.prefix=shop:", "sync.retention=500");
+
+        configured
+                .withUserConfiguration(OwnBackend.class)
+                .run(context -> assertThat(context).hasNotFailed());
+        configured
+                .withUserConfiguration(OwnService.class)
+                .run(context -> assertThat(context).hasNotFailed());
+        configured
+                .withUserConfiguration(BackendFromProperties.class)
+                .run(context -> assertThat(context).hasNotFailed());
+
+        assertThat(ignored(output))
+                .containsExactly(
+                        "sync.prefix, because the application defines its own SyncBackend bean",
+                        "sync.prefix, sync.retention, because the application defines its own SyncService bean");
+    }
+
+    @Test
+    void effectiveSettingsCauseNoWarningInAnySpelling(CapturedOutput output) {
+        runner.withUserConfiguration(Caching.class)
+                .withInitializer(context -> {
+                    context.addBeanFactoryPostProcessor(new LazyInitializationBeanFactoryPostProcessor());
+                    MutablePropertySources sources = context.getEnvironment().getPropertySources();
+                    sources.replace(
+                            "systemEnvironment",
+                            new SystemEnvironmentPropertySource(
+                                    "systemEnvironment",
+                                    Map.of("SYNC_MAX_CONFLICTS", "5", "SYNC_PORT", "80", "SYNC_RAFT_NAME", "")));
+                    sources.addLast(new MapPropertySource(
+                            "overridden", Map.of("sync.cache.trusted-packages[0]", "a", "sync.max-conflicts", "6")));
+                })
+                .withPropertyValues(
+                        "sync.mode=local",
+                        "sync.enabled=true",
+                        "sync.prefix=shop:",
+                        "sync.maxPayloadSize=2MB",
+                        "sync.json.strict=true",
+                        "sync.circuit-breaker.enabled=false",
+                        "sync.registry.register=false",
+                        "sync.registry.id=node",
+                        "sync.registry.lease=5s",
+                        "sync.cache.enabled=true",
+                        "sync.cache.trusted-packages=b,c",
+                        "sync.cache.caches[My.Cache].time-to-live=1m",
+                        "sync.shards.groups.tenants.count=2",
+                        "sync.shards.groups.tenants.weight=2")
+                .run(context -> assertThat(context).hasNotFailed());
+
+        assertThat(ignored(output)).isEmpty();
+    }
+
+    @Test
+    void environmentVariableOfAnotherModeWarns(CapturedOutput output) {
+        runner.withInitializer(context -> context.getEnvironment()
+                        .getPropertySources()
+                        .replace(
+                                "systemEnvironment",
+                                new SystemEnvironmentPropertySource("systemEnvironment", Map.of("SYNC_PREFIX", "a"))))
+                .run(context -> assertThat(context).hasNotFailed());
+
+        assertThat(ignored(output)).containsExactly("sync.prefix, because sync.mode is not set");
+    }
+
+    private static List<String> ignored(CapturedOutput output) {
+        return output.getAll()
+                .lines()
+                .filter(line -> line.contains("Ignoring sync."))
+                .map(line -> line.substring(line.indexOf("Ignoring ") + "Ignoring ".length()))
+                .toList();
+    }
+
+    private static void use(String recipe, ApplicationContext context) {
+        switch (recipe) {
+            case "annotation" -> context.getBean(Job.class).run();
+            case "lock" -> context.getBean(SyncLocks.class).tryLock("a", Duration.ZERO);
+            case "semaphore" ->
+                context.getBean(SyncSemaphores.class).semaphore("a", 2).tryAcquire(Duration.ZERO);
+            case "election" -> context.getBean(SyncElections.class).join("a", Mockito.mock(LeadershipListener.class));
+            case "shards" -> context.getBean(SyncShards.class).join("a", 2);
+            case "shedlock" ->
+                context.getBean(LockProvider.class)
+                        .lock(new LockConfiguration(Instant.now(), "a", Duration.ofMinutes(1), Duration.ZERO));
+            case "integration" -> {
+                LockRegistry<?> registry = context.getBean(LockRegistry.class);
+                assertThat(registry.obtain("a").tryLock()).isTrue();
+            }
+            default -> throw new IllegalArgumentException(recipe);
+        }
+    }
+
+    static class Job {
+
+        @SyncLocked("job")
+        public void run() {}
+    }
+
+    @EnableCaching
+    static class Caching {}
+
+    static class OwnBackend {
+
+        @Bean
+        SyncBackend syncBackend() {
+            return LocalSyncBackend.create();
+        }
+    }
+
+    static class BackendFromProperties {
+
+        @Bean
+        SyncBackend syncBackend(SyncProperties properties) {
+            return LocalSyncBackend.builder().sweep(properties.lease().sweep()).build();
+        }
+    }
+
+    static class OwnService extends OwnBackend {
+
+        @Bean
+        SyncService syncService(SyncBackend backend) {
+            return SyncService.using(backend);
+        }
+    }
+}
