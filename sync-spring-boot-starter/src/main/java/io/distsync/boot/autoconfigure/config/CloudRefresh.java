@@ -51,7 +51,9 @@ final class CloudRefresh implements SmartLifecycle {
             return;
         }
         try {
-            context.publishEvent(new EnvironmentChangeEvent(context, keys));
+            if (properties.publishEvent()) {
+                context.publishEvent(new EnvironmentChangeEvent(context, keys));
+            }
         } finally {
             // Spring Cloud writes back the levels that it has read, and Jasypt the sources. Both may miss a later
             // change.

@@ -23,6 +23,8 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  * @param refreshJitter Maximum random delay before a node refreshes that scope.
  * @param maxVersions Highest version of each profile's document that this node uses. With 0, it uses none. Set it to
  *     start a node and repair a document that prevents the start.
+ * @param publishEvent Whether a change publishes Spring Cloud's EnvironmentChangeEvent, which rebinds mutable
+ *     configuration properties beans.
  */
 @ConfigurationProperties(SyncConfigProperties.PREFIX)
 public record SyncConfigProperties(
@@ -31,7 +33,8 @@ public record SyncConfigProperties(
         @Nullable String cacheFile,
         boolean refreshScope,
         @DefaultValue("1s") Duration refreshJitter,
-        @DefaultValue Map<String, Long> maxVersions) {
+        @DefaultValue Map<String, Long> maxVersions,
+        @DefaultValue("true") boolean publishEvent) {
 
     static final String PREFIX = "sync.config";
 
@@ -52,6 +55,17 @@ public record SyncConfigProperties(
             requireRange("import-timeout", importTimeout, Duration.ofMillis(1));
         }
         requireRange("refresh-jitter", refreshJitter, Duration.ZERO);
+    }
+
+    /** Creates properties with which a change publishes an event. */
+    public SyncConfigProperties(
+            List<String> prefixes,
+            @Nullable Duration importTimeout,
+            @Nullable String cacheFile,
+            boolean refreshScope,
+            Duration refreshJitter,
+            Map<String, Long> maxVersions) {
+        this(prefixes, importTimeout, cacheFile, refreshScope, refreshJitter, maxVersions, true);
     }
 
     /** Creates properties without maximum versions. */

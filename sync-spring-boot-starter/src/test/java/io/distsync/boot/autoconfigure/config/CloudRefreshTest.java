@@ -83,6 +83,24 @@ class CloudRefreshTest extends ConfigApplications {
     }
 
     @Test
+    void eventCanBeSwitchedOff() {
+        App app = start(
+                application(Cloud.class, Scoped.class),
+                "--sync.config.publish-event=false",
+                "--sync.config.refresh-scope=true",
+                "--sync.config.refresh-jitter=0s");
+        assertThat(app.bean(Scoped.class).name()).isEqualTo("none");
+
+        app.set("pool.name=new");
+
+        // The refresh of the scope follows the event.
+        eventually().until(() -> app.bean(Scoped.class).name().equals("new"));
+        assertThat(app.bean(Cloud.class).events).isEmpty();
+        assertThat(app.bean(MutablePool.class).name).isEmpty();
+        assertThat(app.pool().name()).isEqualTo("new");
+    }
+
+    @Test
     @DisplayName("G9: a refresh by Spring Cloud keeps the last valid values, and later changes still arrive")
     void refreshKeepsTheImport() throws IOException {
         App app = start(application(Cloud.class));
