@@ -67,8 +67,7 @@ final class RedisWarmUp implements SmartInitializingSingleton {
         updateInMemory();
         double slowdown = ConnectionWait.slowdown(time.nanos() - startNanos, cpuNanos() - startCpuNanos);
         if (isWorthWaiting(importFailed, slowdown)) {
-            new ConnectionWait(
-                            timeout, time::nanos, ManagementFactory.getClassLoadingMXBean()::getTotalLoadedClassCount)
+            ConnectionWait.inThisJvm(timeout)
                     .await(backend.get().read(TOPIC, Selection.keys("")).toCompletableFuture(), slowdown);
         }
     }

@@ -12,16 +12,22 @@ import io.distsync.time.TimeSource;
 import io.distsync.version.Version;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.boot.LazyInitializationBeanFactoryPostProcessor;
 import org.springframework.boot.autoconfigure.ssl.SslAutoConfiguration;
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.boot.data.redis.autoconfigure.DataRedisAutoConfiguration;
 import org.springframework.context.annotation.AnnotationConfigApplicationContext;
+import org.springframework.core.env.AbstractEnvironment;
 import org.springframework.core.env.ConfigurableEnvironment;
+import org.springframework.core.env.MapPropertySource;
+import org.springframework.core.env.MutablePropertySources;
 import org.springframework.util.ClassUtils;
 
 /**
@@ -34,6 +40,9 @@ public final class StartupBackend {
 
     /** The name of a singleton that exists if the store did not respond before the application had beans. */
     public static final String UNREACHABLE_BEAN = "syncStoreUnreachableAtStartup";
+
+    /** Bounds the start if the JVM never stops loading classes. */
+    private static final Duration MAX_CLASS_LOADING = Duration.ofSeconds(30);
 
     private StartupBackend() {}
 
@@ -57,6 +66,28 @@ public final class StartupBackend {
     /** Returns whether {@link #read} sees only the directory of this Raft member. */
     public static boolean readsOffline(ConfigurableEnvironment environment) {
         return SyncMode.configured(environment) == SyncMode.RAFT;
+    }
+
+    /** Returns whether {@link #read} sees the store that the beans use. Creates no bean. */
+    public static boolean readsStoreOf(ConfigurableListableBeanFactory beans, ConfigurableEnvironment environment) {
+        return StoreOrigin.of(beans) == StoreOrigin.STARTER
+                && switch (SyncMode.configured(environment)) {
+                    case LOCAL, RAFT -> true;
+                    case REDIS, KAFKA -> RedisClientConfiguration.isAutoConfigured(beans);
+                };
+    }
+
+    /** Returns whether the service comes from the application or from a parent context. Creates no bean. */
+    public static boolean isServiceGiven(ConfigurableListableBeanFactory beans) {
+        return StoreOrigin.of(beans) == StoreOrigin.SERVICE_BEAN;
+    }
+
+    /**
+     * Repeats a read until the store responds, or throws its failure. The time in which the JVM loads classes does not
+     * count against the timeout.
+     */
+    public static void awaitResponse(Runnable read, Duration timeout) {
+        new StoreProbe(read).await(ConnectionWait.inThisJvm(timeout.plus(MAX_CLASS_LOADING)), timeout);
     }
 
     private static <R> R readAndClose(SyncBackend backend, Function<SyncBackend, R> reader) {
@@ -111,7 +142,7 @@ public final class StartupBackend {
         static <R> R read(ConfigurableEnvironment environment, Function<SyncBackend, R> reader) {
             SyncProperties properties = Binder.get(environment).bindOrCreate("sync", SyncProperties.class);
             try (AnnotationConfigApplicationContext context = new AnnotationConfigApplicationContext()) {
-                context.setEnvironment(environment);
+                context.setEnvironment(withLettuce(environment));
                 context.addBeanFactoryPostProcessor(new LazyInitializationBeanFactoryPostProcessor());
                 context.getBeanFactory().registerSingleton("syncProperties", properties);
                 context.register(
@@ -125,6 +156,15 @@ public final class StartupBackend {
                                 .build(),
                         reader);
             }
+        }
+
+        /** Returns a copy in which Spring Boot does not start the application's own client, such as Jedis. */
+        private static ConfigurableEnvironment withLettuce(ConfigurableEnvironment environment) {
+            MutablePropertySources sources = new MutablePropertySources(environment.getPropertySources());
+            sources.addFirst(new MapPropertySource("lettuce", Map.of("spring.data.redis.client-type", "lettuce")));
+            ConfigurableEnvironment copy = new AbstractEnvironment(sources) {};
+            copy.setConversionService(environment.getConversionService());
+            return copy;
         }
     }
 }

@@ -10,6 +10,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class ConnectionWaitTest {
 
@@ -44,6 +46,20 @@ class ConnectionWaitTest {
     void endsAtTheTimeoutEvenIfClassesKeepLoading() {
         loadingUntil(NEVER).await(replyAt(NEVER), 1);
         assertThat(millis()).isEqualTo(30_000);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"0, 1000", "5000, 6000", "60000, 30000"})
+    void idleLimitExcludesClassLoading(long loadingMillis, long expectedMillis) {
+        loadingUntil(loadingMillis).awaitWhileIdle(replyAt(NEVER), Duration.ofSeconds(1));
+        assertThat(millis()).isEqualTo(expectedMillis);
+    }
+
+    @Test
+    void occasionalClassDoesNotRestartTheIdleLimit() {
+        new ConnectionWait(Duration.ofSeconds(30), () -> nanos, () -> millis() / 500)
+                .awaitWhileIdle(replyAt(NEVER), Duration.ofSeconds(1));
+        assertThat(millis()).isEqualTo(1_300);
     }
 
     @Test

@@ -13,6 +13,7 @@ import io.distsync.error.BackendUnavailableException;
 import io.distsync.error.DeadlineExceededException;
 import io.distsync.error.SyncException;
 import io.distsync.log.LogEvent;
+import io.distsync.log.Text;
 import io.distsync.version.TopicName;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
@@ -21,13 +22,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.beans.BeansException;
-import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.boot.context.config.ConfigDataNotFoundAction;
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.core.env.ConfigurableEnvironment;
@@ -50,6 +52,7 @@ final class ConfigImport {
     private final boolean optional;
     private final @Nullable Codec codec;
     private final DocumentSources sources;
+    private final EarlyReads earlyReads;
     private ConfigSnapshot loaded;
     private @Nullable LogLevels logLevels;
     private @Nullable String skipReason;
@@ -69,6 +72,7 @@ final class ConfigImport {
                                 .orElse(null)
                         == ConfigDataNotFoundAction.IGNORE;
         this.codec = codec;
+        this.earlyReads = marker.earlyReads();
         this.sources = new DocumentSources(
                 environment.getPropertySources(),
                 marker.getName(),
@@ -134,6 +138,7 @@ final class ConfigImport {
         EarlyChecks checks = new EarlyChecks(sources, new Preview(environment, List.of()));
         loaded = read(defaultTimeout(), config -> newest(config, checks::problems));
         sources.install(LogLevels.without(loaded));
+        earlyReads.start();
     }
 
     /** Adds the stored log levels, which {@link #load} has withheld while Spring Boot initialized logging. */
@@ -151,23 +156,67 @@ final class ConfigImport {
     }
 
     /**
-     * Starts a Raft member whose directory has no documents, and reads them from the cluster. A missing majority does not
-     * fail even a mandatory import, because the members of a new cluster may start one after another.
+     * Creates the bean through which {@link #catchUp} must read: the application's own service or backend, a backend whose
+     * connection comes from a bean, or a Raft member whose directory has no documents.
+     *
+     * @return the bean, or {@code null} if {@link #load} has read the application's store
      */
-    void catchUp(ObjectProvider<SyncBackend> backends, PropertiesBinder binder) {
-        if (isStored(sources.installed()) || !StartupBackend.readsOffline(environment)) {
+    @Nullable
+    Object storeBean(ConfigurableListableBeanFactory beans) {
+        if (StartupBackend.isServiceGiven(beans)) {
+            return beans.getBean(SyncService.class);
+        }
+        boolean isEmptyMember = StartupBackend.readsOffline(environment) && !isStored(sources.installed());
+        return isEmptyMember || !StartupBackend.readsStoreOf(beans, environment)
+                ? beans.getBean(SyncBackend.class)
+                : null;
+    }
+
+    /**
+     * Replaces the loaded documents with those of the {@link #storeBean}. In Raft mode, a missing majority does not fail
+     * even a mandatory import, because the members of a new cluster may start one after another.
+     */
+    void catchUp(ConfigurableListableBeanFactory beans, PropertiesBinder binder) {
+        Object store = storeBean(beans);
+        Set<String> lookups = earlyReads.stop();
+        if (store == null) {
             return;
         }
-        backends.ifUnique(member -> {
-            try {
-                startWith(read(member, timeoutOr(defaultTimeout()), config -> newest(config, problemsOf(binder))));
-                caughtUp = true;
-            } catch (BackendUnavailableException | DeadlineExceededException e) {
+        Function<SyncConfig, ConfigSnapshot> reader = config -> newest(config, problemsOf(binder));
+        try {
+            startWith(
+                    store instanceof SyncService service
+                            ? read(service, reader)
+                            : read((SyncBackend) store, timeoutOr(defaultTimeout()), reader));
+            caughtUp = true;
+            skipReason = null;
+            reportMissed(EarlyReads.missed(lookups, sources.installed(), sources.ignoredKeys(sources.installed())));
+        } catch (SyncException e) {
+            if (StartupBackend.readsOffline(environment) && isOutage(e)) {
                 skipReason = String.valueOf(e.getMessage());
-            } catch (SyncException e) {
+            } else {
                 skipIfOptional(e);
+                if (!StartupBackend.readsOffline(environment)) {
+                    startWith(cached());
+                }
             }
-        });
+        }
+    }
+
+    private void reportMissed(List<String> keys) {
+        if (keys.isEmpty()) {
+            return;
+        }
+        String problem = "a condition or a dependency of the store's bean has read " + Text.quote(keys.toString())
+                + " before the import could read the store through that bean";
+        if (!optional && !StartupBackend.readsOffline(environment)) {
+            throw new ImportException(
+                    "Could not import the configuration of '" + application + "'",
+                    "Declare the store's bean in a static @Bean method that needs none of these keys, and set the keys of conditions in local files. To start without the stored values, set "
+                            + MAX_VERSIONS + ".PROFILE=0.",
+                    new IllegalStateException(problem));
+        }
+        LogEvent.CONFIG_READ_EARLY.on(log).log("Local values remain in use, because {}", problem);
     }
 
     /** Replaces invalid documents with the newest ones that bind. */
@@ -270,12 +319,18 @@ final class ConfigImport {
 
     private <R> R read(SyncBackend backend, Duration timeout, Function<SyncConfig, R> reader) {
         try (SyncService service = SyncService.builder(backend)
-                        .name("import")
-                        .codec(Objects.requireNonNullElseGet(codec, Codec::json))
-                        .timeout(timeout)
-                        .shutdownGrace(Duration.ZERO)
-                        .build();
-                SyncConfig config = SyncConfig.builder(service, application).build()) {
+                .name("import")
+                .codec(Objects.requireNonNullElseGet(codec, Codec::json))
+                .timeout(timeout)
+                .shutdownGrace(Duration.ZERO)
+                .build()) {
+            return read(service, reader);
+        }
+    }
+
+    private <R> R read(SyncService service, Function<SyncConfig, R> reader) {
+        try (SyncConfig config = SyncConfig.builder(service, application).build()) {
+            StartupBackend.awaitResponse(() -> config.snapshot(sources.profiles()), service.timeout());
             return reader.apply(config);
         }
     }
@@ -291,11 +346,19 @@ final class ConfigImport {
                     backend -> read(backend, timeout, reader));
         } catch (SyncException | BeansException | UncheckedIOException e) {
             skipIfOptional(e);
-            return cacheFile()
-                    .flatMap(file -> file.read(sources.profiles()))
-                    .filter(snapshot -> versionProblems(snapshot).isEmpty())
-                    .orElseGet(this::empty);
+            return cached();
         }
+    }
+
+    private ConfigSnapshot cached() {
+        return cacheFile()
+                .flatMap(file -> file.read(sources.profiles()))
+                .filter(snapshot -> versionProblems(snapshot).isEmpty())
+                .orElseGet(this::empty);
+    }
+
+    private static boolean isOutage(RuntimeException failure) {
+        return failure instanceof BackendUnavailableException || failure instanceof DeadlineExceededException;
     }
 
     private void skipIfOptional(RuntimeException failure) {
@@ -305,7 +368,7 @@ final class ConfigImport {
                     "Check the store and its connection properties, raise sync.config.import-timeout, or import 'optional:sync:' to start without the store.",
                     failure);
         }
-        unreachable = failure instanceof BackendUnavailableException || failure instanceof DeadlineExceededException;
+        unreachable = isOutage(failure);
         skipReason = String.valueOf(failure.getMessage());
     }
 }

@@ -2,6 +2,7 @@ package io.distsync.boot.autoconfigure.config;
 
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.config.ConfigData;
 import org.springframework.boot.context.config.ConfigData.Option;
 import org.springframework.boot.context.config.ConfigDataLoader;
@@ -29,6 +30,7 @@ final class ImportLoader implements ConfigDataLoader<ImportResource> {
     static final class Marker extends MapPropertySource {
 
         private final ConfigDataLocation location;
+        private final EarlyReads earlyReads = new EarlyReads();
 
         Marker(ConfigDataLocation location) {
             super("Import '" + location.getValue() + "'", Map.of());
@@ -37,6 +39,17 @@ final class ImportLoader implements ConfigDataLoader<ImportResource> {
 
         ConfigDataLocation location() {
             return location;
+        }
+
+        EarlyReads earlyReads() {
+            return earlyReads;
+        }
+
+        /** Receives the lookups that neither a document nor a source of higher precedence has answered. */
+        @Override
+        public @Nullable Object getProperty(String name) {
+            earlyReads.record(name);
+            return null;
         }
     }
 }

@@ -1,12 +1,12 @@
 package io.distsync.boot.autoconfigure.config;
 
-import io.distsync.backend.SyncBackend;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.BeanCreationException;
+import org.springframework.beans.factory.BeanCurrentlyInCreationException;
 import org.springframework.beans.factory.BeanFactoryInitializer;
 import org.springframework.beans.factory.ListableBeanFactory;
-import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.beans.factory.config.InstantiationAwareBeanPostProcessor;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.util.function.SingletonSupplier;
@@ -21,41 +21,60 @@ final class StartupValidator
     private final AtomicBoolean started = new AtomicBoolean();
     private final AtomicBoolean creating = new AtomicBoolean();
     private final ConfigImport imported;
-    private final ObjectProvider<SyncBackend> backends;
+    private final ConfigurableListableBeanFactory beans;
     private final SingletonSupplier<PropertiesBinder> binder;
 
     StartupValidator(ConfigurableApplicationContext context, ConfigImport imported, BeanOrigins origins) {
         this.imported = imported;
-        this.backends = context.getBeanProvider(SyncBackend.class);
+        this.beans = context.getBeanFactory();
         this.binder = SingletonSupplier.of(() -> new PropertiesBinder(context, imported.sources(), origins));
     }
 
     /** Runs first in a web application, whose server and filters precede {@link #initialize}. */
     @Override
     public @Nullable Object postProcessBeforeInstantiation(Class<?> type, String name) {
-        if (!started.get() && canCreateBinder()) {
+        if (!started.get() && canCreateCollaborators()) {
             validateOnce();
         }
         return null;
     }
 
-    /** A converter may depend on a bean that is being created. The next bean then tries again. */
-    private boolean canCreateBinder() {
+    /** A converter or the store may depend on a bean that is being created. The next bean then tries again. */
+    private boolean canCreateCollaborators() {
         if (!creating.compareAndSet(false, true)) {
             return false;
         }
         try {
-            binder.obtain();
-            return true;
-        } catch (BeanCreationException e) {
-            return false;
+            return canCreateBinder() && canCreateStore();
         } finally {
             creating.set(false);
         }
     }
 
+    private boolean canCreateBinder() {
+        try {
+            binder.obtain();
+            return true;
+        } catch (BeanCreationException e) {
+            return false;
+        }
+    }
+
+    /** Any failure but a cycle ends the start, because each attempt may start a server. */
+    private boolean canCreateStore() {
+        try {
+            imported.storeBean(beans);
+            return true;
+        } catch (BeanCreationException e) {
+            if (e.contains(BeanCurrentlyInCreationException.class)) {
+                return false;
+            }
+            throw e;
+        }
+    }
+
     @Override
-    public void initialize(ListableBeanFactory beans) {
+    public void initialize(ListableBeanFactory factory) {
         validateOnce();
     }
 
@@ -67,7 +86,7 @@ final class StartupValidator
 
     private void validateOnce() {
         if (!started.get() && started.compareAndSet(false, true)) {
-            imported.catchUp(backends, binder.obtain());
+            imported.catchUp(beans, binder.obtain());
             imported.validate(binder.obtain());
         }
     }

@@ -28,6 +28,7 @@ import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
 import org.springframework.boot.autoconfigure.ssl.SslAutoConfiguration;
 import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.boot.data.redis.autoconfigure.DataRedisAutoConfiguration;
+import org.springframework.boot.data.redis.autoconfigure.DataRedisConnectionDetails;
 import org.springframework.boot.kafka.autoconfigure.KafkaAutoConfiguration;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
@@ -86,6 +87,44 @@ class RedisImportTest extends ConfigApplications {
         first.set("pool.max-connections=30");
         eventually().until(() -> second.pool().maxConnections() == 30);
         assertThat(output).doesNotContain("hunter2");
+    }
+
+    @Test
+    void applicationWithJedisSharesTheStore() {
+        start(on(server.port()), IMPORT).set("pool.max-connections=20");
+
+        App jedis = start(on(server.port()), IMPORT, "--spring.data.redis.client-type=jedis");
+
+        assertThat(jedis.bean(Pool.class).maxConnections()).isEqualTo(20);
+        assertThat(jedis.set("pool.max-connections=30").document().version()).isEqualTo(2);
+    }
+
+    @Test
+    void connectionDetailsBeanSelectsTheStoreOfTheImport() {
+        start(on(server.port()), IMPORT, "--spring.data.redis.database=3").set("pool.max-connections=20");
+        DataRedisConnectionDetails details = new DataRedisConnectionDetails() {
+            @Override
+            public Standalone getStandalone() {
+                return Standalone.of("127.0.0.1", server.port(), 3);
+            }
+        };
+
+        App app = start(
+                on(server.port())
+                        .initializers(context -> context.getBeanFactory().registerSingleton("details", details)),
+                IMPORT);
+
+        assertThat(app.bean(Pool.class).maxConnections()).isEqualTo(20);
+    }
+
+    @Test
+    @FullBuildTest
+    void silentServerFailsAMandatoryImport() {
+        try (FaultProxy proxy = FaultProxy.to(server.port())) {
+            proxy.hold();
+
+            assertThatThrownBy(() -> start(on(proxy.port()), IMPORT, IMPATIENT)).isInstanceOf(ImportException.class);
+        }
     }
 
     @Test

@@ -1,0 +1,53 @@
+package io.distsync.boot.autoconfigure.config;
+
+import io.distsync.config.ConfigSnapshot;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Collectors;
+import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
+
+/**
+ * Records the properties that the application looks up while the import still waits for a bean. Conditions and the
+ * dependencies of that bean receive local values instead of stored ones.
+ */
+final class EarlyReads {
+
+    private final Set<String> names = ConcurrentHashMap.newKeySet();
+    private volatile boolean recording;
+
+    void start() {
+        recording = true;
+    }
+
+    void record(String name) {
+        if (recording) {
+            names.add(name);
+        }
+    }
+
+    /** Ends the recording and returns its names. */
+    Set<String> stop() {
+        recording = false;
+        Set<String> recorded = Set.copyOf(names);
+        names.clear();
+        return recorded;
+    }
+
+    /** Returns the stored keys that one of the lookups has missed. Log levels are exempt, because they change at once. */
+    static List<String> missed(Set<String> lookups, ConfigSnapshot stored, List<String> ignoredKeys) {
+        Set<ConfigurationPropertyName> requested =
+                lookups.stream().map(KeyRule::name).collect(Collectors.toSet());
+        Set<String> ignored = Set.copyOf(ignoredKeys);
+        return stored.values().keySet().stream()
+                .filter(key -> !ignored.contains(key) && !key.startsWith("logging."))
+                .filter(key -> isCovered(KeyRule.name(key), requested))
+                .sorted()
+                .toList();
+    }
+
+    /** The binder looks up only the name of an object, a list or a map, and then enumerates its keys. */
+    private static boolean isCovered(ConfigurationPropertyName name, Set<ConfigurationPropertyName> requested) {
+        return !name.isEmpty() && (requested.contains(name) || isCovered(name.getParent(), requested));
+    }
+}
