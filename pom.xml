@@ -517,6 +517,14 @@
       </properties>
     </profile>
     <profile>
+      <!-- Builds with the newest supported Spring Boot and its managed dependencies. -->
+      <id>spring-boot-4.2</id>
+      <properties>
+        <spring-boot.version>4.2.1</spring-boot.version>
+        <spring-integration.version>7.2.1</spring-integration.version>
+      </properties>
+    </profile>
+    <profile>
       <!-- Adds the source and Javadoc jars that Maven Central requires. -->
       <id>release</id>
       <build>

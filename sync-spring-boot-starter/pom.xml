@@ -374,4 +374,53 @@
       </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <profile>
+      <id>full</id>
+      <build>
+        <plugins>
+          <plugin>
+            <!-- Copies Spring Boot 3.5 and the versions that it manages for SpringBoot3Test. -->
+            <artifactId>maven-dependency-plugin</artifactId>
+            <version>3.9.0</version>
+            <executions>
+              <execution>
+                <id>spring-boot-3</id>
+                <phase>generate-test-resources</phase>
+                <goals>
+                  <goal>copy</goal>
+                </goals>
+                <configuration>
+                  <outputDirectory>${project.build.directory}/spring-boot-3</outputDirectory>
+                  <artifactItems>
+                    <artifactItem><groupId>org.springframework.boot</groupId><artifactId>spring-boot</artifactId><version>3.5.16</version></artifactItem>
+                    <artifactItem><groupId>org.springframework.boot</groupId><artifactId>spring-boot-autoconfigure</artifactId><version>3.5.16</version></artifactItem>
+                    <artifactItem><groupId>org.springframework</groupId><artifactId>spring-aop</artifactId><version>6.2.19</version></artifactItem>
+                    <artifactItem><groupId>org.springframework</groupId><artifactId>spring-beans</artifactId><version>6.2.19</version></artifactItem>
+                    <artifactItem><groupId>org.springframework</groupId><artifactId>spring-context</artifactId><version>6.2.19</version></artifactItem>
+                    <artifactItem><groupId>org.springframework</groupId><artifactId>spring-core</artifactId><version>6.2.19</version></artifactItem>
+                    <artifactItem><groupId>org.springframework</groupId><artifactId>spring-expression</artifactId><version>6.2.19</version></artifactItem>
+                    <artifactItem><groupId>org.springframework</groupId><artifactId>spring-jcl</artifactId><version>6.2.19</version></artifactItem>
+                    <artifactItem><groupId>com.fasterxml.jackson.core</groupId><artifactId>jackson-annotations</artifactId><version>2.21</version></artifactItem>
+                    <artifactItem><groupId>io.lettuce</groupId><artifactId>lettuce-core</artifactId><version>6.6.0.RELEASE</version></artifactItem>
+                    <artifactItem><groupId>io.netty</groupId><artifactId>netty-buffer</artifactId><version>4.1.135.Final</version></artifactItem>
+                    <artifactItem><groupId>io.netty</groupId><artifactId>netty-codec</artifactId><version>4.1.135.Final</version></artifactItem>
+                    <artifactItem><groupId>io.netty</groupId><artifactId>netty-common</artifactId><version>4.1.135.Final</version></artifactItem>
+                    <artifactItem><groupId>io.netty</groupId><artifactId>netty-handler</artifactId><version>4.1.135.Final</version></artifactItem>
+                    <artifactItem><groupId>io.netty</groupId><artifactId>netty-resolver</artifactId><version>4.1.135.Final</version></artifactItem>
+                    <artifactItem><groupId>io.netty</groupId><artifactId>netty-transport</artifactId><version>4.1.135.Final</version></artifactItem>
+                    <artifactItem><groupId>io.netty</groupId><artifactId>netty-transport-native-unix-common</artifactId><version>4.1.135.Final</version></artifactItem>
+                    <artifactItem><groupId>io.projectreactor</groupId><artifactId>reactor-core</artifactId><version>3.7.19</version></artifactItem>
+                    <artifactItem><groupId>org.reactivestreams</groupId><artifactId>reactive-streams</artifactId><version>1.0.4</version></artifactItem>
+                    <artifactItem><groupId>redis.clients.authentication</groupId><artifactId>redis-authx-core</artifactId><version>0.1.1-beta2</version></artifactItem>
+                  </artifactItems>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+  </profiles>
 </project>

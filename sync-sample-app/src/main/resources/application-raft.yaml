@@ -2,6 +2,7 @@
 #   --spring.profiles.active=raft --sync.raft.name=a --server.port=8081
 sync:
   mode: raft
+  prefix: ""
   raft:
     cluster: distsync-sample
     members: a=localhost:7401, b=localhost:7402, c=localhost:7403

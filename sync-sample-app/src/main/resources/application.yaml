@@ -27,6 +27,7 @@ spring:
 # To share the state between nodes, use --sync.mode=redis, which needs Redis (default: localhost:6379), or
 # --sync.mode=kafka, which also needs Kafka (default: localhost:9092). The other modes never connect to Kafka.
 sync:
+  mode: local
   prefix: "distsync-sample:"
   config:
     prefixes: banner

@@ -92,6 +92,7 @@ class ConfigurationMetadataTest {
             Map.entry("sync.config.import-timeout", "none"),
             Map.entry("sync.config.max-versions", "none"),
             Map.entry("sync.config.prefixes", "none"),
+            Map.entry("sync.config.publish-event", "true"),
             Map.entry("sync.config.refresh-jitter", "1s"),
             Map.entry("sync.config.refresh-scope", "false"),
             Map.entry("sync.raft.allow-plaintext", "false"),
