@@ -22,13 +22,13 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Projection implements AutoCloseable {
 
-    /* Threads. The monitor guards the resources and the participation, and is not held while a handler is awaited. */
+    /* Threads. The monitor guards the resources and the run, and is not held while a handler is awaited. */
 
     private final ProjectionDefinition<?> definition;
     private final ProjectionControl control;
     private final Deque<Subscription> resources = new ArrayDeque<>();
     private CompletableFuture<Void> left = CompletableFuture.completedFuture(null);
-    private volatile @Nullable Participation<?> participation;
+    private volatile @Nullable ProjectionRun<?> run;
     private volatile @Nullable ElectionView election;
     private volatile boolean started;
     private volatile boolean closed;
@@ -76,7 +76,7 @@ public final class Projection implements AutoCloseable {
         ProjectionRecord record = control.current();
         ElectionView view = election;
         String owner = view == null ? null : view.leader().map(Leader::owner).orElse(null);
-        boolean runs = started && !closed && (view == null ? participation != null : owner != null);
+        boolean runs = started && !closed && (view == null ? run != null : owner != null);
         long lastRevision = definition.events().watch().totals().lastRevision();
         Progress rebuild = record.rebuild();
         return new ProjectionStatus(
@@ -183,9 +183,9 @@ public final class Projection implements AutoCloseable {
     }
 
     private synchronized CompletableFuture<Void> leave() {
-        Participation<?> current = participation;
+        ProjectionRun<?> current = run;
         if (current != null) {
-            participation = null;
+            run = null;
             left = current.stop();
         }
         return left;
@@ -222,10 +222,10 @@ public final class Projection implements AutoCloseable {
         @Override
         public void resume() {
             synchronized (Projection.this) {
-                if (participation == null && !closed && !work().isSuspended()) {
-                    Participation<?> next = new Participation<>(effective, control, elections);
+                if (run == null && !closed && !work().isSuspended()) {
+                    ProjectionRun<?> next = new ProjectionRun<>(effective, control, elections);
                     next.startAfter(left);
-                    participation = next;
+                    run = next;
                 }
             }
         }

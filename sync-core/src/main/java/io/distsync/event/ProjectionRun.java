@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * This node's part in a projection, from one start to the next stop. It leaves the election only after its projector
  * has returned, so the lease is renewed while a handler runs.
  */
-final class Participation<E> implements LeadershipListener {
+final class ProjectionRun<E> implements LeadershipListener {
 
     /*
      * Threads. The projector runs on the election's callback thread for a whole term, or on a thread of the event store
@@ -30,13 +30,13 @@ final class Participation<E> implements LeadershipListener {
     private @Nullable Candidacy candidacy;
     private volatile boolean stopped;
 
-    Participation(ProjectionDefinition<E> definition, ProjectionControl control, SyncElections elections) {
+    ProjectionRun(ProjectionDefinition<E> definition, ProjectionControl control, SyncElections elections) {
         this.definition = definition;
         this.control = control;
         this.elections = elections;
     }
 
-    /** Starts after the previous participation has ended, because its handler may still be running. */
+    /** Starts after the previous run has ended, because its handler may still be running. */
     synchronized void startAfter(CompletableFuture<Void> previous) {
         idle = previous;
         if (previous.isDone()) {
