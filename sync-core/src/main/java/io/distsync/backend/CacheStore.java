@@ -60,6 +60,13 @@ public interface CacheStore extends AutoCloseable {
     /** Evicts all keys of a cache in one stripe. */
     CompletionStage<Reply> clear(String cache, int stripe, Duration settlingTime);
 
+    /** Clears a cache in each given stripe, and returns the replies in that order. Each stripe may fail on its own. */
+    default List<CompletionStage<Reply>> clearStripes(String cache, List<Integer> stripes, Duration settlingTime) {
+        return stripes.stream()
+                .map(stripe -> clear(cache, stripe, settlingTime))
+                .toList();
+    }
+
     @Override
     void close();
 

@@ -1,5 +1,6 @@
 package io.distsync.backend.redis;
 
+import io.distsync.backend.CacheStore.Reply;
 import io.distsync.backend.CacheStore.State;
 import io.distsync.concurrent.Mailbox;
 import io.distsync.error.BackendUnavailableException;
@@ -234,29 +235,34 @@ final class CacheFeed {
             }
             after(settings.heartbeat(), () -> beat(scripts, (phase + 1) % HEARTBEATS_PER_ROUND));
             int first = stripes.nextSetBit(0); // a server with few stripes needs a request in each phase too
-            stripes.stream()
+            List<Integer> due = stripes.stream()
                     .filter(stripe ->
                             stripe == first || stripe % HEARTBEATS_PER_ROUND == phase || !tracker.isConnected(stripe))
-                    .forEach(stripe -> verify(scripts, stripe));
+                    .boxed()
+                    .toList();
+            long sentAtNanos = time.nanos();
+            List<CompletionStage<Reply>> replies = StripeBatches.send(
+                    due, settings.clustered(), batch -> scripts.runOnStripes(names.keys(batch), "position", ""));
+            for (int i = 0; i < due.size(); i++) {
+                verify(due.get(i), sentAtNanos, replies.get(i));
+            }
         }
 
-        private void verify(CacheScripts scripts, int stripe) {
+        /** Runs in the task that sent the request, so the tracker has received no message since. */
+        private void verify(int stripe, long sentAtNanos, CompletionStage<Reply> position) {
             long before = tracker.position(stripe);
-            long sentAtNanos = time.nanos();
-            scripts.run(names.keys(stripe), "position", "")
-                    .whenComplete((reply, failure) -> post(() -> {
-                        if (failure == null) {
-                            missedHeartbeats = 0;
-                            confirmedAtNanos = sentAtNanos;
-                            tracker.onPosition(stripe, before, reply.position());
-                        } else if (Failures.isErrorReply(
-                                Failures.unwrap(failure))) { // for example, the slot is migrating
-                            tracker.report(stripe, State.UNREACHABLE, silence());
-                            topology.refreshSoon();
-                        } else {
-                            fail(failure);
-                        }
-                    }));
+            position.whenComplete((reply, failure) -> post(() -> {
+                if (failure == null) {
+                    missedHeartbeats = 0;
+                    confirmedAtNanos = sentAtNanos;
+                    tracker.onPosition(stripe, before, reply.position());
+                } else if (Failures.isErrorReply(Failures.unwrap(failure))) { // for example, the slot is migrating
+                    tracker.report(stripe, State.UNREACHABLE, silence());
+                    topology.refreshSoon();
+                } else {
+                    fail(failure);
+                }
+            }));
         }
 
         void fail(Throwable cause) {

@@ -8,6 +8,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -50,9 +51,11 @@ final class CacheNames {
         return Objects.requireNonNull(stripesByName.get(channel), channel);
     }
 
-    /** Returns the keys of {@code cache.lua} for an operation on a whole stripe. */
-    byte[][] keys(int stripe) {
-        return new byte[][] {stripe(stripe), floors(stripe)};
+    /** Returns the keys of {@code cache.lua} for an operation on whole stripes. */
+    byte[][] keys(List<Integer> stripes) {
+        return stripes.stream()
+                .flatMap(stripe -> Stream.of(stripe(stripe), floors(stripe)))
+                .toArray(byte[][]::new);
     }
 
     /** Returns the keys of {@code cache.lua} for an operation on an entry. */

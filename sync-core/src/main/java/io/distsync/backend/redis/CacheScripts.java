@@ -53,10 +53,18 @@ final class CacheScripts {
         return new Script(text, HexFormat.of().formatHex(Sha1.of(text.getBytes(UTF_8))));
     }
 
-    /** Runs {@code cache.lua}. */
+    /** Runs an operation of {@code cache.lua} on an entry. */
     CompletionStage<Reply> run(byte[][] keys, @Nullable Object... arguments) {
         return this.<List<?>>call(general, ScriptOutputType.MULTI, keys, encode(arguments))
                 .thenApply(CacheScripts::parse);
+    }
+
+    /** Runs an operation of {@code cache.lua} on whole stripes, and returns a reply for each. */
+    CompletionStage<List<Reply>> runOnStripes(byte[][] keys, Object... arguments) {
+        return this.<List<Long>>call(general, ScriptOutputType.MULTI, keys, encode(arguments))
+                .thenApply(positions -> positions.stream()
+                        .map(position -> new Reply(position, true))
+                        .toList());
     }
 
     /** Runs {@code cache.lua} by its text, so that no retry can move the call behind later ones. */

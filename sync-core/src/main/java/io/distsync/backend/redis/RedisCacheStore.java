@@ -12,6 +12,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLongArray;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -125,39 +126,63 @@ final class RedisCacheStore implements CacheStore {
 
     @Override
     public CompletionStage<Reply> clear(String cache, int stripe, Duration settlingTime) {
-        return run(new Address(cache, stripe, ""), "clear", cache, settlingTime);
+        return clearStripes(cache, List.of(stripe), settlingTime).get(0);
+    }
+
+    @Override
+    public List<CompletionStage<Reply>> clearStripes(String cache, List<Integer> stripes, Duration settlingTime) {
+        List<CompletionStage<Reply>> replies = StripeBatches.send(
+                stripes,
+                settings.clustered(),
+                batch -> dispatch(
+                        batch, scripts -> scripts.runOnStripes(names.keys(batch), "clear", cache, settlingTime)));
+        return IntStream.range(0, stripes.size())
+                .mapToObj(i -> receive(cache, stripes.get(i), replies.get(i)))
+                .toList();
     }
 
     private CompletionStage<Reply> run(Address key, @Nullable Object... arguments) {
         return send(key, scripts -> scripts.run(names.keys(key), arguments));
     }
 
-    /** Sends a request without waiting for a connection, because a cache can do without the store. */
     private CompletionStage<Reply> send(Address key, Function<CacheScripts, CompletionStage<Reply>> request) {
-        int slot = names.slot(key.stripe());
+        return receive(key.cache(), key.stripe(), dispatch(List.of(key.stripe()), request));
+    }
+
+    /** Sends a request for stripes of one server. Waits for no connection, because a cache can do without the store. */
+    private <R> CompletionStage<R> dispatch(List<Integer> stripes, Function<CacheScripts, CompletionStage<R>> request) {
+        int slot = names.slot(stripes.get(0));
         Server server = topology.at(slot);
         if (server == null || closed.get()) {
             return CompletableFuture.failedFuture(closed.get() ? Failures.backendClosed() : topology.unavailable(slot));
         }
-        return server.runCacheScript(scripts -> fenced(key.stripe(), scripts, request))
-                .handle((reply, failure) -> {
-                    if (failure != null) {
-                        throw Failures.ofCache(key.cache(), failure);
-                    }
-                    positions.lazySet(key.stripe(), reply.position());
-                    return reply;
-                });
+        return server.runCacheScript(scripts -> fenced(stripes, scripts, request));
     }
 
-    private CompletionStage<Reply> fenced(
-            int stripe, CacheScripts scripts, Function<CacheScripts, CompletionStage<Reply>> request) {
-        long failed = failedPuts.get(stripe);
-        if (failed == fencedPuts.get(stripe)) {
-            return request.apply(scripts);
+    private CompletionStage<Reply> receive(String cache, int stripe, CompletionStage<Reply> sent) {
+        return sent.handle((reply, failure) -> {
+            if (failure != null) {
+                throw Failures.ofCache(cache, failure);
+            }
+            positions.lazySet(stripe, reply.position());
+            return reply;
+        });
+    }
+
+    private <R> CompletionStage<R> fenced(
+            List<Integer> stripes, CacheScripts scripts, Function<CacheScripts, CompletionStage<R>> request) {
+        CompletionStage<?> fences = null;
+        for (int stripe : stripes) {
+            long failed = failedPuts.get(stripe);
+            if (failed != fencedPuts.get(stripe)) {
+                CompletionStage<?> fence = scripts.runInOrder(
+                                names.keys(List.of(stripe)), "skip", "", CacheScripts.PUT_WINDOW)
+                        .thenRun(() -> fencedPuts.accumulateAndGet(stripe, failed, Math::max));
+                fences = fences == null ? fence : fences.runAfterBoth(fence, () -> {});
+            }
         }
-        return scripts.runInOrder(names.keys(stripe), "skip", "", CacheScripts.PUT_WINDOW)
-                .thenRun(() -> fencedPuts.accumulateAndGet(stripe, failed, Math::max))
-                .thenCombine(request.apply(scripts), (skipped, reply) -> reply);
+        CompletionStage<R> sent = request.apply(scripts);
+        return fences == null ? sent : fences.thenCombine(sent, (skipped, reply) -> reply);
     }
 
     @Override
@@ -191,7 +216,7 @@ final class RedisCacheStore implements CacheStore {
             long known = positions.get(first.stripe());
             return sendAfter(known).thenCompose(reply -> {
                 if (reply.position() == CacheScripts.NO_POSITION) {
-                    return run(first, "position", "").thenCompose(this::repeat);
+                    return run(first, "read", first.cache()).thenCompose(this::repeat);
                 }
                 return value != null && reply.position() > known + CacheScripts.PUT_WINDOW
                         ? repeat(reply)

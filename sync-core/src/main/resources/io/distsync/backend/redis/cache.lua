@@ -1,6 +1,7 @@
 -- The operations of a cache, except put and evict (ADR 0025). Times are in milliseconds.
 -- KEYS: the stripe, its floors, the entry. ARGV: the operation, the name of the cache, the operation's arguments.
 -- Returns {position, granted, token, settling, time to live, value}, or the beginning of that list.
+-- The operations position, skip and clear take any number of stripes, each followed by its floors, and return their positions.
 --
 -- A stripe has two keys without a time to live. If one is lost, the stripe starts again. The first key names the channel
 -- and holds the position, which counts the writes. It starts at the time in microseconds, so no position repeats.
@@ -29,16 +30,20 @@ end
 
 local time = redis.call('TIME')
 local now = time[1] * 1000 + math.floor(time[2] / 1000)
-local counter, fields = redis.call('GET', stripe), redis.call('HMGET', floors, 'floor', '#' .. ARGV[2])
-if not counter or not fields[1] then
-  counter = time[1] .. string.format('%06d', time[2])
-  redis.call('DEL', floors) -- also lifts the memory limit
-  redis.call('SET', stripe, counter)
-  redis.call('HSET', floors, 'floor', counter)
-  fields = {counter}
+local position, floor, clearSettlesAt
+
+local function openStripe()
+  local counter, fields = redis.call('GET', stripe), redis.call('HMGET', floors, 'floor', '#' .. ARGV[2])
+  if not counter or not fields[1] then
+    counter = time[1] .. string.format('%06d', time[2])
+    redis.call('DEL', floors) -- also lifts the memory limit
+    redis.call('SET', stripe, counter)
+    redis.call('HSET', floors, 'floor', counter)
+    fields = {counter}
+  end
+  position, floor, clearSettlesAt = counter + 0, fields[1] + 0, 0 -- tonumber would parse them twice
+  if fields[2] then floor, clearSettlesAt = struct.unpack('>dd', fields[2]) end
 end
-local position, floor, clearSettlesAt = counter + 0, fields[1] + 0, 0 -- tonumber would parse them twice
-if fields[2] then floor, clearSettlesAt = struct.unpack('>dd', fields[2]) end
 
 local function header(kind)
   return struct.pack(HEADER, position, kind, INCARNATION)
@@ -50,16 +55,24 @@ local function broadcast()
   redis.call('@publish@', stripe, struct.pack('>dc0', position, key))
 end
 
-if operation == 'position' then
-  return {position}
-elseif operation == 'skip' then -- the number of positions
-  ignoreMemoryLimit()
-  return {redis.call('INCRBY', stripe, ARGV[3])}
-elseif operation == 'clear' then -- the settling time
-  broadcast()
-  redis.call('HSET', floors, '#' .. ARGV[2], struct.pack('>dd', position, now + ARGV[3]))
-  return {position, 1}
+if operation == 'position' or operation == 'skip' or operation == 'clear' then
+  local positions = {}
+  for i = 1, #KEYS, 2 do
+    stripe, floors = KEYS[i], KEYS[i + 1]
+    openStripe()
+    if operation == 'skip' then -- the number of positions
+      ignoreMemoryLimit()
+      position = redis.call('INCRBY', stripe, ARGV[3])
+    elseif operation == 'clear' then -- the settling time
+      key = stripe .. ':' .. ARGV[2] .. '#'
+      broadcast()
+      redis.call('HSET', floors, '#' .. ARGV[2], struct.pack('>dd', position, now + ARGV[3]))
+    end
+    positions[#positions + 1] = position
+  end
+  return positions
 end
+openStripe()
 
 local value
 local expiresAt, settlesAt, token, tokenEndsAt, heldUntil, doomed = 0, 0, 0, 0, 0, 0

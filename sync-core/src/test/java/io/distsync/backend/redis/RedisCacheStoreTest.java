@@ -9,6 +9,8 @@ import ch.qos.logback.core.read.ListAppender;
 import io.distsync.NothingLeftBehind;
 import io.distsync.Shared;
 import io.distsync.SyncService;
+import io.distsync.backend.CacheStore;
+import io.distsync.backend.CacheStore.Address;
 import io.distsync.cache.CacheMode;
 import io.distsync.cache.CacheOptions;
 import io.distsync.cache.SyncCache;
@@ -106,6 +108,31 @@ class RedisCacheStoreTest {
         delayedPut.run();
 
         assertThat(cache(redis(server.port())).getIfPresent("key")).isNull();
+    }
+
+    @Test
+    void aPutThatArrivesAfterItsFailureDoesNotUndoAClear() {
+        FaultProxy proxy = closeLater(FaultProxy.to(server.port()));
+        CacheStore store = closeLater(redis(proxy.port()).buildCacheStore());
+        open(SyncCaches.builder(closeLater(SyncService.local())).store(store));
+        Address key = new Address("c", 1, "key");
+        server.call("CONFIG", "SET", "slowlog-max-len", "100000");
+        server.call("CONFIG", "SET", "slowlog-log-slower-than", "0");
+        proxy.loseRepliesTo("delayed", 1);
+        assertThat(store.put(key, "delayed".getBytes(StandardCharsets.US_ASCII), Duration.ofHours(1)))
+                .failsWithin(Duration.ofSeconds(60));
+        Runnable delayedPut = loggedScriptCall("delayed");
+        eventually()
+                .ignoreExceptions()
+                .until(() -> store.clearStripes("c", List.of(0, 1, 2), Duration.ZERO)
+                        .get(1)
+                        .toCompletableFuture()
+                        .join()
+                        .granted());
+
+        delayedPut.run();
+
+        assertThat(store.read(key, null).toCompletableFuture().join().value()).isNull();
     }
 
     /** Returns an action that repeats the logged write of a value. */
