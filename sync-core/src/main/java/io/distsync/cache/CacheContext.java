@@ -16,7 +16,7 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** The store, the clock and the threads that the caches of one node share. */
+/** The store, the clock, the threads and the tables that the caches of one node share. */
 final class CacheContext {
 
     /*
@@ -39,12 +39,16 @@ final class CacheContext {
     private final Callbacks loaders = new Callbacks("distsync-caches-loader");
     private final Set<CompletableFuture<Void>> delays = ConcurrentHashMap.newKeySet();
     private final HitClock hitClock = new HitClock();
+    private final FeedStates feed;
+    private final EventCounts events = new EventCounts();
+    private final ReloadPacing reloads = new ReloadPacing();
     private volatile boolean closed;
 
     CacheContext(CacheStore store, TimeSource time, Scheduler scheduler) {
         this.store = store;
         this.time = time;
         this.scheduler = scheduler;
+        feed = new FeedStates(store.stripes());
         originNanos = time.nanos();
         ClassLoader classes = Thread.currentThread().getContextClassLoader();
         int threads = Math.max(WORKERS, Runtime.getRuntime().availableProcessors());
@@ -78,6 +82,18 @@ final class CacheContext {
 
     HitClock hitClock() {
         return hitClock;
+    }
+
+    FeedStates feed() {
+        return feed;
+    }
+
+    EventCounts events() {
+        return events;
+    }
+
+    ReloadPacing reloads() {
+        return reloads;
     }
 
     /** Runs a task that does not block. */

@@ -1,36 +1,39 @@
 package io.distsync.cache;
 
-import com.github.benmanes.caffeine.cache.Cache;
-import com.github.benmanes.caffeine.cache.Caffeine;
 import io.distsync.backend.CacheStore;
+import io.distsync.cache.CacheLookup.Hit;
 import io.distsync.cache.Levels.Answer;
 import io.distsync.cache.Levels.Intent;
 import io.distsync.cache.Levels.Ticket;
 import io.distsync.concurrent.Backoff;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
-/** Waits until a key has a value or the caller may load it. This limits both concurrent and repeated loads. */
+/**
+ * Waits until a key has a value or the caller may load it. This limits both concurrent and repeated loads.
+ *
+ * <p>The waiters of a key share one poll of the store. A poll may be older than a waiter that joins it, so that waiter
+ * learns from it only whether to keep waiting. Its result comes from memory, or else from a read of its own.
+ */
 final class Claims<V> {
 
     /* Threads. The steps of one Waiter run one after the other on its executor. No thread is blocked between them. */
 
     private static final Backoff POLL = new Backoff(Duration.ofMillis(2), Duration.ofMillis(50));
-    private static final int MAX_PACED_KEYS = 10_000;
     /** A waiter that has lost this many tokens to other nodes loads anyway, so it cannot starve. */
     private static final int MAX_LOST_TOKENS = 3;
 
     private final Levels<V> levels;
     private final CacheContext context;
     private final CacheOptions options;
-    private final Cache<String, Backlog> backlogs = Caffeine.newBuilder()
-            .maximumSize(MAX_PACED_KEYS)
-            .executor(Runnable::run)
-            .build();
+    private final ConcurrentHashMap<String, Poll<V>> polls = new ConcurrentHashMap<>();
 
-    /** The time at which the recent loads of a settling key would end at one per interval, and their last token. */
-    private record Backlog(long endNanos, long token) {}
+    /** A read that is scheduled or in flight, and the number of reads before it. */
+    private record Poll<V>(int round, CompletableFuture<Answer<V>> answer) {}
 
     Claims(Levels<V> levels) {
         this.levels = levels;
@@ -41,28 +44,12 @@ final class Claims<V> {
     /**
      * Returns a value or a ticket.
      *
-     * @param beforeRead runs before each read
+     * @param beforeRead runs before each read of the store or of memory
      */
     CompletableFuture<Answer<V>> claim(CacheKey key, Intent intent, Executor executor, Runnable beforeRead) {
         Waiter waiter = new Waiter(key, intent, executor, beforeRead);
-        Backlog backlog = backlogs.getIfPresent(key.id());
-        Duration delay =
-                backlog == null ? Duration.ZERO : CacheRules.reloadDelay(options, backlog.endNanos() - context.nanos());
-        waiter.follow(delay.isZero() ? waiter.read() : waiter.readAfter(delay));
+        waiter.start(context.reloads().delay(key.address(), options, context.nanos()));
         return waiter.result;
-    }
-
-    /** Counts each token once, so that only evictions cause delays. */
-    private void recordReload(Ticket ticket) {
-        long now = context.nanos();
-        long interval = options.reloadInterval().toNanos();
-        backlogs.asMap()
-                .merge(
-                        ticket.key().id(),
-                        new Backlog(now + interval, ticket.token()),
-                        (last, first) -> last.token() == ticket.token()
-                                ? last
-                                : new Backlog(Math.max(last.endNanos(), now) + interval, ticket.token()));
     }
 
     private final class Waiter {
@@ -75,7 +62,7 @@ final class Claims<V> {
         private final long deadlineNanos;
         private long awaitedToken = CacheStore.NO_TOKEN;
         private int lostTokens;
-        private int polls;
+        private int round;
 
         Waiter(CacheKey key, Intent intent, Executor executor, Runnable beforeRead) {
             this.key = key;
@@ -86,27 +73,80 @@ final class Claims<V> {
             deadlineNanos = context.nanos() + options.loadWait().plus(renewals).toNanos();
         }
 
-        CompletableFuture<Answer<V>> read() {
+        void start(Duration delay) {
+            then(after(delay), elapsed -> poll());
+        }
+
+        private void poll() {
+            Poll<V> own = new Poll<>(round, new CompletableFuture<>());
+            Poll<V> other = polls.putIfAbsent(key.id(), own);
+            if (other != null) {
+                round = Math.max(round, other.round());
+                then(CacheContext.resumeOn(executor, other.answer()), this::onSharedAnswer);
+                return;
+            }
+            // The other waiters continue first, because this one may go on to run a loader.
+            then(
+                    after(round == 0 ? Duration.ZERO : POLL.delay(round - 1))
+                            .thenCompose(elapsed -> read())
+                            .whenComplete((answer, failure) -> publish(own, answer, failure)),
+                    this::onOwnAnswer);
+        }
+
+        private void publish(Poll<V> poll, Answer<V> answer, @Nullable Throwable failure) {
+            polls.remove(key.id());
+            if (failure == null) {
+                poll.answer().complete(answer);
+            } else {
+                poll.answer().completeExceptionally(failure);
+            }
+        }
+
+        private void onSharedAnswer(Answer<V> answer) {
+            Ticket ticket = answer.ticket();
+            boolean held = answer.hit() == null && (!ticket.granted() || ticket.first());
+            beforeRead.run();
+            Hit<V> hit = levels.memory.table.freshById(key);
+            if (hit != null) {
+                result.complete(new Answer<>(hit, ticket));
+            } else if (held && keepsWaiting(ticket)) {
+                pollAgain();
+            } else {
+                then(read(), this::onOwnAnswer);
+            }
+        }
+
+        private void onOwnAnswer(Answer<V> answer) {
+            Ticket ticket = answer.ticket();
+            if (answer.hit() == null && !ticket.granted() && keepsWaiting(ticket)) {
+                pollAgain();
+                return;
+            }
+            if (answer.hit() == null && ticket.settling()) {
+                context.reloads().countLoad(key.address(), ticket.token(), options, context.nanos());
+            }
+            result.complete(answer);
+        }
+
+        private void pollAgain() {
+            round++;
+            poll();
+        }
+
+        private CompletableFuture<Answer<V>> read() {
             beforeRead.run();
             return levels.read(key, intent, executor);
         }
 
-        CompletableFuture<Answer<V>> readAfter(Duration delay) {
-            return context.delay(delay, executor).thenCompose(elapsed -> read());
+        private CompletableFuture<Void> after(Duration delay) {
+            return delay.isZero() ? CompletableFuture.completedFuture(null) : context.delay(delay, executor);
         }
 
-        void follow(CompletableFuture<Answer<V>> reading) {
-            var unused = reading.whenComplete((answer, failure) -> {
-                if (failure != null) {
-                    result.completeExceptionally(failure);
-                } else if (answer.hit() == null && keepsWaiting(answer.ticket())) {
-                    follow(readAfter(POLL.delay(polls++)));
-                } else {
-                    if (answer.hit() == null && answer.ticket().settling()) {
-                        recordReload(answer.ticket());
-                    }
-                    result.complete(answer);
-                }
+        /** Runs the next step. A failure of either step ends the wait. */
+        private <T> void then(CompletableFuture<T> step, Consumer<T> next) {
+            var unused = step.thenAccept(next).exceptionally(failure -> {
+                result.completeExceptionally(failure);
+                return null;
             });
         }
 
@@ -115,7 +155,7 @@ final class Claims<V> {
                 awaitedToken = ticket.token();
                 lostTokens++;
             }
-            return !ticket.granted() && lostTokens <= MAX_LOST_TOKENS && context.nanos() < deadlineNanos;
+            return lostTokens <= MAX_LOST_TOKENS && context.nanos() < deadlineNanos;
         }
     }
 }

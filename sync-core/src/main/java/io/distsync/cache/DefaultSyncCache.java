@@ -276,7 +276,9 @@ final class DefaultSyncCache<K, V> implements SyncCache<K, V> {
 
     @Override
     public CacheMode mode() {
-        return levels.invalidations.pendingCount() > 0 ? CacheMode.LOCAL_ONLY : levels.memory.mode();
+        return levels.invalidations.hasPending()
+                ? CacheMode.LOCAL_ONLY
+                : context.feed().mode();
     }
 
     @Override
@@ -300,8 +302,7 @@ final class DefaultSyncCache<K, V> implements SyncCache<K, V> {
 
     /** Waits for asynchronous writes, and makes a last attempt to deliver pending invalidations. */
     CompletableFuture<Void> close() {
-        levels.memory.stripes.forEach(MemoryStripe::close);
-        table.sweep();
+        levels.memory.close();
         return CompletableFuture.allOf(writesInFlight.toArray(CompletableFuture[]::new))
                 .thenCompose(written -> levels.invalidations.deliverAll());
     }
@@ -315,7 +316,7 @@ final class DefaultSyncCache<K, V> implements SyncCache<K, V> {
     private CacheKey forRead(K key) {
         CacheKey encoded = encode(key);
         if (levels.options.feedLossPolicy() == FeedLossPolicy.FAIL
-                && levels.memory.stripe(encoded.address()).state() != CacheStore.State.CONNECTED) {
+                && levels.memory.state(encoded.address().stripe()) != CacheStore.State.CONNECTED) {
             throw new BackendUnavailableException(
                     "cache " + Text.quote(name) + " receives no invalidations, and its feed loss policy is FAIL");
         }

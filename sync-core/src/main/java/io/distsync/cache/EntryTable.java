@@ -133,6 +133,9 @@ final class EntryTable<V> {
 
     /** Frees the entries that have expired or whose generation has ended. */
     synchronized void sweep() {
+        if (byId.estimatedSize() == 0) {
+            return;
+        }
         if (sweepDue.getAndSet(false)) {
             byId.asMap().forEach((id, entry) -> {
                 if (entry.generation.ended && byId.asMap().remove(id, entry)) {

@@ -4,6 +4,7 @@ import io.distsync.backend.CacheStore;
 import io.distsync.backend.CacheStore.Address;
 import io.distsync.backend.CacheStore.Reply;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -11,6 +12,8 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BiFunction;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -41,7 +44,9 @@ final class Invalidations {
     private final Duration settlingTime;
     private final MemoryLevel<?> memory;
     private final Counters counters;
-    private final List<ConcurrentHashMap<String, Long>> pending;
+    /** The marks of each stripe that has any. They change only inside an atomic operation on this map. */
+    private final ConcurrentHashMap<Integer, Map<String, Long>> pending = new ConcurrentHashMap<>();
+
     private final AtomicLong clock = new AtomicLong();
     private final AtomicBoolean retrying = new AtomicBoolean();
 
@@ -51,9 +56,6 @@ final class Invalidations {
         this.settlingTime = settlingTime;
         this.memory = memory;
         this.counters = counters;
-        pending = Stream.generate(ConcurrentHashMap<String, Long>::new)
-                .limit(store.stripes())
-                .toList();
     }
 
     /** Evicts keys of any stripes. The result never fails. */
@@ -87,19 +89,20 @@ final class Invalidations {
 
     /** Clears the cache. The result never fails. */
     CompletableFuture<Void> clear() {
-        return all(IntStream.range(0, pending.size()).mapToObj(stripe -> {
-            memory.discardAll(stripe);
-            return sendClear(stripe).exceptionally(failure -> {
-                countFailure(failure);
-                mark(stripe, ALL);
-                memory.discardAll(stripe);
-                return null;
-            });
-        }));
+        List<Integer> stripes = IntStream.range(0, store.stripes()).boxed().toList();
+        stripes.forEach(memory::discardAll);
+        return sendClear(
+                stripes,
+                (stripe, sent) -> sent.exceptionally(failure -> {
+                    countFailure(failure);
+                    mark(stripe, ALL);
+                    memory.discardAll(stripe);
+                    return null;
+                }));
     }
 
     void evictLater(Address key) {
-        boolean hasRoom = pending.get(key.stripe()).size() < MAX_PENDING_KEYS / pending.size();
+        boolean hasRoom = marks(key.stripe()).size() < MAX_PENDING_KEYS / store.stripes();
         mark(key.stripe(), hasRoom ? key.id() : ALL);
     }
 
@@ -108,15 +111,19 @@ final class Invalidations {
         log.debug("A request of cache '{}' failed", cache, failure);
     }
 
+    boolean hasPending() {
+        return !pending.isEmpty();
+    }
+
     long pendingCount() {
-        return pending.stream().mapToLong(Map::size).sum();
+        return pending.values().stream().mapToLong(Map::size).sum();
     }
 
     /** Sends a request after the pending invalidations of its key, so that it cannot find an outdated entry. */
     CompletionStage<Reply> afterPending(Address key, Supplier<CompletionStage<Reply>> request) {
-        Map<String, Long> marks = pending.get(key.stripe());
+        Map<String, Long> marks = marks(key.stripe());
         if (marks.containsKey(ALL)) {
-            return deliverClear(key.stripe()).thenCompose(delivered -> request.get());
+            return deliverClear(List.of(key.stripe())).thenCompose(delivered -> request.get());
         }
         return marks.containsKey(key.id())
                 ? deliverKeys(List.of(key)).thenCompose(delivered -> request.get())
@@ -131,33 +138,54 @@ final class Invalidations {
     }
 
     CompletableFuture<Void> deliverAll() {
-        return all(IntStream.range(0, pending.size())
-                .filter(stripe -> !pending.get(stripe).isEmpty())
-                .mapToObj(this::deliver));
+        List<Integer> cleared = new ArrayList<>();
+        List<CompletableFuture<Void>> deliveries = new ArrayList<>();
+        pending.forEach((stripe, marks) -> {
+            List<String> ids = List.copyOf(marks.keySet());
+            if (ids.contains(ALL)) {
+                cleared.add(stripe);
+            } else {
+                deliveries.add(inBatches(
+                        ids.stream().map(id -> new Address(cache, stripe, id)).toList(), this::deliverKeys));
+            }
+        });
+        deliveries.add(deliverClear(cleared));
+        return all(deliveries.stream());
     }
 
-    private CompletableFuture<Void> deliver(int stripe) {
-        List<String> ids = List.copyOf(pending.get(stripe).keySet());
-        return ids.contains(ALL)
-                ? deliverClear(stripe)
-                : inBatches(
-                        ids.stream().map(id -> new Address(cache, stripe, id)).toList(), this::deliverKeys);
-    }
-
-    private CompletableFuture<Void> deliverClear(int stripe) {
+    private CompletableFuture<Void> deliverClear(List<Integer> stripes) {
         long sentAt = clock.get();
-        return sendClear(stripe).thenRun(() -> pending.get(stripe).values().removeIf(mark -> mark <= sentAt));
+        return sendClear(
+                stripes,
+                (stripe, sent) -> sent.thenRun(() ->
+                        unmark(stripe, marks -> marks.values().removeIf(mark -> mark <= sentAt))));
     }
 
     private CompletableFuture<Void> deliverKeys(List<Address> keys) {
         long sentAt = clock.get();
         return sendEviction(keys)
-                .thenRun(() -> keys.forEach(key -> pending.get(key.stripe())
-                        .computeIfPresent(key.id(), (id, mark) -> mark <= sentAt ? null : mark)));
+                .thenRun(() -> keys.forEach(key -> unmark(
+                        key.stripe(),
+                        marks -> marks.computeIfPresent(key.id(), (id, mark) -> mark <= sentAt ? null : mark))));
+    }
+
+    private Map<String, Long> marks(int stripe) {
+        return pending.getOrDefault(stripe, Map.of());
     }
 
     private void mark(int stripe, String id) {
-        pending.get(stripe).merge(id, clock.incrementAndGet(), Math::max);
+        pending.compute(stripe, (unused, existing) -> {
+            Map<String, Long> marks = existing == null ? new ConcurrentHashMap<>() : existing;
+            marks.put(id, clock.incrementAndGet());
+            return marks;
+        });
+    }
+
+    private void unmark(int stripe, Consumer<Map<String, Long>> removal) {
+        pending.computeIfPresent(stripe, (unused, marks) -> {
+            removal.accept(marks);
+            return marks.isEmpty() ? null : marks;
+        });
     }
 
     private CompletableFuture<Void> sendEviction(List<Address> keys) {
@@ -166,10 +194,15 @@ final class Invalidations {
                 .toCompletableFuture();
     }
 
-    private CompletableFuture<Void> sendClear(int stripe) {
-        return store.clear(cache, stripe, settlingTime)
-                .thenAccept(reply -> memory.clear(stripe, reply.position()))
-                .toCompletableFuture();
+    /** Clears stripes, and passes each with its outcome to the last step. */
+    private CompletableFuture<Void> sendClear(
+            List<Integer> stripes, BiFunction<Integer, CompletableFuture<Void>, CompletableFuture<Void>> last) {
+        List<CompletionStage<Reply>> replies = store.clearStripes(cache, stripes, settlingTime);
+        return all(IntStream.range(0, stripes.size()).mapToObj(i -> {
+            int stripe = stripes.get(i);
+            CompletionStage<Void> applied = replies.get(i).thenAccept(reply -> memory.clear(stripe, reply.position()));
+            return last.apply(stripe, applied.toCompletableFuture());
+        }));
     }
 
     /** Sends one message at a time, and stops at the first failure. */

@@ -1,10 +1,9 @@
 package io.distsync.cache;
 
 import io.distsync.backend.CacheStore.State;
+import io.distsync.cache.FeedStates.Condition;
 import io.distsync.cache.MemoryEntry.Content;
 import io.distsync.cache.MemoryEntry.Generation;
-import java.util.HashMap;
-import java.util.Map;
 
 /**
  * Decides which values of one stripe may enter and stay in memory.
@@ -19,64 +18,65 @@ final class MemoryStripe<V> {
 
     /* Threads. The monitor guards all fields. Under it, only equals and hashCode of keys are application code. */
 
-    private final EntryTable<V> table;
-    private final CacheOptions options;
-    private final Map<String, Watch> watches = new HashMap<>();
-    /** Counts events by the hash of their id. Unlike a watch, a count needs no release. */
-    private final int[] events;
-
+    private final MemoryLevel<V> level;
     private Generation confirmed = new Generation();
     private Generation unconfirmed = new Generation();
-    private volatile State state = State.UNREACHABLE;
-    private long feedLostAtNanos = Long.MIN_VALUE;
-    private long lastClear = -1;
-    private boolean closed;
+    private volatile Condition condition;
 
-    MemoryStripe(EntryTable<V> table, CacheOptions options, int eventCounters) {
-        this.table = table;
-        this.options = options;
-        events = new int[eventCounters];
-        enter(state);
+    MemoryStripe(MemoryLevel<V> level, Condition condition) {
+        this.level = level;
+        this.condition = condition;
+        trust(condition);
     }
 
-    /** The requests in flight for one id. A watch that has left the map admits no value. */
+    /** The requests in flight for one id. A watch admits no value after it has left the map or its generation ended. */
     static final class Watch {
+
+        private final Generation generation;
         private int requests;
         private long position = Long.MIN_VALUE;
+
+        private Watch(Generation generation) {
+            this.generation = generation;
+        }
     }
 
     /** The condition of a key when its load began. */
     record Stamp(Generation generation, int events) {}
 
     State state() {
-        return state;
+        return condition.state();
     }
 
     synchronized Watch watch(String id) {
-        Watch watch = watches.computeIfAbsent(id, absent -> new Watch());
+        Watch watch = level.watches.get(id);
+        if (watch == null || watch.generation.ended) {
+            watch = new Watch(confirmed);
+            level.watches.put(id, watch);
+        }
         watch.requests++;
         return watch;
     }
 
     synchronized void release(String id, Watch watch) {
         if (--watch.requests == 0) {
-            watches.remove(id, watch);
+            level.watches.remove(id, watch);
         }
     }
 
     /** Keeps a value that was current at the position, unless a newer event has arrived. */
     synchronized void keep(CacheKey key, Watch watch, long position, Content<V> content) {
-        if (watches.get(key.id()) != watch) {
+        if (level.watches.get(key.id()) != watch || watch.generation.ended) {
             invalidate(key.id(), position);
         } else if (position >= watch.position) {
             watch.position = position;
-            events[counter(key.id())]++;
-            table.put(new MemoryEntry<>(key, content, confirmed, position));
+            countEvent(key.id());
+            level.table.put(new MemoryEntry<>(key, content, confirmed, position));
         }
     }
 
     synchronized Stamp stamp(String id) {
-        return new Stamp(unconfirmed, events[counter(id)]);
+        return new Stamp(unconfirmed, level.context.events().count(level, id));
     }
 
     /** Returns whether the value was kept. */
@@ -85,15 +85,15 @@ final class MemoryStripe<V> {
             return false;
         }
         discard(key.id());
-        table.put(new MemoryEntry<>(key, content, unconfirmed, Long.MIN_VALUE));
+        level.table.put(new MemoryEntry<>(key, content, unconfirmed, Long.MIN_VALUE));
         return true;
     }
 
     /** Removes values that are older than the position, including those in flight. */
     synchronized void invalidate(String id, long position) {
-        events[counter(id)]++;
-        table.removeIfOlder(id, position);
-        Watch watch = watches.get(id);
+        countEvent(id);
+        level.table.removeIfOlder(id, position);
+        Watch watch = level.watches.get(id);
         if (watch != null) {
             watch.position = Math.max(watch.position, position);
         }
@@ -101,56 +101,40 @@ final class MemoryStripe<V> {
 
     /** Removes the stored value. A concurrent invalidation must not return while the value is half removed. */
     synchronized void remove(String id) {
-        table.remove(id);
+        level.table.remove(id);
     }
 
     /** Removes any value, including those in flight. */
     synchronized void discard(String id) {
-        events[counter(id)]++;
-        table.remove(id);
-        watches.remove(id);
-    }
-
-    /** Applies a clear once, although its sender receives both the reply and the message. */
-    synchronized void clear(long position) {
-        if (position != lastClear) {
-            discardAll();
-            lastClear = position;
-        }
+        countEvent(id);
+        level.table.remove(id);
+        level.watches.remove(id);
     }
 
     synchronized void discardAll() {
-        lastClear = -1;
-        watches.clear();
         confirmed.end();
         confirmed = new Generation();
-        enter(state);
+        enter(condition);
     }
 
-    synchronized void changeState(State next, long sinceNanos) {
-        if (state == State.CONNECTED) {
-            feedLostAtNanos = sinceNanos;
-        }
-        enter(next);
-    }
-
-    synchronized void close() {
-        closed = true;
-        discardAll();
-    }
-
-    private void enter(State next) {
+    synchronized void enter(Condition next) {
         unconfirmed.end();
         unconfirmed = new Generation();
-        if (!closed) {
-            confirmed.trustedUntilNanos = CacheRules.trustedUntilNanos(options, next, feedLostAtNanos);
-            unconfirmed.trustedUntilNanos = CacheRules.usesMemory(options, next) ? Long.MAX_VALUE : Long.MIN_VALUE;
-        }
-        table.onGenerationChange();
-        state = next; // comes last, so reads already behave as the reported mode says
+        trust(next);
+        level.table.onGenerationChange();
+        condition = next; // comes last, so reads already behave as the reported state says
     }
 
-    private int counter(String id) {
-        return Math.floorMod(id.hashCode(), events.length);
+    private void trust(Condition next) {
+        if (!level.isClosed()) {
+            CacheOptions options = level.options;
+            confirmed.trustedUntilNanos = CacheRules.trustedUntilNanos(options, next.state(), next.feedLostAtNanos());
+            unconfirmed.trustedUntilNanos =
+                    CacheRules.usesMemory(options, next.state()) ? Long.MAX_VALUE : Long.MIN_VALUE;
+        }
+    }
+
+    private void countEvent(String id) {
+        level.context.events().increment(level, id);
     }
 }

@@ -8,8 +8,9 @@ import io.distsync.lease.CloseAwaiter;
 import io.distsync.log.LogEvent;
 import io.distsync.version.TopicName;
 import java.time.Duration;
-import java.util.Comparator;
+import java.util.BitSet;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -22,7 +23,7 @@ import org.slf4j.LoggerFactory;
 /** The open caches of a node. It passes the feed to them and runs their periodic work. */
 final class OpenCaches implements CacheStore.Listener {
 
-    /* Threads. The monitor orders new caches with changes of state. Invalidations take only the lock of a stripe. */
+    /* Threads. The feed calls the listener one event at a time. Invalidations take only the lock of a stripe. */
 
     private static final Logger log = LoggerFactory.getLogger(SyncCaches.class);
     private static final Duration RETRY_INTERVAL = Duration.ofMillis(200);
@@ -32,7 +33,7 @@ final class OpenCaches implements CacheStore.Listener {
 
     private final CacheContext context;
     private final Map<String, DefaultSyncCache<?, ?>> byStoredName = new ConcurrentHashMap<>();
-    private final Map<Integer, State> states = new HashMap<>();
+    private final BitSet reportedStripes = new BitSet();
     private final CompletableFuture<Void> firstAttempt = new CompletableFuture<>();
     /** Only the scheduler thread accesses this field and the next. */
     private CacheMode loggedMode = CacheMode.NORMAL;
@@ -46,7 +47,25 @@ final class OpenCaches implements CacheStore.Listener {
     void start() {
         context.store().start(this);
         context.startClock();
-        context.repeat(RETRY_INTERVAL, this::logMode);
+        context.repeat(SWEEP_INTERVAL, () -> context.execute(this::sweep));
+        context.repeat(RETRY_INTERVAL, this::retryInvalidations);
+    }
+
+    private void sweep() {
+        byStoredName.values().forEach(cache -> cache.levels().memory.sweep());
+    }
+
+    private void retryInvalidations() {
+        List<Invalidations> undelivered = undelivered();
+        undelivered.forEach(invalidations -> context.execute(invalidations::retry));
+        logMode(mode(undelivered));
+    }
+
+    private List<Invalidations> undelivered() {
+        return byStoredName.values().stream()
+                .map(cache -> cache.levels().invalidations)
+                .filter(Invalidations::hasPending)
+                .toList();
     }
 
     /** Waits until the state of each stripe is known, so that the first reads do not find a degraded cache. */
@@ -60,7 +79,7 @@ final class OpenCaches implements CacheStore.Listener {
         }
     }
 
-    synchronized <V> SyncCache<?, V> open(String name, PayloadFormat<V> format, CacheOptions options) {
+    <V> SyncCache<?, V> open(String name, PayloadFormat<V> format, CacheOptions options) {
         InternalCacheFormat<V> exact = CheckedFormat.of(format);
         if (!options.copyValues()) {
             return register(name, exact, options);
@@ -72,14 +91,6 @@ final class OpenCaches implements CacheStore.Listener {
     private <V> DefaultSyncCache<?, V> register(String name, InternalCacheFormat<V> format, CacheOptions options) {
         String storedName = TopicName.of("", name);
         DefaultSyncCache<?, V> cache = new DefaultSyncCache<>(name, storedName, format, options, context);
-        Levels<V> levels = cache.levels();
-        states.forEach((stripe, state) -> levels.memory.stripes.get(stripe).changeState(state, context.nanos()));
-        context.repeat(SWEEP_INTERVAL, () -> context.execute(levels.memory.table::sweep));
-        context.repeat(RETRY_INTERVAL, () -> {
-            if (levels.invalidations.pendingCount() > 0) {
-                context.execute(levels.invalidations::retry);
-            }
-        });
         byStoredName.put(storedName, cache);
         return cache;
     }
@@ -106,29 +117,33 @@ final class OpenCaches implements CacheStore.Listener {
     }
 
     @Override
-    public synchronized void onState(int stripe, State state, Duration silence) {
-        long sinceNanos = context.nanos() - silence.toNanos();
-        byStoredName
-                .values()
-                .forEach(cache -> cache.levels().memory.stripes.get(stripe).changeState(state, sinceNanos));
-        states.put(stripe, state);
-        if (states.size() == context.store().stripes()) {
+    public void onState(int stripe, State state, Duration silence) {
+        context.feed()
+                .change(
+                        stripe,
+                        state,
+                        context.nanos() - silence.toNanos(),
+                        next -> byStoredName
+                                .values()
+                                .forEach(cache -> cache.levels().memory.changeState(stripe, next)));
+        reportedStripes.set(stripe);
+        if (reportedStripes.cardinality() == context.store().stripes()) {
             firstAttempt.complete(null);
         }
     }
 
     CacheMode mode() {
-        return byStoredName.values().stream()
-                .map(SyncCache::mode)
-                .max(Comparator.naturalOrder())
-                .orElse(CacheMode.NORMAL);
+        return byStoredName.isEmpty() ? CacheMode.NORMAL : mode(undelivered());
     }
 
-    private void logMode() {
+    private CacheMode mode(List<Invalidations> undelivered) {
+        return undelivered.isEmpty() ? context.feed().mode() : CacheMode.LOCAL_ONLY;
+    }
+
+    private void logMode(CacheMode mode) {
         if (byStoredName.isEmpty()) {
             return;
         }
-        CacheMode mode = mode();
         started |= mode == CacheMode.NORMAL || context.nanos() >= STARTUP_TIME.toNanos();
         if (!started || mode == loggedMode) {
             return;

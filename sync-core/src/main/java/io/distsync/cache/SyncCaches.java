@@ -10,6 +10,7 @@ import io.distsync.version.TopicName;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
@@ -32,6 +33,7 @@ public final class SyncCaches implements AutoCloseable {
     private final TimeSource time;
     private final @Nullable Scheduler givenScheduler;
     private final Map<String, Definition> definitions = new ConcurrentSkipListMap<>();
+    private final Map<Class<?>, PayloadFormat<?>> formats = new ConcurrentHashMap<>();
     private final List<Consumer<? super SyncCache<?, ?>>> observers = new CopyOnWriteArrayList<>();
     private volatile @Nullable OpenCaches started;
     private volatile boolean closed;
@@ -67,11 +69,14 @@ public final class SyncCaches implements AutoCloseable {
      * @throws io.distsync.error.ServiceClosedException if the caches are closed
      */
     public <K, V> SyncCache<K, V> cache(String name, Class<V> type, CacheOptions options) {
-        return findOrOpen(
-                name,
-                Objects.requireNonNull(type, "type"),
-                () -> service.codec().format(type),
-                options);
+        return findOrOpen(name, Objects.requireNonNull(type, "type"), () -> formatOf(type), options);
+    }
+
+    /** Caches of one type share its format, which may be larger than an idle cache. */
+    @SuppressWarnings("unchecked") // each format is stored under its type
+    private <V> PayloadFormat<V> formatOf(Class<V> type) {
+        return (PayloadFormat<V>)
+                formats.computeIfAbsent(type, absent -> service.codec().format(type));
     }
 
     /**

@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.IntStream;
 
 /** The nodes of one cache test. They all open the same cache, which no other test uses. */
 final class CacheNodes implements AutoCloseable {
@@ -111,7 +112,9 @@ final class CacheNodes implements AutoCloseable {
         /** The mode changes with the first stripe, but a test may use any key. */
         private void awaitAllStripes(CacheStore.State state) {
             MemoryLevel<?> memory = ((DefaultSyncCache<?, ?>) cache).levels().memory;
-            CacheTestCase.eventually().until(() -> memory.stripes.stream().allMatch(stripe -> stripe.state() == state));
+            CacheTestCase.eventually()
+                    .until(() -> IntStream.range(0, memory.context.store().stripes())
+                            .allMatch(stripe -> memory.state(stripe) == state));
         }
 
         @Override

@@ -183,8 +183,8 @@ class SyncCachesTest {
     @Test
     void aReplyThatAnInvalidationOrGapOvertakesStaysOutOfMemory() {
         SyncCache<String, String> cache = caches.cache("a", String.class);
-        MemoryStripe<String> stripe = levels(cache).memory.stripes.get(0);
         CacheKey key = new CacheKey("key", new Address("a", 0, "key"));
+        MemoryStripe<String> stripe = levels(cache).memory.stripe(key.address());
         Content<String> content = new Content<>("value", 1_000, 1_000, 1_000);
         Watch watch = stripe.watch("key");
 
