@@ -6,6 +6,7 @@ import io.distsync.lease.Callbacks;
 import io.distsync.time.Scheduler;
 import io.distsync.time.TimeSource;
 import java.time.Duration;
+import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -42,6 +43,7 @@ final class CacheContext {
     private final FeedStates feed;
     private final EventCounts events = new EventCounts();
     private final ReloadPacing reloads = new ReloadPacing();
+    private final ConcurrentHashMap<Invalidations, Boolean> undelivered = new ConcurrentHashMap<>();
     private volatile boolean closed;
 
     CacheContext(CacheStore store, TimeSource time, Scheduler scheduler) {
@@ -94,6 +96,19 @@ final class CacheContext {
 
     ReloadPacing reloads() {
         return reloads;
+    }
+
+    /** Registers a cache after it has added a pending invalidation. */
+    void addUndelivered(Invalidations invalidations) {
+        undelivered.put(invalidations, true);
+    }
+
+    /** Returns the caches with pending invalidations, without visiting the idle ones. */
+    List<Invalidations> undelivered() {
+        for (Invalidations each : undelivered.keySet()) {
+            undelivered.computeIfPresent(each, (same, present) -> each.hasPending() ? present : null);
+        }
+        return List.copyOf(undelivered.keySet());
     }
 
     /** Runs a task that does not block. */

@@ -179,6 +179,7 @@ final class Invalidations {
             marks.put(id, clock.incrementAndGet());
             return marks;
         });
+        memory.context.addUndelivered(this);
     }
 
     private void unmark(int stripe, Consumer<Map<String, Long>> removal) {

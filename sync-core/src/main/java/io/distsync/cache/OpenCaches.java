@@ -10,7 +10,6 @@ import io.distsync.version.TopicName;
 import java.time.Duration;
 import java.util.BitSet;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -48,24 +47,12 @@ final class OpenCaches implements CacheStore.Listener {
         context.store().start(this);
         context.startClock();
         context.repeat(SWEEP_INTERVAL, () -> context.execute(this::sweep));
-        context.repeat(RETRY_INTERVAL, this::retryInvalidations);
+        context.repeat(RETRY_INTERVAL, () -> context.undelivered().forEach(each -> context.execute(each::retry)));
+        context.repeat(RETRY_INTERVAL, this::logMode);
     }
 
     private void sweep() {
         byStoredName.values().forEach(cache -> cache.levels().memory.sweep());
-    }
-
-    private void retryInvalidations() {
-        List<Invalidations> undelivered = undelivered();
-        undelivered.forEach(invalidations -> context.execute(invalidations::retry));
-        logMode(mode(undelivered));
-    }
-
-    private List<Invalidations> undelivered() {
-        return byStoredName.values().stream()
-                .map(cache -> cache.levels().invalidations)
-                .filter(Invalidations::hasPending)
-                .toList();
     }
 
     /** Waits until the state of each stripe is known, so that the first reads do not find a degraded cache. */
@@ -133,17 +120,17 @@ final class OpenCaches implements CacheStore.Listener {
     }
 
     CacheMode mode() {
-        return byStoredName.isEmpty() ? CacheMode.NORMAL : mode(undelivered());
+        if (byStoredName.isEmpty()) {
+            return CacheMode.NORMAL;
+        }
+        return context.undelivered().isEmpty() ? context.feed().mode() : CacheMode.LOCAL_ONLY;
     }
 
-    private CacheMode mode(List<Invalidations> undelivered) {
-        return undelivered.isEmpty() ? context.feed().mode() : CacheMode.LOCAL_ONLY;
-    }
-
-    private void logMode(CacheMode mode) {
+    private void logMode() {
         if (byStoredName.isEmpty()) {
             return;
         }
+        CacheMode mode = mode();
         started |= mode == CacheMode.NORMAL || context.nanos() >= STARTUP_TIME.toNanos();
         if (!started || mode == loggedMode) {
             return;
