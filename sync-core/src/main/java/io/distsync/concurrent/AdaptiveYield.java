@@ -7,7 +7,8 @@ import java.util.function.IntSupplier;
 
 /**
  * Has blocked callers yield for a moment before they park. With a nearby store, parking and waking the callers takes about
- * as long as their commit. Yielding costs processor time, so it is active only while waits are frequent and short (ADR 0033).
+ * as long as their commit. Yielding costs processor time, so it is active only while many callers wait often and
+ * briefly (ADR 0033).
  */
 @SuppressWarnings("ThreadPriorityCheck") // without the hint, the threads spin within the same limits
 public final class AdaptiveYield {
@@ -25,6 +26,9 @@ public final class AdaptiveYield {
 
     /** A window that lasts longer shows that callers are too rare to profit. */
     static final long MAX_WINDOW_NANOS = 250_000_000;
+
+    /** The mean number of callers that must arrive during one call. Fewer callers gain less than they pay. */
+    static final int MIN_OVERLAP = 20;
 
     static final int MISSES_PER_WINDOW = WINDOW / 4;
 
@@ -48,6 +52,8 @@ public final class AdaptiveYield {
 
     private final TimeSource time;
     private final AtomicInteger waits = new AtomicInteger();
+    private final AtomicInteger arrivals = new AtomicInteger();
+    private final AtomicInteger excessOverlap = new AtomicInteger();
     private final AtomicInteger allowedMisses = new AtomicInteger();
     private final AtomicInteger yieldingCallers = new AtomicInteger();
     private volatile boolean active;
@@ -60,6 +66,18 @@ public final class AdaptiveYield {
         this.time = time;
         this.windowStartNanos = time.nanos();
         this.lastStallEndNanos = windowStartNanos;
+    }
+
+    /** Counts a caller that starts to block. Returns its number for {@link #leave}. */
+    public int arrive() {
+        return this == NEVER ? 0 : arrivals.incrementAndGet();
+    }
+
+    /** Counts the callers that arrived in the meantime. The limit keeps one long wait for a lock from deciding. */
+    public void leave(int arrival) {
+        if (this != NEVER) {
+            excessOverlap.addAndGet(Math.min(arrivals.get() - arrival, 4 * MIN_OVERLAP) - MIN_OVERLAP);
+        }
     }
 
     /** Yields until the condition holds or a limit is reached. Returns immediately while yielding is inactive. */
@@ -138,6 +156,7 @@ public final class AdaptiveYield {
     }
 
     private synchronized void endWindow() {
+        boolean crowded = excessOverlap.getAndSet(0) >= 0;
         boolean frequent = isWindowRecent();
         windowStartNanos = time.nanos();
         int saved = active ? allowedMisses.get() : 0;
@@ -148,7 +167,7 @@ public final class AdaptiveYield {
         if (remainingPause > 0) {
             remainingPause--;
         } else {
-            active = frequent;
+            active = frequent && crowded;
         }
     }
 }

@@ -91,6 +91,16 @@ public final class HelpingWaiter implements Executor, AutoCloseable {
      */
     public boolean awaitUntil(BooleanSupplier condition, TimeSource time, long deadlineNanos)
             throws InterruptedException {
+        int arrival = yielding.arrive();
+        try {
+            return runTasksUntil(condition, time, deadlineNanos);
+        } finally {
+            yielding.leave(arrival);
+        }
+    }
+
+    private boolean runTasksUntil(BooleanSupplier condition, TimeSource time, long deadlineNanos)
+            throws InterruptedException {
         boolean mayYield = true;
         while (!condition.getAsBoolean()) {
             if (Thread.interrupted()) {

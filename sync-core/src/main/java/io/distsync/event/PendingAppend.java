@@ -104,6 +104,7 @@ final class PendingAppend {
     /** Blocks until the outcome is known or the thread is interrupted. */
     AppendResult await(AdaptiveYield yielding) {
         awaited = true;
+        int arrival = yielding.arrive();
         yielding.until(outcome::isDone);
         try {
             return outcome.get();
@@ -117,6 +118,8 @@ final class PendingAppend {
                 fail(new OutcomeUnknownException("interrupted while waiting; the append may be applied", e));
             }
             return Futures.join(outcome);
+        } finally {
+            yielding.leave(arrival);
         }
     }
 

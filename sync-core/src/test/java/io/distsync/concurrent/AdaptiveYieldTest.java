@@ -2,6 +2,7 @@ package io.distsync.concurrent;
 
 import static io.distsync.concurrent.AdaptiveYield.MAX_ALLOWED_MISSES;
 import static io.distsync.concurrent.AdaptiveYield.MAX_WINDOW_NANOS;
+import static io.distsync.concurrent.AdaptiveYield.MIN_OVERLAP;
 import static io.distsync.concurrent.AdaptiveYield.MIN_YIELDS;
 import static io.distsync.concurrent.AdaptiveYield.MISSES_PER_STALL;
 import static io.distsync.concurrent.AdaptiveYield.MISSES_PER_WINDOW;
@@ -11,9 +12,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.distsync.time.VirtualTime;
 import java.time.Duration;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Queue;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -50,7 +54,33 @@ class AdaptiveYieldTest {
     }
 
     @Test
-    void singleCallerYieldsForTheSharedTime() {
+    void fewCallersNeverYield() {
+        assertThat(yieldsWith(1)).isFalse();
+        assertThat(yieldsWith(MIN_OVERLAP)).isFalse();
+    }
+
+    @Test
+    void yieldingFollowsTheNumberOfCallers() {
+        assertThat(yieldsWith(MIN_OVERLAP + 2)).isTrue();
+        assertThat(yieldsWith(1)).isFalse();
+    }
+
+    @Test
+    void callersThatWaitLongDoNotMakeABusyCallerYield() {
+        int[] longWaits = IntStream.range(0, 50).map(i -> yielding.arrive()).toArray();
+        assertThat(yieldsWith(1)).isFalse();
+
+        IntStream.of(longWaits).forEach(yielding::leave);
+
+        for (int i = 0; i < 2 * WINDOW; i++) {
+            int arrival = yielding.arrive();
+            assertThat(isActive(yielding)).isFalse();
+            yielding.leave(arrival);
+        }
+    }
+
+    @Test
+    void onlyYieldingCallerUsesAllOfTheSharedTime() {
         waitsUntilActive();
 
         assertThat(yieldsInVain(MICROSECOND)).isEqualTo(SHARED_NANOS / MICROSECOND.toNanos());
@@ -172,6 +202,20 @@ class AdaptiveYieldTest {
         for (int i = 0; i < 2 * WINDOW; i++) {
             assertThat(isActive(AdaptiveYield.NEVER)).isFalse();
         }
+    }
+
+    /** Keeps the given number of callers waiting for three windows. Returns whether the last one yielded. */
+    private boolean yieldsWith(int callers) {
+        Queue<Integer> waiting = new ArrayDeque<>();
+        boolean active = false;
+        for (int i = 0; i < 3 * WINDOW; i++) {
+            waiting.add(yielding.arrive());
+            active = isActive(yielding);
+            if (waiting.size() == callers) {
+                yielding.leave(waiting.remove());
+            }
+        }
+        return active;
     }
 
     private void succeed(int windows) {

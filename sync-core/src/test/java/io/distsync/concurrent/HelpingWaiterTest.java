@@ -115,6 +115,22 @@ class HelpingWaiterTest {
         assertThat(probes).hasValueBetween(AdaptiveYield.MIN_YIELDS, 2 * AdaptiveYield.MIN_YIELDS - 1);
     }
 
+    @Test
+    void loneCallerStopsYielding() throws InterruptedException {
+        VirtualTime time = new VirtualTime();
+        HelpingWaiter lone = yieldingWaiter(time);
+        AtomicInteger probes = new AtomicInteger();
+        int withoutYielding = 0;
+
+        for (int i = 0; i < 2 * AdaptiveYield.WINDOW; i++) {
+            probes.set(0); // a caller that yields evaluates the condition a third time
+            lone.awaitUntil(() -> probes.incrementAndGet() > 1, time, time.nanos() + 1);
+            withoutYielding += probes.get() == 2 ? 1 : 0;
+        }
+
+        assertThat(withoutYielding).isEqualTo(AdaptiveYield.WINDOW);
+    }
+
     private HelpingWaiter yieldingWaiter(TimeSource time) {
         AdaptiveYield active = new AdaptiveYield(time);
         for (int i = 0; i < AdaptiveYield.WINDOW; i++) {
