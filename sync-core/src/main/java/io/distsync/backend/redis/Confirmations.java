@@ -66,6 +66,7 @@ final class Confirmations {
     }
 
     /** Writes a marker first, because from Redis 7.2 on WAIT covers only the writes of its own connection. */
+    @SuppressWarnings("deprecation") // Newer Lettuce prefers SET, but existing ACLs grant PSETEX.
     private void startRound(Round round) {
         CompletionStage<Long> counted;
         try {

@@ -52,6 +52,7 @@ final class ServerCheck {
      * Runs the check. A failure is a {@link RejectedException} that names all missing permissions or the kind of
      * server.
      */
+    @SuppressWarnings("deprecation") // Newer Lettuce prefers SET, but existing ACLs grant PSETEX.
     CompletionStage<Void> run(StatefulRedisPubSubConnection<byte[], byte[]> connection) {
         RedisPubSubAsyncCommands<byte[], byte[]> commands = connection.async();
         byte[] channel = ascii(channels + "{a}");
