@@ -42,8 +42,8 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
-import org.springframework.aot.generate.ClassNameGenerator;
 import org.springframework.aot.generate.DefaultGenerationContext;
+import org.springframework.aot.generate.GeneratedFiles;
 import org.springframework.aot.generate.InMemoryGeneratedFiles;
 import org.springframework.aot.hint.MemberCategory;
 import org.springframework.aot.hint.RuntimeHints;
@@ -96,9 +96,8 @@ class RuntimeHintsTest {
     private RuntimeHints hints = new RuntimeHints();
 
     @BeforeAll
-    void process() {
-        DefaultGenerationContext generation = new DefaultGenerationContext(
-                new ClassNameGenerator(ClassName.get(RuntimeHintsTest.class)), new InMemoryGeneratedFiles());
+    void process() throws ReflectiveOperationException {
+        DefaultGenerationContext generation = newGenerationContext(new InMemoryGeneratedFiles());
         try (AnnotationConfigApplicationContext context = new AnnotationConfigApplicationContext()) {
             TestPropertyValues.of(
                             "sync.mode=kafka",
@@ -122,6 +121,15 @@ class RuntimeHintsTest {
             generation.writeGeneratedContent();
         }
         hints = generation.getRuntimeHints();
+    }
+
+    /** Uses reflection, because Spring Framework 7.1 has renamed the type that generates names. */
+    static DefaultGenerationContext newGenerationContext(GeneratedFiles files) throws ReflectiveOperationException {
+        Class<?> generator = DefaultGenerationContext.class.getConstructors()[0].getParameterTypes()[0];
+        Object names = generator.getConstructor(ClassName.class).newInstance(ClassName.get(RuntimeHintsTest.class));
+        return DefaultGenerationContext.class
+                .getConstructor(generator, GeneratedFiles.class)
+                .newInstance(names, files);
     }
 
     /** Excludes the AOT processor, which runs only at build time. */
