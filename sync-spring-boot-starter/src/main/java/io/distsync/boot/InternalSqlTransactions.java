@@ -2,7 +2,7 @@ package io.distsync.boot;
 
 import io.distsync.event.SqlReadModel;
 import java.lang.reflect.Method;
-import java.lang.reflect.UndeclaredThrowableException;
+import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.SQLTransientException;
 import java.util.Objects;
@@ -16,10 +16,11 @@ import org.springframework.jdbc.datasource.ConnectionHolder;
 import org.springframework.jdbc.datasource.TransactionAwareDataSourceProxy;
 import org.springframework.jdbc.support.JdbcTransactionManager;
 import org.springframework.transaction.PlatformTransactionManager;
+import org.springframework.transaction.TransactionDefinition;
+import org.springframework.transaction.TransactionStatus;
 import org.springframework.transaction.TransactionTimedOutException;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 import org.springframework.transaction.support.TransactionSynchronizationUtils;
-import org.springframework.transaction.support.TransactionTemplate;
 import org.springframework.util.ClassUtils;
 import org.springframework.util.ReflectionUtils;
 
@@ -76,27 +77,34 @@ public final class InternalSqlTransactions implements SqlReadModel.Transactions 
     @Override
     public void run(SqlReadModel.Work work) throws SQLException {
         try {
-            new TransactionTemplate(manager).executeWithoutResult(status -> runOnConnection(work));
-        } catch (UndeclaredThrowableException e) {
-            if (e.getCause() instanceof SQLException cause) {
-                throw cause;
-            }
-            throw e;
+            runInTransaction(work);
         } catch (TransientDataAccessException | RecoverableDataAccessException | TransactionTimedOutException e) {
             throw new SQLTransientException(e); // The projection does not know Spring's exceptions.
         }
     }
 
-    private void runOnConnection(SqlReadModel.Work work) {
+    /** {@code TransactionTemplate} would throw the failure of a rollback, which hides a timeout that caused it. */
+    private void runInTransaction(SqlReadModel.Work work) throws SQLException {
+        TransactionStatus transaction = manager.getTransaction(TransactionDefinition.withDefaults());
+        try {
+            work.run(connection());
+        } catch (Throwable failure) {
+            try {
+                manager.rollback(transaction);
+            } catch (RuntimeException e) {
+                failure.addSuppressed(e);
+            }
+            throw failure;
+        }
+        manager.commit(transaction);
+    }
+
+    private Connection connection() {
         // A JPA dialect may keep its connection to itself.
         if (!(TransactionSynchronizationManager.getResource(dataSource) instanceof ConnectionHolder holder)) {
             throw new IllegalStateException(notManaged(manager, dataSource));
         }
-        try {
-            work.run(holder.getConnection());
-        } catch (SQLException e) {
-            throw new UndeclaredThrowableException(e);
-        }
+        return holder.getConnection();
     }
 
     private static String notManaged(PlatformTransactionManager manager, DataSource dataSource) {

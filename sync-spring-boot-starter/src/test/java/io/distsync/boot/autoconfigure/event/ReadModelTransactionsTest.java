@@ -35,6 +35,7 @@ import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.test.context.FilteredClassLoader;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.context.annotation.Bean;
+import org.springframework.dao.QueryTimeoutException;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.core.simple.JdbcClient;
 import org.springframework.jdbc.datasource.DataSourceTransactionManager;
@@ -44,6 +45,7 @@ import org.springframework.transaction.PlatformTransactionManager;
 import org.springframework.transaction.TransactionExecution;
 import org.springframework.transaction.TransactionExecutionListener;
 import org.springframework.transaction.TransactionTimedOutException;
+import org.springframework.transaction.support.DefaultTransactionStatus;
 
 /** Projects a batch with one failing event, so each write outside the checkpoint's transaction leaves a duplicate row. */
 class ReadModelTransactionsTest {
@@ -144,6 +146,25 @@ class ReadModelTransactionsTest {
         });
 
         project(runner, SqlReadModels.of(database, manager, "bookings", tooSlow), projection -> {
+            await().atMost(BOUND).until(() -> projection.status().state() == State.RETRYING);
+            assertThat(projection.status().active().skipped()).isZero();
+        });
+    }
+
+    @Test
+    void failedRollbackDoesNotHideATimeout() {
+        PlatformTransactionManager losingItsConnection = new JdbcTransactionManager(database) {
+            @Override
+            protected void doRollback(DefaultTransactionStatus status) {
+                super.doRollback(status);
+                throw new IllegalStateException("the pool has closed the connection");
+            }
+        };
+        Writer blocked = new Writer(amount -> {
+            throw new QueryTimeoutException("the row is locked");
+        });
+
+        project(runner, SqlReadModels.of(database, losingItsConnection, "bookings", blocked), projection -> {
             await().atMost(BOUND).until(() -> projection.status().state() == State.RETRYING);
             assertThat(projection.status().active().skipped()).isZero();
         });
