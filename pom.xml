@@ -522,6 +522,8 @@
       <properties>
         <spring-boot.version>4.2.1</spring-boot.version>
         <spring-integration.version>7.2.1</spring-integration.version>
+        <!-- The Spring Cloud of the tests refuses Spring Boot versions that it does not know. -->
+        <argLine>-Dspring.cloud.compatibility-verifier.enabled=false</argLine>
       </properties>
     </profile>
     <profile>

@@ -2,6 +2,7 @@ package io.distsync.boot.autoconfigure.config;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.ulisesbocchio.jasyptspringboot.EncryptablePropertySourceConverter;
 import com.ulisesbocchio.jasyptspringboot.annotation.EnableEncryptableProperties;
@@ -17,13 +18,18 @@ import java.util.function.UnaryOperator;
 import org.jasypt.encryption.StringEncryptor;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
+import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.core.env.MapPropertySource;
 import org.springframework.core.env.MutablePropertySources;
 import org.springframework.core.env.PropertySource;
+import org.springframework.util.ClassUtils;
 
 /** Libraries such as Jasypt replace each property source with a wrapper that changes its values. */
 class WrappedSourcesTest extends ConfigApplications {
+
+    /** Spring Boot 4.2 has removed this type. */
+    private static final String NEEDED_BY_JASYPT = "org.springframework.boot.env.EnvironmentPostProcessor";
 
     private static final String IMPORT = "--spring.config.import=sync:";
     private static final String[] JASYPT = {
@@ -33,9 +39,14 @@ class WrappedSourcesTest extends ConfigApplications {
     @EnableEncryptableProperties
     static class WithJasypt {}
 
+    private SpringApplicationBuilder withJasypt() {
+        assumeTrue(ClassUtils.isPresent(NEEDED_BY_JASYPT, null), "Jasypt does not run on this Spring Boot");
+        return application(WithJasypt.class);
+    }
+
     @Test
     void jasyptDecryptsEachChange() {
-        App app = start(application(WithJasypt.class).profiles("prod"), JASYPT);
+        App app = start(withJasypt().profiles("prod"), JASYPT);
 
         app.set("pool.name=" + encrypt(app, "first"), "pool.max-connections=" + encrypt(app, "7"));
         assertThat(app.pool().name()).isEqualTo("first");
@@ -48,7 +59,7 @@ class WrappedSourcesTest extends ConfigApplications {
 
     @Test
     void valueThatJasyptCannotDecryptOrThatDoesNotBindIsRefused() {
-        App app = start(application(WithJasypt.class), JASYPT);
+        App app = start(withJasypt(), JASYPT);
         app.set("pool.name=" + encrypt(app, "valid"));
 
         for (String value : new String[] {"ENC(hunter2)", encrypt(app, "hunter2 x")}) {
@@ -61,7 +72,7 @@ class WrappedSourcesTest extends ConfigApplications {
 
     @Test
     void referenceCanChangeItsDirectionUnderJasypt() {
-        App app = start(application(WithJasypt.class), JASYPT);
+        App app = start(withJasypt(), JASYPT);
         app.set("pool.name=a", "pool.hosts=${pool.name}");
 
         app.set("pool.name=${pool.hosts}", "pool.hosts=b");
@@ -103,7 +114,7 @@ class WrappedSourcesTest extends ConfigApplications {
 
     @Test
     void lateWrapperDoesNotBringBackAnOlderVersion() {
-        App app = start(application(WithJasypt.class, SlowRebinder.class), JASYPT);
+        App app = start(withJasypt().sources(SlowRebinder.class), JASYPT);
         MutablePropertySources sources = app.context().getEnvironment().getPropertySources();
         AtomicBoolean replaced = new AtomicBoolean();
         app.bean(SlowRebinder.class).action = () -> {
