@@ -65,6 +65,7 @@ final class LeaderInterceptor implements MethodInterceptor {
                 remainder = CallerTransaction.whenEnded(call);
                 Object result = leaderships.invokeInTerm(term.get(), call.invocableClone());
                 if (result instanceof CompletionStage<?> stage) {
+                    leaderships.detachCall(participation, ended);
                     remainder = remainder.runAfterBoth(stage.handle((value, failure) -> true), () -> {});
                 }
                 return result;

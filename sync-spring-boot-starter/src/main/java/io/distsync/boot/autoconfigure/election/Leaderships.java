@@ -114,6 +114,12 @@ final class Leaderships implements SmartLifecycle {
         return participation.candidacy().term();
     }
 
+    /** Records that a call has returned a stage, so the shutdown waits for it even on the caller's thread. */
+    void detachCall(Participation participation, CompletableFuture<Void> ended) {
+        participation.work().detach(ended);
+        calls.detach(ended);
+    }
+
     @Nullable
     Object invokeInTerm(LeaderTerm term, MethodInvocation call) throws Throwable {
         terms.push(term);
@@ -144,6 +150,8 @@ final class Leaderships implements SmartLifecycle {
     /** Leaves the elections in parallel, because each waits for the application and for the store. */
     private synchronized CompletableFuture<Void> leave() {
         running = false;
+        calls.forgetOwn();
+        participations.values().forEach(participation -> participation.work().forgetOwn());
         CompletableFuture<?>[] left =
                 participations.values().stream().map(Leaderships::leaveAsync).toArray(CompletableFuture[]::new);
         participations.clear();

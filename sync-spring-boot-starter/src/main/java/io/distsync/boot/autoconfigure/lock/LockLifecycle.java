@@ -20,6 +20,11 @@ final class LockLifecycle implements SmartLifecycle {
         work.add(ended);
     }
 
+    /** Records that a call has returned a stage, so the shutdown waits for it even on the caller's thread. */
+    void detach(CompletableFuture<?> ended) {
+        work.detach(ended);
+    }
+
     /** Delays the shutdown until the caller completes the result. A lost grant also does, as it may be abandoned. */
     CompletableFuture<Void> awaitAtShutdown(LockGrant grant) {
         CompletableFuture<Void> ended = new CompletableFuture<>();
@@ -41,6 +46,7 @@ final class LockLifecycle implements SmartLifecycle {
     @Override
     public void stop(Runnable callback) {
         stop();
+        work.forgetOwn();
         var unused = work.whenEnded().thenRun(callback);
     }
 

@@ -123,6 +123,7 @@ final class LockedInterceptor implements MethodInterceptor {
             if (result instanceof CompletionStage<?> stage) {
                 Object released = releaseOnCompletion(stage, method, grant, ended);
                 releaseDeferred = true;
+                lifecycle.detach(ended);
                 return released;
             }
             return result;

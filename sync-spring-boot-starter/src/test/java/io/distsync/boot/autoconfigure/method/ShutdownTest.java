@@ -56,6 +56,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.slf4j.LoggerFactory;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.autoconfigure.context.LifecycleAutoConfiguration;
@@ -86,6 +87,7 @@ class ShutdownTest {
     private final SyncBackend store = spy(new ControllableBackend());
     private final Semaphore begun = new Semaphore(0);
     private final CompletableFuture<Void> end = new CompletableFuture<>();
+    private Runnable body = end::join;
     private final TransactionTemplate transactions =
             new TransactionTemplate(new DataSourceTransactionManager(new DriverManagerDataSource("jdbc:h2:mem:")));
     private final ApplicationContextRunner contexts = new ApplicationContextRunner()
@@ -118,7 +120,7 @@ class ShutdownTest {
 
     private void work() {
         begun.release();
-        end.join();
+        body.run();
     }
 
     private void start(Runnable job) throws InterruptedException {
@@ -193,6 +195,36 @@ class ShutdownTest {
             await().until(() -> leader ? canLead(other) : canLock(other, name));
             awaitNoLockedWork(context);
         }));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"locked", "locked transaction", "shedlock", "integration", "leader", "leader transaction"})
+    void shutdownDoesNotWaitForTheWorkThatStartsIt(String kind, CapturedOutput output) {
+        contexts.withBean(Jobs.class)
+                .withPropertyValues("spring.lifecycle.timeout-per-shutdown-phase=10s")
+                .run(context -> {
+                    body = context::stop;
+
+                    job(kind, context).run();
+
+                    assertThat(context.isRunning()).isFalse();
+                    assertThat(output).doesNotContain("still running after timeout");
+                });
+    }
+
+    @Test
+    void shutdownWaitsForStagesThatItsThreadHasStarted(CapturedOutput output) {
+        contexts.withBean(Jobs.class).run(context -> {
+            var unused = context.getBean(Jobs.class).lockedStage(end);
+            var unusedToo = context.getBean(Jobs.class).leaderStage(end);
+
+            context.stop();
+
+            assertThat(output)
+                    .containsPattern("still running after timeout.*syncLeader")
+                    .containsPattern("still running after timeout.*syncLock");
+            end.complete(null);
+        });
     }
 
     @Test
