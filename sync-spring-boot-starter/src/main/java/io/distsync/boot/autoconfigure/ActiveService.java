@@ -15,6 +15,9 @@ public final class ActiveService {
     /** The bean name. It is the same in every context, so the bean of a child context hides the bean of its parent. */
     static final String NAME = "syncActiveService";
 
+    /** The destroy method of the bean. Only the definition of a service that the starter creates has it. */
+    static final String CLOSE_METHOD = "closeService";
+
     private final SyncService service;
 
     ActiveService(SyncService service) {

@@ -1,7 +1,6 @@
 package io.distsync.boot.autoconfigure;
 
 import io.distsync.backend.SyncBackend;
-import java.util.Objects;
 import java.util.stream.Stream;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 
@@ -20,17 +19,20 @@ enum StoreOrigin {
     /** A test with {@code @AutoConfigureSync} replaces the store. */
     TEST;
 
-    /** Inspects the bean definitions, and creates no bean. */
+    /**
+     * Inspects the bean definitions, and creates no bean. Definitions that were generated ahead of time keep their destroy
+     * method and their factory bean, but not the name of their factory method.
+     */
     static StoreOrigin of(ConfigurableListableBeanFactory beans) {
         if (!beans.containsBeanDefinition(ActiveService.NAME)
-                || !ActiveService.NAME.equals(
-                        beans.getBeanDefinition(ActiveService.NAME).getFactoryMethodName())) {
+                || !ActiveService.CLOSE_METHOD.equals(
+                        beans.getBeanDefinition(ActiveService.NAME).getDestroyMethodName())) {
             return SERVICE_BEAN;
         }
         if (beans.containsBean("syncTestBackend")) {
             return TEST;
         }
-        boolean isConfigured = declaringBeans(beans, SyncBackend.class)
+        boolean isConfigured = declaringClasses(beans, SyncBackend.class)
                 .anyMatch(name ->
                         name.startsWith(StoreOrigin.class.getPackageName()) && name.endsWith("BackendConfiguration"));
         return isConfigured ? STARTER : BACKEND_BEAN;
@@ -38,14 +40,16 @@ enum StoreOrigin {
 
     /** Returns whether every bean of the type comes from an auto-configuration of Spring Boot. */
     static boolean isAutoConfigured(ConfigurableListableBeanFactory beans, Class<?> type) {
-        return declaringBeans(beans, type).allMatch(name -> name.startsWith("org.springframework.boot.data."));
+        return declaringClasses(beans, type).allMatch(name -> name.startsWith("org.springframework.boot.data."));
     }
 
-    /** Returns the name of the configuration that declares each bean of the type, or "" for a bean without one. */
-    private static Stream<String> declaringBeans(ConfigurableListableBeanFactory beans, Class<?> type) {
+    /** Returns the name of the class that declares each bean of the type, or "" for a bean without one. */
+    private static Stream<String> declaringClasses(ConfigurableListableBeanFactory beans, Class<?> type) {
         return Stream.of(beans.getBeanNamesForType(type, true, false))
                 .map(name -> beans.containsBeanDefinition(name)
-                        ? Objects.toString(beans.getBeanDefinition(name).getFactoryBeanName(), "")
-                        : "");
+                        ? beans.getBeanDefinition(name).getFactoryBeanName()
+                        : null)
+                .map(factory -> factory == null ? null : beans.getType(factory, false))
+                .map(declaring -> declaring == null ? "" : declaring.getName());
     }
 }

@@ -26,8 +26,11 @@ import javax.tools.ToolProvider;
 import org.assertj.core.api.InstanceOfAssertFactories;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.springframework.boot.SpringApplicationAotProcessor;
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.aot.AbstractAotProcessor.Settings;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
@@ -63,6 +66,22 @@ class AheadOfTimeTest {
         JsonNode endpoint = JsonMapper.shared().readTree(String.valueOf(outcome.get("endpoint")));
         assertThat(endpoint.at("/value/counter").asInt()).isEqualTo(1);
         assertThat(endpoint.at("/listeners/0/name").asString()).isEqualTo("jobs.listen");
+    }
+
+    @Test
+    @ExtendWith(OutputCaptureExtension.class)
+    void startupReportKnowsTheStore(CapturedOutput output) throws Exception {
+        call(AheadOfTimeApplication.class, "outcome", (Object) new String[] {
+            "--logging.level.io.distsync.boot=info", "--sync.prefix=shop:", "--sync.mod=redis", "--sync.retention=500"
+        });
+
+        assertThat(output)
+                .contains(
+                        "Using mode local with the store in the memory",
+                        "exists only in this process",
+                        "Ignoring sync.prefix, because sync.mode is not set",
+                        "Ignoring sync.mod, because distsync has no such setting")
+                .doesNotContain("sync.retention");
     }
 
     /** AOT processing fixes the beans of the mode that was configured at build time. */
