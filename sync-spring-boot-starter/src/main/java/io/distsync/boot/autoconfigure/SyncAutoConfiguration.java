@@ -45,6 +45,7 @@ import org.springframework.context.annotation.Scope;
     SyncWarmUpProperties.class
 })
 @Import({
+    BeanNameCheck.class,
     FixedSettings.class,
     JacksonCodecConfiguration.class,
     LocalBackendConfiguration.class,
@@ -67,7 +68,7 @@ public final class SyncAutoConfiguration {
      * Creates the service. It closes after all dependent beans and waits up to {@code sync.shutdown-grace} for
      * operations in flight.
      */
-    @Bean(name = ActiveService.NAME, destroyMethod = "closeService")
+    @Bean(name = ActiveService.NAME, destroyMethod = ActiveService.CLOSE_METHOD)
     @ConditionalOnMissingBean(SyncService.class)
     ActiveService syncActiveService(
             SyncProperties properties,

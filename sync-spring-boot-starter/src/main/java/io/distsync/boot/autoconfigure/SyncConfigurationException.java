@@ -2,7 +2,8 @@ package io.distsync.boot.autoconfigure;
 
 /** Base class for configuration errors that fail startup. Each exception includes a corrective action. */
 public abstract sealed class SyncConfigurationException extends RuntimeException
-        permits ClientLibraryMissingException,
+        permits BeanNameClashException,
+                ClientLibraryMissingException,
                 InvalidSyncListenerException,
                 InvalidSyncMethodException,
                 InvalidSyncPropertyException,
