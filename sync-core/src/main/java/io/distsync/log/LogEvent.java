@@ -162,8 +162,12 @@ public enum LogEvent {
     MODE_NOT_SET(
             "sync.startup.mode_not_set",
             Level.WARN,
-            "a lock, semaphore, election or shard group is used without `sync.mode`, so it excludes no other instance"),
+            "a lock, semaphore, election, shard group, registration or `sync:` import is used without `sync.mode`, so no other instance sees it"),
     SETTINGS_IGNORED("sync.startup.settings_ignored", Level.WARN, "these `sync.*` settings have no effect"),
+    JSON_LIBRARY_DISPLACED(
+            "sync.startup.json_library_displaced",
+            Level.WARN,
+            "Spring's default HTTP converters prefer Jackson 3 to the application's JSON library"),
     ENDPOINT_WRITES_OPEN(
             "sync.startup.endpoint_writes_open",
             Level.WARN,

@@ -24,13 +24,16 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Wraps the local backend of an application that has not set {@code sync.mode}, and warns at the first attempt to
- * exclude other nodes. Annotations, recipes and adapters all make that attempt with a commit.
+ * coordinate with other nodes. Annotations, recipes and adapters make that attempt with a commit, and the import of the
+ * configuration follows its topic.
  */
 final class DefaultModeBackend implements SyncBackend {
 
     private static final Logger log = LoggerFactory.getLogger(DefaultModeBackend.class);
 
-    private static final List<String> EXCLUSIVE_TOPICS = List.of("lock:", "semaphore:", "election:", "shards:");
+    private static final List<String> SHARED_TOPICS =
+            List.of("lock:", "semaphore:", "election:", "shards:", "registry:");
+    private static final String CONFIG_TOPICS = "config:";
 
     private final SyncBackend backend;
     private final AtomicBoolean warned = new AtomicBoolean();
@@ -41,20 +44,27 @@ final class DefaultModeBackend implements SyncBackend {
 
     @Override
     public CompletionStage<CommitResult> commit(Commit commit) {
-        if (!warned.get() && isExclusive(commit.topic()) && warned.compareAndSet(false, true)) {
-            LogEvent.MODE_NOT_SET
-                    .on(log)
-                    .log(
-                            "'{}' exists only in this process, because sync.mode is not set. Each instance of the"
-                                    + " application has its own locks, permits, leaders and shards. Set sync.mode to"
-                                    + " redis, kafka or raft, or to local if only one instance runs",
-                            commit.topic());
+        if (!warned.get() && isShared(commit.topic())) {
+            warnOnce(commit.topic());
         }
         return backend.commit(commit);
     }
 
-    private static boolean isExclusive(String topic) {
-        for (String prefix : EXCLUSIVE_TOPICS) {
+    private void warnOnce(String topic) {
+        if (warned.compareAndSet(false, true)) {
+            LogEvent.MODE_NOT_SET
+                    .on(log)
+                    .log(
+                            "'{}' exists only in this process, because sync.mode is not set. Each instance of the"
+                                    + " application has its own locks, permits, leaders, shards, registry and"
+                                    + " configuration. Set sync.mode to redis, kafka or raft, or to local if only one"
+                                    + " instance runs",
+                            topic);
+        }
+    }
+
+    private static boolean isShared(String topic) {
+        for (String prefix : SHARED_TOPICS) {
             if (topic.startsWith(prefix)) {
                 return true;
             }
@@ -74,6 +84,9 @@ final class DefaultModeBackend implements SyncBackend {
 
     @Override
     public Subscription follow(String topic, Version after, Scope scope, ChangeListener listener) {
+        if (topic.startsWith(CONFIG_TOPICS)) {
+            warnOnce(topic);
+        }
         return backend.follow(topic, after, scope, listener);
     }
 

@@ -28,6 +28,7 @@ final class StartupReport implements SmartInitializingSingleton {
         }
         StoreOrigin origin = StoreOrigin.of(context.getBeanFactory());
         LogEvent.STORE_SELECTED.on(log).log("Using {}", describe(origin));
+        JsonLibraryCheck.run(context.getClassLoader());
         if (origin != StoreOrigin.TEST) {
             new IgnoredSettings(context, origin, properties.mode())
                     .byReason()

@@ -224,6 +224,7 @@ class RuntimeHintsTest {
                         "ConfigFiles java.lang.Class.getClassLoader",
                         "ConfigFiles org.springframework.util.ClassUtils.isPresent",
                         "IgnoredSettings org.springframework.util.ClassUtils.isPresent",
+                        "JsonLibraryCheck org.springframework.util.ClassUtils.isPresent",
                         "OnNearCacheCondition org.springframework.util.ClassUtils.isPresent",
                         "SeparateCacheStore org.springframework.util.ClassUtils.isPresent",
                         "StartupBackend java.lang.Class.getClassLoader",

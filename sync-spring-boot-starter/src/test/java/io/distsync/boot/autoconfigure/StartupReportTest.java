@@ -16,6 +16,8 @@ import io.distsync.boot.test.SyncTestAutoConfiguration;
 import io.distsync.election.LeadershipListener;
 import io.distsync.election.SyncElections;
 import io.distsync.lock.SyncLocks;
+import io.distsync.registry.ServiceInstance;
+import io.distsync.registry.SyncRegistry;
 import io.distsync.semaphore.SyncSemaphores;
 import io.distsync.shard.SyncShards;
 import io.distsync.testsupport.net.Ports;
@@ -26,6 +28,7 @@ import java.util.Map;
 import java.util.stream.Stream;
 import net.javacrumbs.shedlock.core.LockConfiguration;
 import net.javacrumbs.shedlock.core.LockProvider;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -45,6 +48,8 @@ import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.cache.annotation.EnableCaching;
 import org.springframework.context.ApplicationContext;
+import org.springframework.context.annotation.AnnotationBeanNameGenerator;
+import org.springframework.context.annotation.AnnotationConfigApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.core.env.MapPropertySource;
 import org.springframework.core.env.MutablePropertySources;
@@ -118,6 +123,42 @@ class StartupReportTest {
         });
 
         assertThat(output.getAll()).containsOnlyOnce(NO_MODE);
+    }
+
+    @Test
+    void registrationWithoutAModeWarns(CapturedOutput output) {
+        runner.run(context -> {
+            context.getBean(SyncRegistry.class).register(ServiceInstance.of("shop", "127.0.0.1", 80));
+            await().atMost(Duration.ofSeconds(20)).until(() -> output.getAll().contains(NO_MODE));
+        });
+    }
+
+    @Test
+    void nameGeneratorOfTheApplicationDoesNotHideTheStore(CapturedOutput output) {
+        runner.withInitializer(context -> ((AnnotationConfigApplicationContext) context)
+                        .setBeanNameGenerator(AnnotationBeanNameGenerator.INSTANCE))
+                .run(context -> assertThat(context).hasNotFailed());
+
+        assertThat(output).contains("Using mode local");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "org.springframework.boot.jackson, Jackson 2",
+        "org.springframework.boot.jackson com.fasterxml.jackson.databind, Gson",
+        "org.springframework.boot.jackson com.fasterxml.jackson.databind com.google.gson jakarta.json.bind,",
+        "org.springframework.boot.jackson org.springframework.http,",
+        "com.google.gson,"
+    })
+    void displacedJsonLibraryWarns(String hidden, @Nullable String displaced, CapturedOutput output) {
+        runner.withClassLoader(new FilteredClassLoader(hidden.split(" ")))
+                .run(context -> assertThat(context).hasNotFailed());
+
+        if (displaced == null) {
+            assertThat(output).doesNotContain("Jackson 3");
+        } else {
+            assertThat(output.getAll()).containsOnlyOnce("Jackson 3 instead of " + displaced);
+        }
     }
 
     @Test
