@@ -75,7 +75,7 @@ final class ConfigImport {
         this.earlyReads = marker.earlyReads();
         this.sources = new DocumentSources(
                 environment.getPropertySources(),
-                marker.getName(),
+                marker,
                 application,
                 KeyRule.of(properties.prefixes().isEmpty() ? List.of("") : properties.prefixes()),
                 ConfigSnapshot.empty(List.of(active.length > 0 ? active : environment.getDefaultProfiles())));
@@ -144,15 +144,23 @@ final class ConfigImport {
     /** Adds the stored log levels, which {@link #load} has withheld while Spring Boot initialized logging. */
     void startLogging(@Nullable LogLevels levels) {
         logLevels = levels;
-        startWith(loaded);
+        install(loaded);
+        if (isStored(loaded)) {
+            logStart(loaded, "");
+        }
+    }
+
+    private void startWith(ConfigSnapshot snapshot) {
+        ConfigSnapshot first = sources.installed();
+        install(snapshot);
+        if (!snapshot.equals(first)) {
+            logStart(snapshot, isStored(first) ? ", which replaces the configuration that was read first" : "");
+        }
     }
 
     /** Logs the versions before they are used, because the operator needs them if the start fails. */
-    private void startWith(ConfigSnapshot snapshot) {
-        install(snapshot);
-        if (isStored(snapshot)) {
-            LogEvent.CONFIG_IMPORTED.on(log).log("Starting with configuration {}", snapshot);
-        }
+    private static void logStart(ConfigSnapshot snapshot, String remark) {
+        LogEvent.CONFIG_IMPORTED.on(log).log("Starting with configuration {}{}", snapshot, remark);
     }
 
     /**
@@ -182,6 +190,8 @@ final class ConfigImport {
         if (store == null) {
             return;
         }
+        ConfigSnapshot early = sources.installed();
+        List<String> ignored = new ArrayList<>(sources.ignoredKeys(early));
         Function<SyncConfig, ConfigSnapshot> reader = config -> newest(config, problemsOf(binder));
         try {
             startWith(
@@ -190,7 +200,6 @@ final class ConfigImport {
                             : read((SyncBackend) store, timeoutOr(defaultTimeout()), reader));
             caughtUp = true;
             skipReason = null;
-            reportMissed(EarlyReads.missed(lookups, sources.installed(), sources.ignoredKeys(sources.installed())));
         } catch (SyncException e) {
             if (StartupBackend.readsOffline(environment) && isOutage(e)) {
                 skipReason = String.valueOf(e.getMessage());
@@ -201,22 +210,27 @@ final class ConfigImport {
                 }
             }
         }
+        ignored.addAll(sources.ignoredKeys(sources.installed()));
+        reportMissed(
+                EarlyReads.missed(lookups, early.values(), sources.installed().values(), ignored));
     }
 
     private void reportMissed(List<String> keys) {
         if (keys.isEmpty()) {
             return;
         }
-        String problem = "a condition or a dependency of the store's bean has read " + Text.quote(keys.toString())
+        String problem = "A condition or a dependency of the store's bean has read " + Text.quote(keys.toString())
                 + " before the import could read the store through that bean";
         if (!optional && !StartupBackend.readsOffline(environment)) {
             throw new ImportException(
                     "Could not import the configuration of '" + application + "'",
-                    "Declare the store's bean in a static @Bean method that needs none of these keys, and set the keys of conditions in local files. To start without the stored values, set "
+                    "Declare the store's bean in a static @Bean method that needs none of these keys, and set the keys of conditions in local files. If the bean connects to Redis, spring.data.redis.* must name the same server and database. To start without the stored values, set "
                             + MAX_VERSIONS + ".PROFILE=0.",
                     new IllegalStateException(problem));
         }
-        LogEvent.CONFIG_READ_EARLY.on(log).log("Local values remain in use, because {}", problem);
+        LogEvent.CONFIG_READ_EARLY
+                .on(log)
+                .log("{}. Only that reader keeps the earlier values; all other beans use the imported ones", problem);
     }
 
     /** Replaces invalid documents with the newest ones that bind. */

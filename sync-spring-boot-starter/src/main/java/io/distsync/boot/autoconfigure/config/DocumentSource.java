@@ -29,7 +29,8 @@ final class DocumentSource extends MapPropertySource implements PropertySourceIn
             ConfigDocument document,
             Map<String, Object> allowed,
             List<String> ignoredKeys,
-            List<String> keysWithPlaceholders) {}
+            List<String> keysWithPlaceholders,
+            EarlyReads earlyReads) {}
 
     private DocumentSource(String name, Content content, Values values, @Nullable Wrapper wrapper) {
         super(name, values);
@@ -41,8 +42,10 @@ final class DocumentSource extends MapPropertySource implements PropertySourceIn
     }
 
     /** @param wrapper the wrapper through which the source passes its values */
-    static DocumentSource of(String name, ConfigDocument document, KeyRule keys, @Nullable Wrapper wrapper) {
-        Content content = new Content(document, new LinkedHashMap<>(), new ArrayList<>(), new ArrayList<>());
+    static DocumentSource of(
+            String name, ConfigDocument document, KeyRule keys, EarlyReads earlyReads, @Nullable Wrapper wrapper) {
+        Content content =
+                new Content(document, new LinkedHashMap<>(), new ArrayList<>(), new ArrayList<>(), earlyReads);
         document.values().forEach((key, value) -> {
             if (!keys.allows(KeyRule.name(key))) {
                 content.ignoredKeys().add(key);
@@ -81,7 +84,11 @@ final class DocumentSource extends MapPropertySource implements PropertySourceIn
     @Override
     public @Nullable Object getProperty(String key) {
         Object value = values.get(key);
-        return value == null || wrapper == null ? value : wrapper.transform(key, value);
+        if (value == null) {
+            return null;
+        }
+        content.earlyReads().record(key);
+        return wrapper == null ? value : wrapper.transform(key, value);
     }
 
     @Override

@@ -30,6 +30,7 @@ final class DocumentSources {
     private final String marker;
     private final String namePrefix;
     private final KeyRule keys;
+    private final EarlyReads earlyReads;
     /** The source that was last built for each active profile. Validation, binding and installation share it. */
     private final Map<String, DocumentSource> recent = new HashMap<>();
 
@@ -42,18 +43,19 @@ final class DocumentSources {
 
     DocumentSources(
             MutablePropertySources environment,
-            String marker,
+            ImportLoader.Marker marker,
             String application,
             KeyRule keys,
             ConfigSnapshot initial) {
         this.environment = environment;
-        this.marker = marker;
+        this.marker = marker.getName();
+        this.earlyReads = marker.earlyReads();
         this.namePrefix = ImportResolver.PREFIX + application + "/";
         this.keys = keys;
         this.installed = initial;
         initial.documents().forEach(document -> recent.put(document.profile(), source(document)));
         placed.putAll(recent);
-        sources(initial).forEach(source -> environment.addBefore(marker, source));
+        sources(initial).forEach(source -> environment.addBefore(marker.getName(), source));
     }
 
     ConfigSnapshot installed() {
@@ -201,7 +203,7 @@ final class DocumentSources {
                 wrappers.getOrDefault(document.profile(), wrappers.get(ConfigDocument.DEFAULT_PROFILE));
         DocumentSource source = recent.get(document.profile());
         if (source == null || !source.isFor(document, wrapper)) {
-            source = DocumentSource.of(namePrefix + document.profile(), document, keys, wrapper);
+            source = DocumentSource.of(namePrefix + document.profile(), document, keys, earlyReads, wrapper);
             recent.replace(document.profile(), source);
         }
         return source;

@@ -1,15 +1,17 @@
 package io.distsync.boot.autoconfigure.config;
 
-import io.distsync.config.ConfigSnapshot;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
 
 /**
  * Records the properties that the application looks up while the import still waits for a bean. Conditions and the
- * dependencies of that bean receive local values instead of stored ones.
+ * dependencies of that bean receive local values, or the values of a first read that may have reached another store.
  */
 final class EarlyReads {
 
@@ -34,12 +36,20 @@ final class EarlyReads {
         return recorded;
     }
 
-    /** Returns the stored keys that one of the lookups has missed. Log levels are exempt, because they change at once. */
-    static List<String> missed(Set<String> lookups, ConfigSnapshot stored, List<String> ignoredKeys) {
+    /**
+     * Returns the keys for which one of the lookups has received another value than the store holds. Log levels are exempt,
+     * because they change at once.
+     *
+     * @param early the values that the lookups have seen
+     */
+    static List<String> missed(
+            Set<String> lookups, Map<String, String> early, Map<String, String> stored, List<String> ignoredKeys) {
         Set<ConfigurationPropertyName> requested =
                 lookups.stream().map(KeyRule::name).collect(Collectors.toSet());
         Set<String> ignored = Set.copyOf(ignoredKeys);
-        return stored.values().keySet().stream()
+        return Stream.concat(early.keySet().stream(), stored.keySet().stream())
+                .distinct()
+                .filter(key -> !Objects.equals(early.get(key), stored.get(key)))
                 .filter(key -> !ignored.contains(key) && !key.startsWith("logging."))
                 .filter(key -> isCovered(KeyRule.name(key), requested))
                 .sorted()

@@ -61,6 +61,13 @@ class OwnStoreImportTest extends ConfigApplications {
     }
 
     @Test
+    void importWithoutAModeWarns(CapturedOutput output) {
+        start(application(), IMPORT);
+
+        eventually().untilAsserted(() -> assertThat(output).contains("'config:orders' exists only in this process"));
+    }
+
+    @Test
     void readsTheServiceBean() {
         try (SyncService service = SyncService.using(store)) {
             App app = start(on(service), IMPORT);
@@ -98,7 +105,7 @@ class OwnStoreImportTest extends ConfigApplications {
                 .hasStackTraceContaining("has read [pool.max-connections] before the import");
 
         start(on(new Holder(store), source), OPTIONAL);
-        assertThat(output).contains("Local values remain in use");
+        assertThat(output).contains("Only that reader keeps the earlier values");
     }
 
     /** The first read loads classes until its caller has given up, as a driver does on a busy processor. */

@@ -24,7 +24,10 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
 import org.springframework.boot.autoconfigure.ssl.SslAutoConfiguration;
 import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.boot.data.redis.autoconfigure.DataRedisAutoConfiguration;
@@ -32,6 +35,7 @@ import org.springframework.boot.data.redis.autoconfigure.DataRedisConnectionDeta
 import org.springframework.boot.kafka.autoconfigure.KafkaAutoConfiguration;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
+import org.springframework.context.annotation.Bean;
 import org.springframework.core.env.StandardEnvironment;
 import org.springframework.core.env.SystemEnvironmentPropertySource;
 
@@ -43,6 +47,7 @@ class RedisImportTest extends ConfigApplications {
     private static final String IMPORT = "--spring.config.import=sync:";
     private static final String OPTIONAL = "--spring.config.import=optional:sync:";
     private static final String IMPATIENT = "--sync.config.import-timeout=100ms";
+    private static final String LOG_INFO = "--logging.level.io.distsync.boot.autoconfigure.config.ConfigImport=info";
 
     private static RedisServer server;
 
@@ -53,6 +58,15 @@ class RedisImportTest extends ConfigApplications {
 
     @ImportAutoConfiguration(KafkaAutoConfiguration.class)
     static class WithKafka {}
+
+    static class WithCondition {
+
+        @Bean
+        @ConditionalOnProperty(name = "pool.max-connections", havingValue = "55")
+        Object feature() {
+            return new Object();
+        }
+    }
 
     @BeforeAll
     static void startRedis() {
@@ -102,19 +116,53 @@ class RedisImportTest extends ConfigApplications {
     @Test
     void connectionDetailsBeanSelectsTheStoreOfTheImport() {
         start(on(server.port()), IMPORT, "--spring.data.redis.database=3").set("pool.max-connections=20");
+
+        App app = start(withDetailsBean(3), IMPORT);
+
+        assertThat(app.bean(Pool.class).maxConnections()).isEqualTo(20);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"pool.max-connections=20", "pool.name=other"})
+    void conditionThatHasReadAnotherStoreIsReported(String stored, CapturedOutput output) {
+        start(on(server.port()), IMPORT).set("pool.max-connections=55");
+        start(on(server.port()), IMPORT, "--spring.data.redis.database=3").set(stored);
+
+        assertThatThrownBy(() -> start(withDetailsBean(3).sources(WithCondition.class), IMPORT))
+                .hasStackTraceContaining("has read [pool.max-connections] before the import");
+
+        start(withDetailsBean(3).sources(WithCondition.class), OPTIONAL);
+        assertThat(output).contains("Only that reader keeps the earlier values");
+    }
+
+    @Test
+    void unreadValuesOfAnotherStoreAreReplaced(CapturedOutput output) {
+        start(on(server.port()), IMPORT).set("pool.max-connections=55");
+
+        App app = start(withDetailsBean(3), IMPORT, LOG_INFO);
+
+        assertThat(app.bean(Pool.class).maxConnections()).isEqualTo(10);
+        assertThat(output).contains("which replaces the configuration that was read first");
+    }
+
+    @Test
+    void beanThatLeadsToTheSameStoreChangesNothing(CapturedOutput output) {
+        start(on(server.port()), IMPORT).set("pool.max-connections=55");
+
+        start(withDetailsBean(0).sources(WithCondition.class), IMPORT, LOG_INFO);
+
+        assertThat(output.getAll()).containsOnlyOnce("Starting with configuration");
+    }
+
+    private SpringApplicationBuilder withDetailsBean(int database) {
         DataRedisConnectionDetails details = new DataRedisConnectionDetails() {
             @Override
             public Standalone getStandalone() {
-                return Standalone.of("127.0.0.1", server.port(), 3);
+                return Standalone.of("127.0.0.1", server.port(), database);
             }
         };
-
-        App app = start(
-                on(server.port())
-                        .initializers(context -> context.getBeanFactory().registerSingleton("details", details)),
-                IMPORT);
-
-        assertThat(app.bean(Pool.class).maxConnections()).isEqualTo(20);
+        return on(server.port())
+                .initializers(context -> context.getBeanFactory().registerSingleton("details", details));
     }
 
     @Test
