@@ -2,6 +2,7 @@ package io.distsync.boot.autoconfigure.raft;
 
 import io.distsync.backend.raft.RaftStatus;
 import io.distsync.backend.raft.RaftSyncBackend;
+import io.distsync.boot.autoconfigure.BeanNameCheck;
 import io.distsync.boot.autoconfigure.ConditionalOnFlag;
 import io.distsync.boot.autoconfigure.SyncAutoConfiguration;
 import org.springframework.aot.hint.annotation.RegisterReflectionForBinding;
@@ -19,6 +20,7 @@ import org.springframework.context.annotation.Import;
 @ConditionalOnClass(value = RaftSyncBackend.class, name = "org.apache.ratis.server.RaftServer")
 @ConditionalOnFlag(value = "sync.enabled", matchIfMissing = true)
 @Import({
+    BeanNameCheck.class,
     RaftBackendConfiguration.class,
     RaftHealthConfiguration.class,
     RaftMetricsConfiguration.class,
