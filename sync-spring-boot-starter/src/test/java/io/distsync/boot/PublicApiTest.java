@@ -2,6 +2,7 @@ package io.distsync.boot;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.distsync.boot.autoconfigure.BeanNameCheck;
 import io.distsync.boot.autoconfigure.ConditionalOnMode;
 import io.distsync.boot.autoconfigure.CurrentInjection;
 import io.distsync.boot.autoconfigure.ProcessName;
@@ -55,6 +56,7 @@ class PublicApiTest {
             CurrentInjection.class,
             StartupBackend.class,
             ProcessName.class,
+            BeanNameCheck.class,
             CallerTransaction.class,
             MissedCalls.class,
             RunningWork.class,
