@@ -6,11 +6,12 @@
 -- A stripe has two keys without a time to live. If one is lost, the stripe starts again. The first key names the channel
 -- and holds the position, which counts the writes. It starts at the time in microseconds, so no position repeats.
 -- The second key is the hash of the floors:
---   floor      the first position
+--   floor      the first position, or that of the latest clear whose field was removed
 --   #CACHE     the position of the last clear of a cache, and the end of its settling time
 --
 -- An entry is a string that starts with the position of its write, its kind and the incarnation of the server. It
--- counts as absent if another incarnation wrote it, or if it precedes the floor or the last clear.
+-- counts as absent if another incarnation wrote it. If it precedes the last clear, or the floor for a cache without a
+-- field, only its settling time counts.
 --   V   a value, which lives as long as the key
 --   M   the marker of an eviction, which settles as long as the key lives
 --   L   a key that is loading or settling: its deadlines, its token and possibly a value
@@ -21,6 +22,7 @@ if not stripe then return 0 end
 
 local HEADER, HEADER_SIZE = '>dc1I4', 13
 local LOAD, LOAD_SIZE = '>dddddB', 41
+local MAX_CLEARS, SAMPLE_SIZE = 1000, 8
 local INCARNATION = @incarnation@
 
 -- A full server accepts a deletion, and after it every other command of the script.
@@ -55,6 +57,21 @@ local function broadcast()
   redis.call('@publish@', stripe, struct.pack('>dc0', position, key))
 end
 
+-- Replaces the field of an old, settled clear with the floor, which applies to all caches. A sample bounds the work.
+local function forgetOldClear()
+  if redis.call('HLEN', floors) - 1 <= MAX_CLEARS then return end
+  local sample, oldest, field = redis.call('HRANDFIELD', floors, SAMPLE_SIZE, 'WITHVALUES'), position, nil
+  for i = 1, #sample, 2 do
+    if sample[i] ~= 'floor' then
+      local cleared, settlesAt = struct.unpack('>dd', sample[i + 1])
+      if cleared < oldest and settlesAt <= now then oldest, field = cleared, sample[i] end
+    end
+  end
+  if not field then return end
+  redis.call('HSET', floors, 'floor', string.format('%.0f', math.max(oldest, redis.call('HGET', floors, 'floor') + 0)))
+  redis.call('HDEL', floors, field)
+end
+
 if operation == 'position' or operation == 'skip' or operation == 'clear' then
   local positions = {}
   for i = 1, #KEYS, 2 do
@@ -67,6 +84,7 @@ if operation == 'position' or operation == 'skip' or operation == 'clear' then
       key = stripe .. ':' .. ARGV[2] .. '#'
       broadcast()
       redis.call('HSET', floors, '#' .. ARGV[2], struct.pack('>dd', position, now + ARGV[3]))
+      for _ = 1, 2 do forgetOldClear() end -- one more than a clear adds, so an oversized hash shrinks
     end
     positions[#positions + 1] = position
   end
@@ -79,7 +97,7 @@ local expiresAt, settlesAt, token, tokenEndsAt, heldUntil, doomed = 0, 0, 0, 0, 
 local stored = redis.pcall('GET', key)
 if type(stored) == 'string' and #stored >= HEADER_SIZE then
   local written, kind, incarnation = struct.unpack(HEADER, stored)
-  if incarnation == INCARNATION and written >= floor and written <= position then
+  if incarnation == INCARNATION and written <= position then
     if kind == 'V' then
       value, expiresAt = string.sub(stored, HEADER_SIZE + 1), now + redis.call('PTTL', key)
     elseif kind == 'M' then
@@ -88,6 +106,7 @@ if type(stored) == 'string' and #stored >= HEADER_SIZE then
       expiresAt, settlesAt, token, tokenEndsAt, heldUntil, doomed = struct.unpack(LOAD, stored, HEADER_SIZE + 1)
       value = string.sub(stored, HEADER_SIZE + LOAD_SIZE + 1)
     end
+    if written < floor then expiresAt, tokenEndsAt = 0, 0 end
   end
 end
 
