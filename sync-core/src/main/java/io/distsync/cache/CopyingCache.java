@@ -31,8 +31,11 @@ final class CopyingCache<K, V> implements SyncCache<K, V>, InternalCopier<V> {
     }
 
     @Override
-    public Optional<V> copy(V value) {
-        return Optional.ofNullable(snapshots.restore(snapshots.take(value))).map(Found::value);
+    public Optional<Copy<V>> copy(V value) {
+        Snapshot<V> snapshot = snapshots.take(value);
+        return Optional.ofNullable(snapshots.restore(snapshot))
+                .map(Found::value)
+                .map(copy -> new Copy<>(copy, () -> Objects.equals(snapshot, snapshots.take(value))));
     }
 
     @Override

@@ -3,6 +3,7 @@ package io.distsync.boot.autoconfigure.cache;
 import io.distsync.cache.CacheLookup;
 import io.distsync.cache.SyncCache;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /** A change of a cache, as a value that a transaction can defer. */
@@ -23,10 +24,20 @@ sealed interface CacheWrite {
     /** A write that affects one key. */
     sealed interface Keyed extends CacheWrite {
         Object key();
+
+        /** Tells whether the value is current. A copy is outdated once its original has changed. */
+        default BooleanSupplier current() {
+            return () -> true;
+        }
     }
 
     /** The result of a load. The cache rejects it if another write has overtaken the load. */
-    record Fill(Object key, @Nullable Object value, CacheLookup.Miss<Object> miss) implements Keyed {
+    record Fill(Object key, @Nullable Object value, CacheLookup.Miss<Object> miss, BooleanSupplier current)
+            implements Keyed {
+        Fill(Object key, @Nullable Object value, CacheLookup.Miss<Object> miss) {
+            this(key, value, miss, () -> true);
+        }
+
         @Override
         public void apply(SyncCache<Object, Object> cache) {
             miss.fillOrEvictAsync(value).join();
@@ -50,7 +61,12 @@ sealed interface CacheWrite {
     }
 
     /** A new value. If it follows a miss, it may be an overtaken load instead, and then expires early. */
-    record Put(Object key, @Nullable Object value, CacheLookup.@Nullable Miss<Object> miss) implements Keyed {
+    record Put(Object key, @Nullable Object value, CacheLookup.@Nullable Miss<Object> miss, BooleanSupplier current)
+            implements Keyed {
+        Put(Object key, @Nullable Object value, CacheLookup.@Nullable Miss<Object> miss) {
+            this(key, value, miss, () -> true);
+        }
+
         @Override
         public void apply(SyncCache<Object, Object> cache) {
             if (miss == null) {

@@ -24,15 +24,20 @@ final class DeferredWrites {
     private final Map<String, Pending> byId = new LinkedHashMap<>();
     private final Map<String, Pending> onRollback = new LinkedHashMap<>();
     private boolean cleared;
-    private int rollbacks;
+    /** Counts the rollbacks and suspensions. The commit cannot confirm the result of a call that spans one. */
+    private int interruptions;
+
     private boolean ended;
 
     /** A write, and its key as it was at the call. The caller may modify the key before the commit. */
     private record Pending(InternalPinnedKey key, CacheWrite.Keyed write) {
 
-        /** Stores no value for a modified key, because memory would find that value by the modified object. */
+        /**
+         * Stores no value for a modified key, because memory would find that value by the modified object. Stores no
+         * outdated copy either, because the transaction may have committed the change of the original.
+         */
         CompletableFuture<?> applyAsync(SyncCache<Object, Object> cache) {
-            if (key.isIntact()) {
+            if (key.isIntact() && write.current().getAsBoolean()) {
                 return write.applyAsync(cache);
             }
             write.discard();
@@ -48,14 +53,14 @@ final class DeferredWrites {
         }
     }
 
-    /** The part of one asynchronous call in the transaction. */
+    /** The part of one asynchronous call or one {@code @CachePut} in the transaction. */
     final class Handle {
 
-        private final int rollbacksAtCall;
+        private final int interruptionsAtCall;
 
         Handle() {
             synchronized (DeferredWrites.this) {
-                rollbacksAtCall = rollbacks;
+                interruptionsAtCall = interruptions;
             }
         }
 
@@ -63,7 +68,7 @@ final class DeferredWrites {
         @Nullable
         CacheWrite defer(CacheWrite write) {
             synchronized (DeferredWrites.this) {
-                CacheWrite confirmed = rollbacks == rollbacksAtCall ? write : write.withoutValue();
+                CacheWrite confirmed = interruptions == interruptionsAtCall ? write : write.withoutValue();
                 if (confirmed == null || ended) {
                     return confirmed;
                 }
@@ -124,9 +129,14 @@ final class DeferredWrites {
                 : null;
     }
 
+    /** Records that code runs outside the transaction. Other writers may overtake its changes before the commit. */
+    synchronized void suspend() {
+        interruptions++;
+    }
+
     /** Drops all values but keeps their invalidations. The result is correct whichever changes the database keeps. */
     synchronized void forgetValues() {
-        rollbacks++;
+        interruptions++;
         byId.values().forEach(Pending::discard);
         byId.values().removeIf(Pending::isFill);
         byId.replaceAll((id, pending) ->

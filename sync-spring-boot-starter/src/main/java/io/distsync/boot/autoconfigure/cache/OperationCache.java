@@ -15,16 +15,16 @@ final class OperationCache extends SpringCache {
     /* Threads. Spring calls put only after the read has completed, which orders the accesses to the fields. */
 
     private final CachedCall call;
-    /** The transaction in which an asynchronous call began. Its result may arrive on any thread. */
+    /** The transaction in which the call began. An asynchronous call may outlast it, and a put may suspend it. */
     private final DeferredWrites.@Nullable Handle origin;
 
     private boolean hasRead;
     private CacheLookup.@Nullable Miss<Object> miss;
 
-    OperationCache(SpringCache shared, CachedCall call) {
+    OperationCache(SpringCache shared, CachedCall call, boolean puts) {
         super(shared.cache, shared.transactions, shared.trusted);
         this.call = call;
-        origin = call.isAsynchronous() ? transactions.join() : null;
+        origin = puts || call.isAsynchronous() ? transactions.join() : null;
     }
 
     @Override

@@ -2,6 +2,7 @@ package io.distsync.boot.autoconfigure.cache;
 
 import io.distsync.cache.CacheLookup;
 import io.distsync.cache.InternalCopier;
+import io.distsync.cache.InternalCopier.Copy;
 import io.distsync.cache.SyncCache;
 import java.util.Optional;
 import java.util.concurrent.Callable;
@@ -171,7 +172,7 @@ abstract sealed class SpringCache implements Cache permits SharedCache, Operatio
 
     /** Returns a copy if this cache returns copies and can make one, or else the value itself. */
     final Object copyIfPossible(Object value) {
-        return copy(value).orElse(value);
+        return copy(value).map(Copy::value).orElse(value);
     }
 
     /**
@@ -180,15 +181,17 @@ abstract sealed class SpringCache implements Cache permits SharedCache, Operatio
      */
     private @Nullable CacheWrite detach(CacheWrite write) {
         if (write instanceof CacheWrite.Put put && put.value() != null) {
-            Object copy = copy(put.value()).orElse(null);
-            return copy == null ? new CacheWrite.Evict(put.key()) : new CacheWrite.Put(put.key(), copy, put.miss());
+            Copy<Object> copy = copy(put.value()).orElse(null);
+            return copy == null
+                    ? new CacheWrite.Evict(put.key())
+                    : new CacheWrite.Put(put.key(), copy.value(), put.miss(), copy.current());
         }
         if (write instanceof CacheWrite.Fill fill && fill.value() != null) {
-            Object copy = copy(fill.value()).orElse(null);
+            Copy<Object> copy = copy(fill.value()).orElse(null);
             if (copy == null) {
                 fill.discard();
             }
-            return copy == null ? null : new CacheWrite.Fill(fill.key(), copy, fill.miss());
+            return copy == null ? null : new CacheWrite.Fill(fill.key(), copy.value(), fill.miss(), copy.current());
         }
         return write;
     }
@@ -196,12 +199,16 @@ abstract sealed class SpringCache implements Cache permits SharedCache, Operatio
     private @Nullable ValueWrapper readOwn(DeferredWrites deferred, Object key) {
         ValueWrapper own = deferred.read(key);
         Object value = own == null ? null : own.get();
-        return value == null ? own : copy(value).map(SimpleValueWrapper::new).orElse(null);
+        return value == null
+                ? own
+                : copy(value).map(copy -> new SimpleValueWrapper(copy.value())).orElse(null);
     }
 
     @SuppressWarnings("unchecked") // The cache copies its own type of values.
-    private Optional<Object> copy(Object value) {
-        return cache instanceof InternalCopier ? ((InternalCopier<Object>) cache).copy(value) : Optional.of(value);
+    private Optional<Copy<Object>> copy(Object value) {
+        return cache instanceof InternalCopier
+                ? ((InternalCopier<Object>) cache).copy(value)
+                : Optional.of(new Copy<>(value, () -> true));
     }
 
     /** Replaces the object that stands for null in Spring's caches. */

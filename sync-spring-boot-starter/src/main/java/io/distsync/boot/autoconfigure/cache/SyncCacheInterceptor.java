@@ -64,7 +64,7 @@ final class SyncCacheInterceptor extends CacheInterceptor {
             if (cache instanceof SpringCache shared) {
                 shared.trusted.trustResultOf(context.getMethod());
                 call.use(shared.transactions);
-                views.add(new OperationCache(shared, call));
+                views.add(new OperationCache(shared, call, context.getOperation() instanceof CachePutOperation));
                 if (shared.cache.options().copyValues() && putsResult(context.getOperation())) {
                     call.copyElementsWith(shared::copyIfPossible);
                 }

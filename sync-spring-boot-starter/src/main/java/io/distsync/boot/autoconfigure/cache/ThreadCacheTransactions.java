@@ -91,6 +91,11 @@ final class ThreadCacheTransactions implements CacheTransactions {
 
         @Override
         public void suspend() {
+            writes.suspend();
+            unbind();
+        }
+
+        private void unbind() {
             if (current() == writes) {
                 TransactionSynchronizationManager.unbindResource(ThreadCacheTransactions.this);
             }
@@ -112,7 +117,7 @@ final class ThreadCacheTransactions implements CacheTransactions {
         @Override
         public void beforeCompletion() {
             completing = true;
-            suspend();
+            unbind();
         }
 
         @Override
@@ -127,7 +132,7 @@ final class ThreadCacheTransactions implements CacheTransactions {
         /** Spring logs an exception from this method. One from afterCommit would make the commit appear to fail. */
         @Override
         public void afterCompletion(int status) {
-            suspend();
+            unbind();
             open.decrementAndGet();
             if (status != STATUS_COMMITTED) {
                 // The method of a write may have committed in a transaction of its own.

@@ -6,10 +6,14 @@ import io.distsync.boot.autoconfigure.cache.Drafts.Draft;
 import io.distsync.boot.autoconfigure.cache.Drafts.Form;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicIntegerArray;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.cache.Cache;
 import org.springframework.security.core.userdetails.User;
 
 /** The cases for Spring's caches with {@code copy-values}. */
@@ -55,18 +59,44 @@ abstract class CacheCopyConformance extends CacheTransactionConformance {
         assertThat(read().text).isEqualTo("stored");
     }
 
-    @Test
-    @DisplayName("N21: a write that waits for a commit keeps the state that its value had at the call")
-    void deferredWritesAreCopied() {
-        inTransaction(status -> drafts(0).plain(key, () -> new Draft("loaded")).text = "changed");
-        assertThat(read().text).isEqualTo("loaded");
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    @DisplayName("N21: a put whose value changes before the commit, as an entity does in a flush, becomes an eviction")
+    void putOfAChangedValueEvicts(boolean changes) {
+        drafts(0).put(key, new Draft("stored"));
 
         inTransaction(status -> {
-            drafts(0).put(key, new Draft("put")).text = "changed";
+            Draft draft = drafts(0).put(key, new Draft("put"));
             read().text = "changed";
+            draft.text = changes ? "flushed" : "put";
             assertThat(read().text).isEqualTo("put");
         });
-        assertThat(read().text).isEqualTo("put");
+
+        assertThat(read().text).isEqualTo(changes ? "reloaded" : "put");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"PLAIN, loaded, loaded", "PLAIN, flushed, reloaded", "SYNC, loaded, loaded", "SYNC, flushed, reloaded"})
+    @DisplayName("N21: a loaded value that changes before the commit is not cached")
+    void loadOfAChangedValueIsDropped(Form form, String atCommit, String expected) {
+        inTransaction(status -> form.read(drafts(0), key, () -> new Draft("loaded"), draft -> draft.text = atCommit));
+
+        assertThat(read().text).isEqualTo(expected);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    @DisplayName("N21: the commit also detects the change of a value that only Java serialization can copy")
+    void putOfAChangedSerializedValueEvicts(boolean changes) {
+        Cache cache = nodes.get(0).getBean(SyncCacheManager.class).getCache(Drafts.CACHE);
+        AtomicIntegerArray versions = new AtomicIntegerArray(1);
+
+        inTransaction(status -> {
+            cache.put(key, versions);
+            versions.set(0, changes ? 1 : 0);
+        });
+
+        assertThat(cache.get(key) == null).isEqualTo(changes);
     }
 
     @Test

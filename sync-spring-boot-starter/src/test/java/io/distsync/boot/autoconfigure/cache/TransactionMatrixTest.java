@@ -24,6 +24,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.springframework.aop.framework.ProxyFactory;
 import org.springframework.boot.data.redis.autoconfigure.DataRedisAutoConfiguration;
@@ -175,6 +176,31 @@ class TransactionMatrixTest extends CachingNodes {
         assertThat(cache(0).get(key, String.class)).isNotEqualTo(NEW);
     }
 
+    @ParameterizedTest
+    @CsvSource({
+        "PLAIN, REQUIRES_NEW, false",
+        "PLAIN, REQUIRES_NEW, true",
+        "PLAIN, NOT_SUPPORTED, false",
+        "FUTURE, REQUIRES_NEW, false",
+        "MONO, REQUIRES_NEW, false"
+    })
+    void putOutsideTheCallersTransactionDoesNotUndoALaterEviction(
+            Result result, Propagation propagation, boolean readOnly) {
+        Case given = new Case(Operation.PUT, result, propagation, Caller.COMMITS, Method.COMMITS, Outermost.CACHE);
+        Items items = proxy(given, nodes.get(0).getBean(CacheInterceptor.class));
+        String key = UUID.randomUUID().toString();
+        CompletableFuture<String> gate = new CompletableFuture<>();
+        TransactionTemplate caller = new TransactionTemplate(transactions);
+        caller.setReadOnly(readOnly);
+
+        caller.executeWithoutResult(status -> {
+            finish(gate, call(given, items, key, gate));
+            Prices.start(() -> cache(1).evictIfPresent(key)).join();
+        });
+
+        assertThat(cache(0).get(key)).isNull();
+    }
+
     private void check(Case given, SoftAssertions softly) {
         Outcome near = run(given, nodes.get(0).getBean(CacheInterceptor.class), List.of(cache(0), cache(1)));
         Outcome redis = run(given, redisAdvice, redisCaches);
@@ -201,13 +227,19 @@ class TransactionMatrixTest extends CachingNodes {
         if (!near.row().equals(redis.row()) || near.refused() != redis.refused()) {
             return false;
         }
-        // The near cache evicts where Redis may keep a value: after a rollback, and at the commit of a transaction in
-        // which Redis has already evicted.
+        // The near cache evicts where Redis may keep a value: after a rollback, for a put whose method has suspended
+        // the
+        // caller's transaction, and at the commit of a transaction in which Redis has already evicted.
+        boolean suspends = given.operation() == Operation.PUT
+                && given.advice() == Outermost.CACHE
+                && (given.propagation() == Propagation.REQUIRES_NEW
+                        || given.propagation() == Propagation.NOT_SUPPORTED);
         boolean rollback = given.caller() == Caller.ROLLS_BACK || given.method() == Method.ROLLS_BACK;
         boolean redisEvictsEarly = given.operation() == Operation.EVICT_FIRST
                 || (given.operation() != Operation.PUT && given.result() != Result.PLAIN);
         return redis.isWrong()
-                || (near.cached() == null && (rollback || (redisEvictsEarly && given.caller() != Caller.NONE)));
+                || (near.cached() == null
+                        && (rollback || ((suspends || redisEvictsEarly) && given.caller() != Caller.NONE)));
     }
 
     private Outcome run(Case given, Advice caching, List<Cache> caches) {
