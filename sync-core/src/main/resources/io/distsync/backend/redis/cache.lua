@@ -59,8 +59,9 @@ end
 
 -- Replaces the field of an old, settled clear with the floor, which applies to all caches. A sample bounds the work.
 local function forgetOldClear()
-  if redis.call('HLEN', floors) - 1 <= MAX_CLEARS then return end
-  local sample, oldest, field = redis.call('HRANDFIELD', floors, SAMPLE_SIZE, 'WITHVALUES'), position, nil
+  local size = redis.pcall('HLEN', floors) -- an ACL for an earlier release may lack this command and the next
+  if type(size) ~= 'number' or size - 1 <= MAX_CLEARS then return end
+  local sample, oldest, field = redis.pcall('HRANDFIELD', floors, SAMPLE_SIZE, 'WITHVALUES'), position, nil
   for i = 1, #sample, 2 do
     if sample[i] ~= 'floor' then
       local cleared, settlesAt = struct.unpack('>dd', sample[i + 1])

@@ -96,6 +96,15 @@ class RedisCacheFloorsTest {
     }
 
     @Test
+    void clearNeedsNoPermissionToForget() {
+        for (String command : List.of("-hrandfield", "-hlen")) {
+            server.call("ACL", "SETUSER", "default", command);
+
+            assertThat(forEachCache(i -> store.clear("c" + i, 0, ZERO))).hasSize(CACHES);
+        }
+    }
+
+    @Test
     void oneClearForgetsAtMostTwoOthers() {
         forEachCache(i -> store.clear("c" + i, 0, HOUR));
         assertThat(recordedClears()).isEqualTo(CACHES);
