@@ -2,6 +2,7 @@ package io.distsync.sample;
 
 import jakarta.servlet.RequestDispatcher;
 import jakarta.servlet.http.HttpServletRequest;
+import java.net.URI;
 import org.springframework.boot.webmvc.error.ErrorController;
 import org.springframework.http.HttpStatus;
 import org.springframework.http.ProblemDetail;
@@ -20,12 +21,15 @@ final class ProblemErrorController implements ErrorController {
                 : HttpStatus.NOT_FOUND;
         ProblemDetail problem = ProblemDetail.forStatus(status == null ? HttpStatus.INTERNAL_SERVER_ERROR : status);
         if (request.getAttribute(RequestDispatcher.ERROR_REQUEST_URI) instanceof String path) {
-            problem.setInstance(
-                    UriComponentsBuilder.fromPath(path).build().encode().toUri());
+            problem.setInstance(instance(path));
         }
         if (request.getAttribute(RequestDispatcher.ERROR_MESSAGE) instanceof String message && !message.isEmpty()) {
             problem.setDetail(message);
         }
         return problem;
+    }
+
+    static URI instance(String path) {
+        return UriComponentsBuilder.fromPath(path).build().encode().toUri();
     }
 }

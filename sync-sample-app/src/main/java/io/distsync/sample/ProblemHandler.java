@@ -18,6 +18,7 @@ import org.springframework.http.ResponseEntity;
 import org.springframework.http.converter.HttpMessageNotReadableException;
 import org.springframework.web.bind.annotation.ExceptionHandler;
 import org.springframework.web.bind.annotation.RestControllerAdvice;
+import org.springframework.web.context.request.ServletWebRequest;
 import org.springframework.web.context.request.WebRequest;
 import org.springframework.web.servlet.mvc.method.annotation.ResponseEntityExceptionHandler;
 import org.springframework.web.util.DisconnectedClientHelper;
@@ -96,6 +97,17 @@ final class ProblemHandler extends ResponseEntityExceptionHandler {
             detail += " Example: {\"counter\": 1, \"note\": \"text\"}";
         }
         return respond(e, problem(HttpStatus.BAD_REQUEST, detail), request);
+    }
+
+    /** Names the path of the request, which Spring Framework 7.1 no longer does by itself. */
+    @Override
+    protected ResponseEntity<Object> createResponseEntity(
+            @Nullable Object body, HttpHeaders headers, HttpStatusCode status, WebRequest request) {
+        if (body instanceof ProblemDetail problem && request instanceof ServletWebRequest servlet) {
+            problem.setInstance(
+                    ProblemErrorController.instance(servlet.getRequest().getRequestURI()));
+        }
+        return super.createResponseEntity(body, headers, status, request);
     }
 
     private @Nullable ResponseEntity<Object> respond(Exception e, ProblemDetail problem, WebRequest request) {
