@@ -5,6 +5,7 @@ import java.util.Arrays;
 import org.springframework.util.StringUtils;
 import org.springframework.web.context.request.RequestAttributes;
 import org.springframework.web.context.request.RequestContextHolder;
+import org.springframework.web.context.request.ServletRequestAttributes;
 
 /**
  * Extracts the topic name from a request. Spring Boot drops empty path segments, which would turn {@code a//b} into
@@ -22,8 +23,14 @@ final class RequestedTopic {
     static String name(String... segments) {
         RequestAttributes request = RequestContextHolder.getRequestAttributes();
         if (request != null) {
+            // From Spring Boot 4.2 on, the query parameter no longer overrides the segments.
+            if (request instanceof ServletRequestAttributes servlet) {
+                String parameter = servlet.getRequest().getParameter("name");
+                if (parameter != null) {
+                    return parameter;
+                }
+            }
             String rawName = remainder(attribute(request, PATH), attribute(request, PATTERN));
-            // The segments differ from the path if a query parameter has overridden them.
             if (Arrays.equals(StringUtils.tokenizeToStringArray(rawName, "/", false, true), segments)) {
                 return rawName;
             }

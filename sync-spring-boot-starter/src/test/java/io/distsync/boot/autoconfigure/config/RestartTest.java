@@ -132,6 +132,7 @@ class RestartTest extends ConfigApplications {
 
     @Test
     void jasyptDecryptsTheValuesAtStartup() {
+        WrappedSourcesTest.assumeJasyptRuns();
         App first = start(node(WithJasypt.class), "--jasypt.encryptor.password=key");
         String secret = first.bean(StringEncryptor.class).encrypt("7");
         first.write(first.change("default", "pool.max-connections=ENC(" + secret + ")")

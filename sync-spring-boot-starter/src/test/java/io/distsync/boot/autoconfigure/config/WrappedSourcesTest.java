@@ -39,8 +39,12 @@ class WrappedSourcesTest extends ConfigApplications {
     @EnableEncryptableProperties
     static class WithJasypt {}
 
-    private SpringApplicationBuilder withJasypt() {
+    static void assumeJasyptRuns() {
         assumeTrue(ClassUtils.isPresent(NEEDED_BY_JASYPT, null), "Jasypt does not run on this Spring Boot");
+    }
+
+    private SpringApplicationBuilder withJasypt() {
+        assumeJasyptRuns();
         return application(WithJasypt.class);
     }
 
