@@ -2,6 +2,7 @@ package io.distsync.backend.raft;
 
 import io.distsync.backend.raft.RaftStartupException.Reason;
 import java.io.IOException;
+import java.lang.reflect.Field;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import org.apache.ratis.conf.Parameters;
@@ -10,11 +11,14 @@ import org.apache.ratis.grpc.GrpcConfigKeys;
 import org.apache.ratis.protocol.ClientId;
 import org.apache.ratis.protocol.GroupManagementRequest;
 import org.apache.ratis.protocol.RaftGroup;
+import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.raftlog.segmented.SegmentedRaftLog;
 import org.apache.ratis.server.storage.RaftStorage;
 import org.apache.ratis.statemachine.StateMachine;
 import org.apache.ratis.thirdparty.io.grpc.ServerServiceDefinition;
+import org.apache.ratis.util.AwaitToRun;
 import org.apache.ratis.util.ExitUtils;
 import org.apache.ratis.util.IOUtils;
 import org.slf4j.Logger;
@@ -81,7 +85,7 @@ final class RatisServer implements AutoCloseable {
             server.start();
             return new RatisServer(server, identity.self(), guard);
         } catch (IOException | RuntimeException e) {
-            IOUtils.cleanup(log, server);
+            close(server);
             if (e instanceof ExitUtils.ExitException) {
                 throw unavailable(settings.bind(), e);
             }
@@ -129,6 +133,24 @@ final class RatisServer implements AutoCloseable {
 
     @Override
     public void close() {
+        close(server);
+    }
+
+    private static void close(RaftServer server) {
+        stopCacheEviction(server);
         IOUtils.cleanup(log, server);
+    }
+
+    /** A closing log joins its eviction thread while it holds its lock, and hangs if that thread waits for the lock. */
+    private static void stopCacheEviction(RaftServer server) {
+        try {
+            Field eviction = SegmentedRaftLog.class.getDeclaredField("cacheEviction");
+            eviction.setAccessible(true);
+            for (RaftGroupId group : server.getGroupIds()) {
+                ((AwaitToRun) eviction.get(server.getDivision(group).getRaftLog())).close();
+            }
+        } catch (IOException | ReflectiveOperationException | RuntimeException e) {
+            log.debug("Cannot stop the cache eviction of {}; its log may not have opened", server.getId(), e);
+        }
     }
 }

@@ -14,7 +14,9 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.DisplayName;
@@ -32,6 +34,27 @@ class RaftStartupTest {
     @AfterEach
     void close() {
         cluster.close();
+    }
+
+    /** Ratis would wait for that thread while it holds the lock that the thread needs. */
+    @Test
+    void cacheEvictionEndsBeforeTheLogCloses() {
+        try (TestCluster single = new TestCluster("a").startAll()) {
+            String member = single.group("a").self().id();
+            Thread eviction = Thread.getAllStackTraces().keySet().stream()
+                    .filter(thread -> thread.getName().startsWith(member)
+                            && thread.getName().contains("cacheEviction"))
+                    .findFirst()
+                    .orElseThrow();
+            List<Boolean> alive = new CopyOnWriteArrayList<>();
+
+            try (LogHook hook = LogHook.on("{}: shutdown", () -> alive.add(eviction.isAlive()))) {
+                single.stop("a");
+                assertThat(hook.calls()).isPositive();
+            }
+
+            assertThat(alive).containsOnly(false);
+        }
     }
 
     @Test
