@@ -85,7 +85,7 @@ final class Claims<V> {
                 then(CacheContext.resumeOn(executor, other.answer()), this::onSharedAnswer);
                 return;
             }
-            // The other waiters continue first, because this one may go on to run a loader.
+            // Publishes the answer before handling it, because a loader on this thread would delay the other waiters.
             then(
                     after(round == 0 ? Duration.ZERO : POLL.delay(round - 1))
                             .thenCompose(elapsed -> read())

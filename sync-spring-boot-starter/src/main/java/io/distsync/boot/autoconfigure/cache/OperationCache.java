@@ -68,8 +68,8 @@ final class OperationCache extends SpringCache {
         if (!transactions.seesUncommittedData()) {
             return remember(key, cache.lookup(key));
         }
-        // Nobody waits for a value that appears only at the commit. An asynchronous load may outlast the transaction,
-        // so it takes no token.
+        // The loaded value reaches the cache only at the commit, so this read must not make other readers wait.
+        // An asynchronous load takes no token, because it may outlast the transaction.
         return call.isAsynchronous() ? wrap(cache.getEntry(key)) : remember(key, cache.lookupNow(key));
     }
 
