@@ -239,7 +239,7 @@
       <artifactId>testcontainers-kafka</artifactId>
       <scope>test</scope>
     </dependency>
-    <!-- Checks the Prometheus names in docs/metrics.md. -->
+    <!-- Checks the Prometheus names in docs/reference/meters.md. -->
     <dependency>
       <groupId>io.micrometer</groupId>
       <artifactId>micrometer-registry-prometheus</artifactId>

@@ -1,5 +1,5 @@
 # Prometheus alerts for distsync. Each alert links to its runbook section. Adjust the thresholds to your application.
-# The `application` label is a common tag (see docs/metrics.md). Prometheus adds the `instance` label.
+# The `application` label is a common tag (see docs/reference/meters.md). Prometheus adds the `instance` label.
 groups:
   - name: distsync
     rules:
@@ -9,7 +9,7 @@ groups:
           severity: critical
         annotations:
           summary: "{{ $labels.instance }} has been unable to reach the store for {{ $value | humanizeDuration }}"
-          runbook: docs/runbook.md#the-store-does-not-answer
+          runbook: docs/operations/runbook.md#the-store-does-not-answer
       - alert: SyncViewStale
         expr: max by (application, instance, topic) (sync_view_age_seconds) > 30
         for: 1m
@@ -17,7 +17,7 @@ groups:
           severity: warning
         annotations:
           summary: "The view of {{ $labels.topic }} on {{ $labels.instance }} has been stale for {{ $value | humanizeDuration }}"
-          runbook: docs/runbook.md#a-view-is-stale
+          runbook: docs/operations/runbook.md#a-view-is-stale
       - alert: SyncUpdatesNotApplied
         expr: >-
           sum by (application, topic) (rate(sync_updates_total{outcome="not_applied"}[5m]))
@@ -27,7 +27,7 @@ groups:
           severity: warning
         annotations:
           summary: "{{ $value | humanizePercentage }} of the updates of {{ $labels.topic }} are not applied"
-          runbook: docs/runbook.md#updates-are-not-applied
+          runbook: docs/operations/runbook.md#updates-are-not-applied
       - alert: SyncUpdatesPending
         expr: max by (application, instance, topic) (sync_updates_pending) > 100
         for: 5m
@@ -35,14 +35,14 @@ groups:
           severity: warning
         annotations:
           summary: "{{ $value }} updates of {{ $labels.topic }} are pending on {{ $labels.instance }}"
-          runbook: docs/runbook.md#updates-are-not-applied
+          runbook: docs/operations/runbook.md#updates-are-not-applied
       - alert: SyncOutcomesUnknown
         expr: sum by (application, topic) (increase(sync_updates_total{outcome="unknown"}[10m])) > 0
         labels:
           severity: warning
         annotations:
           summary: "Some updates of {{ $labels.topic }} have an unknown outcome"
-          runbook: docs/runbook.md#outcomes-are-unknown
+          runbook: docs/operations/runbook.md#outcomes-are-unknown
       - alert: SyncConflictsHigh
         expr: >-
           sum by (application, topic) (rate(sync_conflicts_total[5m]))
@@ -52,21 +52,21 @@ groups:
           severity: info
         annotations:
           summary: "{{ $labels.topic }} averages {{ $value | humanize }} conflicts per commit"
-          runbook: docs/runbook.md#many-conflicts
+          runbook: docs/operations/runbook.md#many-conflicts
       - alert: SyncUndecodable
         expr: sum by (application, instance, topic) (increase(sync_undecodable_total[10m])) > 0
         labels:
           severity: critical
         annotations:
           summary: "{{ $labels.instance }} cannot decode a value in {{ $labels.topic }}"
-          runbook: docs/runbook.md#a-value-cannot-be-decoded
+          runbook: docs/operations/runbook.md#a-value-cannot-be-decoded
       - alert: SyncListenerFailing
         expr: sum by (application, topic) (increase(sync_listener_deliveries_total{outcome="failure"}[10m])) > 0
         labels:
           severity: warning
         annotations:
           summary: "A listener of {{ $labels.topic }} is throwing exceptions"
-          runbook: docs/runbook.md#a-listener-fails
+          runbook: docs/operations/runbook.md#a-listener-fails
       - alert: SyncListenerBehind
         expr: max by (application, instance, topic) (sync_listener_lag_changes) > 512
         for: 2m
@@ -74,21 +74,21 @@ groups:
           severity: warning
         annotations:
           summary: "A listener of {{ $labels.topic }} on {{ $labels.instance }} is {{ $value }} changes behind"
-          runbook: docs/runbook.md#a-listener-is-behind
+          runbook: docs/operations/runbook.md#a-listener-is-behind
       - alert: SyncListenerResets
         expr: sum by (application, topic) (increase(sync_listener_resets_total[15m])) > 0
         labels:
           severity: info
         annotations:
           summary: "Listeners of {{ $labels.topic }} were reset and skipped changes"
-          runbook: docs/runbook.md#a-listener-is-behind
+          runbook: docs/operations/runbook.md#a-listener-is-behind
       - alert: SyncBroadcastUnreachable
         expr: max by (application, instance) (sync_broadcast_unreachable_seconds) > 60
         labels:
           severity: warning
         annotations:
           summary: "{{ $labels.instance }} has been unable to reach Kafka for {{ $value | humanizeDuration }}"
-          runbook: docs/runbook.md#changes-are-not-broadcast
+          runbook: docs/operations/runbook.md#changes-are-not-broadcast
       - alert: SyncBroadcastPending
         expr: max by (application) (sync_broadcast_pending_commits) > 1000
         for: 5m
@@ -96,7 +96,7 @@ groups:
           severity: warning
         annotations:
           summary: "{{ $value }} commits are waiting in the outbox, which drops entries at 100,000 (per slot on Redis Cluster)"
-          runbook: docs/runbook.md#changes-are-not-broadcast
+          runbook: docs/operations/runbook.md#changes-are-not-broadcast
       - alert: SyncLocksLost
         expr: >-
           sum by (application) (increase(sync_locks_lost_total{reason!="maximum_hold"}[15m]))
@@ -105,7 +105,7 @@ groups:
           severity: warning
         annotations:
           summary: "Holders lost locks or permits before releasing them"
-          runbook: docs/runbook.md#locks-are-lost
+          runbook: docs/operations/runbook.md#locks-are-lost
       - alert: SyncLocksStuck
         expr: >-
           sum by (application) (sync_locks_waiting_claims) > 0
@@ -115,7 +115,7 @@ groups:
           severity: warning
         annotations:
           summary: "{{ $value }} lock requests are waiting, and no lock has been granted for 10 minutes"
-          runbook: docs/runbook.md#a-lock-seems-stuck
+          runbook: docs/operations/runbook.md#a-lock-seems-stuck
       - alert: SyncNoLeader
         expr: max by (application, election) (sync_leader) == 0
         for: 2m
@@ -123,14 +123,14 @@ groups:
           severity: critical
         annotations:
           summary: "Election {{ $labels.election }} has no leader"
-          runbook: docs/runbook.md#the-leader-changes-or-there-is-none
+          runbook: docs/operations/runbook.md#the-leader-changes-or-there-is-none
       - alert: SyncLeaderFlapping
         expr: sum by (application, election) (increase(sync_leader_changes_total[15m])) > 4
         labels:
           severity: warning
         annotations:
           summary: "Election {{ $labels.election }} had {{ $value | humanize }} leader changes in 15 minutes"
-          runbook: docs/runbook.md#the-leader-changes-or-there-is-none
+          runbook: docs/operations/runbook.md#the-leader-changes-or-there-is-none
       - alert: SyncServiceEmpty
         expr: max by (application, service) (sync_registry_instances{status="up"}) == 0
         for: 1m
@@ -138,7 +138,7 @@ groups:
           severity: critical
         annotations:
           summary: "No instance of {{ $labels.service }} is up"
-          runbook: docs/runbook.md#a-service-has-no-instances
+          runbook: docs/operations/runbook.md#a-service-has-no-instances
       - alert: SyncRegistrationFailing
         expr: max by (application, instance) (sync_registrations_instances{status="retrying"}) > 0
         for: 2m
@@ -146,7 +146,7 @@ groups:
           severity: warning
         annotations:
           summary: "{{ $labels.instance }} cannot register"
-          runbook: docs/runbook.md#a-service-has-no-instances
+          runbook: docs/operations/runbook.md#a-service-has-no-instances
       - alert: SyncCacheDegraded
         expr: min by (application, instance) (sync_cache_mode{mode="normal"}) == 0
         for: 2m
@@ -154,7 +154,7 @@ groups:
           severity: warning
         annotations:
           summary: "The caches of {{ $labels.instance }} are degraded"
-          runbook: docs/runbook.md#caches-are-degraded
+          runbook: docs/operations/runbook.md#caches-are-degraded
       - alert: SyncConfigRejected
         expr: min by (application, instance) (sync_config_valid) == 0
         for: 2m
@@ -162,7 +162,7 @@ groups:
           severity: warning
         annotations:
           summary: "{{ $labels.instance }} rejects the newest configuration"
-          runbook: docs/runbook.md#a-configuration-change-has-no-effect
+          runbook: docs/operations/runbook.md#a-configuration-change-has-no-effect
       - alert: SyncShardsUnowned
         expr: min by (application, group) (sync_shards_unowned_shards) > 0
         for: 5m
@@ -170,7 +170,7 @@ groups:
           severity: critical
         annotations:
           summary: "Shards of {{ $labels.group }} have no owner"
-          runbook: docs/runbook.md#shards-have-no-owner
+          runbook: docs/operations/runbook.md#shards-have-no-owner
       - alert: SyncProjectionFailed
         expr: max by (application, store, projection) (sync_projection_state{state="failed"}) > 0
         for: 1m
@@ -178,7 +178,7 @@ groups:
           severity: critical
         annotations:
           summary: "Projection {{ $labels.projection }} of {{ $labels.store }} has failed"
-          runbook: docs/runbook.md#a-projection-has-stopped-or-lags
+          runbook: docs/operations/runbook.md#a-projection-has-stopped-or-lags
       - alert: SyncProjectionBehind
         expr: max by (application, store, projection) (sync_projection_lag_revisions) > 10000
         for: 10m
@@ -186,7 +186,7 @@ groups:
           severity: warning
         annotations:
           summary: "Projection {{ $labels.projection }} of {{ $labels.store }} lags"
-          runbook: docs/runbook.md#a-projection-has-stopped-or-lags
+          runbook: docs/operations/runbook.md#a-projection-has-stopped-or-lags
       - alert: SyncEventStoreFull
         expr: max by (application, store) (sync_events_size_bytes / sync_events_limit_bytes) > 0.8
         for: 5m
@@ -194,7 +194,7 @@ groups:
           severity: warning
         annotations:
           summary: "Event store {{ $labels.store }} is {{ $value | humanizePercentage }} full"
-          runbook: docs/runbook.md#an-event-store-is-full
+          runbook: docs/operations/runbook.md#an-event-store-is-full
       - alert: SyncRaftNoMajority
         expr: max by (application, instance) (sync_raft_majority) == 0
         for: 1m
@@ -202,7 +202,7 @@ groups:
           severity: critical
         annotations:
           summary: "{{ $labels.instance }} reaches no majority"
-          runbook: docs/runbook.md#a-raft-member-has-no-majority
+          runbook: docs/operations/runbook.md#a-raft-member-has-no-majority
       - alert: SyncRaftMemberBehind
         expr: max by (application) (sync_raft_lag) > 100
         for: 10m
@@ -210,7 +210,7 @@ groups:
           severity: warning
         annotations:
           summary: "A Raft member of {{ $labels.application }} is down or lags"
-          runbook: docs/runbook.md#a-raft-member-is-down
+          runbook: docs/operations/runbook.md#a-raft-member-is-down
       - alert: SyncRaftStateLarge
         expr: max by (application) (sync_raft_state_size_bytes / sync_raft_state_quota_bytes) > 0.8
         for: 5m
@@ -218,7 +218,7 @@ groups:
           severity: warning
         annotations:
           summary: "The Raft state of {{ $labels.application }} is near its quota"
-          runbook: docs/runbook.md#the-raft-state-is-near-its-quota
+          runbook: docs/operations/runbook.md#the-raft-state-is-near-its-quota
       - alert: SyncRaftElections
         expr: max by (application) (changes(sync_raft_term[15m])) > 5
         for: 1m
@@ -226,4 +226,4 @@ groups:
           severity: warning
         annotations:
           summary: "The Raft leader of {{ $labels.application }} changes often"
-          runbook: docs/runbook.md#raft-elections-are-frequent
+          runbook: docs/operations/runbook.md#raft-elections-are-frequent

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  * extend this class and supply a {@link ServiceFixture}. The suite skips tests that need an unsupported capability and
  * reports the reason.
  *
- * <p>Each display name starts with a rule number from {@code docs/semantics.md}: S for state and compare-and-set, F for
+ * <p>Each display name starts with a rule number from {@code docs/reference/guarantees.md}: S for state and compare-and-set, F for
  * the change feed, or API for the other guarantees in the Javadoc.
  */
 @Timeout(60)

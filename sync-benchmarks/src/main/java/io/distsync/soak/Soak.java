@@ -10,7 +10,7 @@ import java.util.Locale;
 
 /**
  * Runs the soak test: {@code --mode redis|kafka --minutes 60 --to docs/soak}. Exits with status 1 after a violation or
- * a leak. See docs/soak.md for the workload and the checks.
+ * a leak. See docs/operations/soak.md for the workload and the checks.
  */
 public final class Soak {
 

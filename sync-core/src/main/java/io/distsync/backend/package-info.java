@@ -61,7 +61,7 @@
  * <p>In {@code io.distsync.backend.support}, {@code TopicStore} is the reference implementation of the commit rules,
  * and {@code Follower} drives a subscription over a feed that may lose, repeat or reorder changes. To test a backend,
  * extend {@code SyncBackendConformance} and {@code SyncServiceConformance}. They check the numbered rules of
- * {@code docs/semantics.md}.
+ * {@code docs/reference/guarantees.md}.
  */
 @NullMarked
 package io.distsync.backend;

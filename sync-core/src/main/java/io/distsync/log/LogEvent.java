@@ -7,7 +7,7 @@ import org.slf4j.spi.NOPLoggingEventBuilder;
 
 /**
  * The events that the library logs. Each line carries the stable name of its event under {@value #KEY}, which
- * structured log formats write as a field. The table in docs/failures.md is generated from this enum.
+ * structured log formats write as a field. The table in docs/reference/log-events.md is generated from this enum.
  */
 public enum LogEvent {
     DISPATCHER_FAILED("sync.dispatcher.failed", Level.ERROR, "a bug in the library"),
@@ -350,7 +350,7 @@ public enum LogEvent {
         return level;
     }
 
-    /** Returns the explanation for the table in docs/failures.md. */
+    /** Returns the explanation for the table in docs/reference/log-events.md. */
     public String meaning() {
         return meaning;
     }

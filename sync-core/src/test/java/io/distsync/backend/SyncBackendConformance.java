@@ -10,7 +10,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  * The JUnit Jupiter conformance suite for {@link SyncBackend}. To run it on a backend, extend this class and supply a
  * {@link BackendFixture}.
  *
- * <p>Each display name starts with a rule number from {@code docs/semantics.md}: S for state and compare-and-set, F for
+ * <p>Each display name starts with a rule number from {@code docs/reference/guarantees.md}: S for state and compare-and-set, F for
  * the change feed, and B for the other guarantees of the SPI. {@code SyncServiceConformance} covers update functions,
  * handles, listeners and the pipeline.
  *

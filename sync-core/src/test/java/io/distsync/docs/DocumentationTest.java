@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 
 /**
  * Checks the documents against the repository. Every Java block must appear in a compiled test source, every relative
- * link must resolve, and docs/semantics.md must list exactly the numbered tests.
+ * link must resolve, and docs/reference/guarantees.md must list exactly the numbered tests.
  */
 class DocumentationTest {
 
@@ -98,10 +98,10 @@ class DocumentationTest {
         untested.removeAll(testedCases());
 
         assertThat(undocumented)
-                .as("tests that docs/semantics.md does not name")
+                .as("tests that docs/reference/guarantees.md does not name")
                 .isEmpty();
         assertThat(untested)
-                .as("tests that docs/semantics.md names but that do not exist")
+                .as("tests that docs/reference/guarantees.md names but that do not exist")
                 .isEmpty();
         assertThat(testedCases()).isNotEmpty();
     }
@@ -111,15 +111,17 @@ class DocumentationTest {
         Set<String> tested = testedCases().stream()
                 .map(name -> name.substring(0, name.indexOf(' ')))
                 .collect(Collectors.toSet());
-        List<String> withoutTest = matches(RULE_WITHOUT_TEST, Repository.read(ROOT.resolve("docs/semantics.md")));
+        List<String> withoutTest =
+                matches(RULE_WITHOUT_TEST, Repository.read(ROOT.resolve("docs/reference/guarantees.md")));
         assertThat(withoutTest).isNotEmpty().doesNotContainAnyElementsOf(tested);
     }
 
     private static Set<String> documentedCases() {
         Set<String> cases = new TreeSet<>();
         String rule = "";
-        for (String line :
-                Repository.read(ROOT.resolve("docs/semantics.md")).lines().toList()) {
+        for (String line : Repository.read(ROOT.resolve("docs/reference/guarantees.md"))
+                .lines()
+                .toList()) {
             if (line.startsWith("## ")) {
                 rule = line.startsWith("## API") ? "API" : "";
             }

@@ -22,7 +22,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** Runs the examples in docs/elections.md. */
+/** Runs the examples in docs/recipes/elections.md. */
 class ElectionExamplesTest {
 
     private final SyncService service = SyncService.local();

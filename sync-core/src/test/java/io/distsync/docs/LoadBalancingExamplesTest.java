@@ -17,7 +17,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.Test;
 
-/** Runs the examples in docs/load-balancing.md. */
+/** Runs the examples in docs/recipes/load-balancing.md. */
 class LoadBalancingExamplesTest {
 
     private final AtomicReference<List<ServiceInstance>> instances = new AtomicReference<>(

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The examples of docs/locks.md. */
+/** The examples of docs/recipes/locks.md. */
 class LockExamplesTest {
 
     private final SyncService service = SyncService.local();

@@ -18,7 +18,7 @@ import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 import org.slf4j.LoggerFactory;
 
-/** Checks that every log statement above DEBUG has an event name and is listed in docs/failures.md. */
+/** Checks that every log statement above DEBUG has an event name and is listed in docs/reference/log-events.md. */
 class LogEventsTest {
 
     private static final Pattern NAME = Pattern.compile("sync\\.[a-z]+\\.[a-z_]+");
@@ -48,7 +48,7 @@ class LogEventsTest {
                             statements.get(event.name()).format().replaceAll("(\\{})+", "…"),
                             event.meaning()));
         }
-        Repository.compare("docs/failures.md", "log lines", table.toString());
+        Repository.compare("docs/reference/log-events.md", "log lines", table.toString());
     }
 
     @Test

@@ -14,7 +14,7 @@ import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** Runs the examples in docs/migration.md. */
+/** Runs the examples in docs/operations/migration.md. */
 class MigrationExamplesTest {
 
     private final SyncService service = SyncService.local();

@@ -24,7 +24,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** Runs the examples in docs/registry.md. */
+/** Runs the examples in docs/recipes/registry.md. */
 class RegistryExamplesTest {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(20);

@@ -28,7 +28,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
-/** Runs the examples of docs/shards.md that need no Spring. */
+/** Runs the examples of docs/recipes/shards.md that need no Spring. */
 class ShardExamplesTest {
 
     private final SyncService sync = SyncService.local();

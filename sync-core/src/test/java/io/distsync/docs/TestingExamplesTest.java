@@ -9,7 +9,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.RepeatedTest;
 
-/** Runs the example in docs/testing.md that does not need Spring. */
+/** Runs the example in docs/start/testing.md that does not need Spring. */
 class TestingExamplesTest {
 
     private static final Topic<String> NOTE = Topic.of("note", String.class);

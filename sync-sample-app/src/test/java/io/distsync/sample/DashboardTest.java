@@ -72,11 +72,11 @@ class DashboardTest {
 
     @Test
     void everyAlertLinksToItsRunbookSection() {
-        String runbook = Repository.read("docs/runbook.md");
+        String runbook = Repository.read("docs/operations/runbook.md");
         Map<String, String> documented = new HashMap<>();
         RUNBOOK_ROW.matcher(runbook).results().forEach(row -> {
             for (String alert : row.group(1).split(", ", -1)) {
-                documented.put(alert.replace("`", ""), "docs/runbook.md" + row.group(2));
+                documented.put(alert.replace("`", ""), "docs/operations/runbook.md" + row.group(2));
             }
         });
         Map<String, String> linked = new HashMap<>();
@@ -84,7 +84,7 @@ class DashboardTest {
                 rule.at("/alert").asString(), rule.at("/annotations/runbook").asString()));
         Set<String> anchors = HEADING.matcher(runbook)
                 .results()
-                .map(heading -> "docs/runbook.md#"
+                .map(heading -> "docs/operations/runbook.md#"
                         + heading.group(1)
                                 .toLowerCase(Locale.ROOT)
                                 .replaceAll("[^a-z0-9 -]", "")

@@ -43,7 +43,7 @@ import org.slf4j.LoggerFactory;
  * other nodes and external consumers. Redis is the source of truth: a commit takes effect there even if Kafka is down.
  * If the committing node dies before the broadcast, another node sends it.
  *
- * <p>Each change is one record, in the format of docs/kafka.md. All records of a topic go to one partition. They may be
+ * <p>Each change is one record, in the format of docs/modes/kafka.md. All records of a topic go to one partition. They may be
  * duplicated, and failures or concurrent writers may reorder them. Subscriptions hide this: they read gaps, and records
  * that are a second late, from Redis.
  *

@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  * fields are text headers. The headers of the change keep their names. Deletes, expiries and writes to a keys-only
  * topic have no value; the cause header distinguishes them.
  *
- * <p>External consumers read this format, so it is documented in docs/kafka.md and versioned. Readers ignore unknown
+ * <p>External consumers read this format, so it is documented in docs/modes/kafka.md and versioned. Readers ignore unknown
  * headers. An incompatible change needs a new format number.
  */
 final class RecordFormat {

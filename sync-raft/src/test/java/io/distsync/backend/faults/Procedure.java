@@ -13,7 +13,7 @@ import java.util.stream.Stream;
  */
 record Procedure(String title, List<String> commands) {
 
-    private static final List<String> PAGES = List.of("docs/runbook.md", "docs/raft.md");
+    private static final List<String> PAGES = List.of("docs/operations/runbook.md", "docs/modes/raft.md");
     private static final Pattern BEFORE_HEADING = Pattern.compile("^(?=#{2,} )", Pattern.MULTILINE);
     private static final Pattern FIRST_STEP = Pattern.compile("^ *1\\. ", Pattern.MULTILINE);
     private static final String PROGRAM = "redis-cli ";

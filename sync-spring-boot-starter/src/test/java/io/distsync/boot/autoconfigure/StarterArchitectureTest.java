@@ -91,7 +91,7 @@ class StarterArchitectureTest {
                     "a meter is created",
                     call -> call.getTargetOwner().getPackageName().startsWith("io.micrometer.core.instrument")
                             && METER_FACTORIES.contains(call.getName())))
-            .because("docs/metrics.md is generated from its implementations and must list every meter");
+            .because("docs/reference/meters.md is generated from its implementations and must list every meter");
 
     @ArchTest
     static final ArchRule redisStaysInItsClasses = noClasses()

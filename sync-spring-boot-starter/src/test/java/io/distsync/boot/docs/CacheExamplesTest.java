@@ -21,7 +21,7 @@ import org.springframework.cache.annotation.Cacheable;
 import org.springframework.cache.annotation.EnableCaching;
 import org.springframework.transaction.annotation.Transactional;
 
-/** Runs the examples of docs/caches.md. */
+/** Runs the examples of docs/recipes/caches.md. */
 class CacheExamplesTest {
 
     private final ProductRepository repository = new ProductRepository();

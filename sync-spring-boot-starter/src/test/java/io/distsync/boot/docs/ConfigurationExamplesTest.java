@@ -35,7 +35,7 @@ import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.stereotype.Component;
 import org.springframework.validation.annotation.Validated;
 
-/** Runs the examples of docs/configuration.md. */
+/** Runs the examples of docs/recipes/configuration.md. */
 @FullBuildTest
 class ConfigurationExamplesTest {
 

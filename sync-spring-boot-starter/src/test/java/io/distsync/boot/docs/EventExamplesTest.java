@@ -35,7 +35,7 @@ import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.support.JdbcTransactionManager;
 import org.springframework.transaction.PlatformTransactionManager;
 
-/** Runs the examples of docs/events.md. */
+/** Runs the examples of docs/recipes/events.md. */
 @Timeout(60)
 class EventExamplesTest {
 

@@ -101,7 +101,7 @@ class OperatorDocumentsTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"docs/runbook.md", "docs/failures.md"})
+    @ValueSource(strings = {"docs/operations/runbook.md", "docs/operations/failures.md"})
     void documentedLogEventsExistAtTheStatedLevel(String document) {
         List<String> logged = LogStatement.all().stream()
                 .map(statement -> LogEvent.valueOf(statement.event()))
@@ -117,7 +117,7 @@ class OperatorDocumentsTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"docs/runbook.md", "docs/failures.md"})
+    @ValueSource(strings = {"docs/operations/runbook.md", "docs/operations/failures.md"})
     void documentedExceptionsExist(String document) {
         Set<String> types = Repository.publishedSources().stream()
                 .map(source -> source.getFileName().toString().replace(".java", ""))
@@ -140,20 +140,24 @@ class OperatorDocumentsTest {
                 .collect(Collectors.joining());
         Set<String> named = new LinkedHashSet<>();
         List<String> missing = new ArrayList<>();
-        FIELDS.matcher(unwrap(Repository.read("docs/runbook.md"))).results().forEach(found -> {
-            boolean isHealthField = found.group().toLowerCase(Locale.ROOT).startsWith("health");
-            for (String field : codeSpans(found.group(1))) {
-                if (field.equals(field.toUpperCase(Locale.ROOT))) {
-                    continue; // a status such as UP, not a field
-                }
-                named.add(field);
-                if (isHealthField
-                        ? !Arrays.stream(field.split("\\.")).allMatch(part -> sources.contains('"' + part + '"'))
-                        : !paths.contains(field)) {
-                    missing.add(found.group());
-                }
-            }
-        });
+        FIELDS.matcher(unwrap(Repository.read("docs/operations/runbook.md")))
+                .results()
+                .forEach(found -> {
+                    boolean isHealthField =
+                            found.group().toLowerCase(Locale.ROOT).startsWith("health");
+                    for (String field : codeSpans(found.group(1))) {
+                        if (field.equals(field.toUpperCase(Locale.ROOT))) {
+                            continue; // a status such as UP, not a field
+                        }
+                        named.add(field);
+                        if (isHealthField
+                                ? !Arrays.stream(field.split("\\."))
+                                        .allMatch(part -> sources.contains('"' + part + '"'))
+                                : !paths.contains(field)) {
+                            missing.add(found.group());
+                        }
+                    }
+                });
         assertThat(missing).isEmpty();
         assertThat(named).hasSizeGreaterThan(15);
     }
@@ -184,7 +188,7 @@ class OperatorDocumentsTest {
 
     /** Returns the rows of the meter table by name. {@code MetersTest} compares that table with the code. */
     private static Map<String, String> meters() {
-        return Repository.read("docs/metrics.md")
+        return Repository.read("docs/reference/meters.md")
                 .lines()
                 .filter(line -> line.startsWith("| `sync."))
                 .collect(Collectors.toMap(line -> line.substring(3, line.indexOf('`', 3)), line -> line));

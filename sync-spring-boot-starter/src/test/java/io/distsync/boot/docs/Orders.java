@@ -9,7 +9,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.springframework.scheduling.annotation.Scheduled;
 
-/** The {@code @SyncLocked} examples in docs/locks.md. */
+/** The {@code @SyncLocked} examples in docs/recipes/locks.md. */
 class Orders {
 
     private final List<String> shipped = new CopyOnWriteArrayList<>();

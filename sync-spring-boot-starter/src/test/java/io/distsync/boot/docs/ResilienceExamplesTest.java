@@ -70,7 +70,7 @@ import org.springframework.transaction.support.DefaultTransactionStatus;
 import org.springframework.transaction.support.TransactionTemplate;
 
 /**
- * Runs the examples in docs/resilience.md and verifies their documented behaviour.
+ * Runs the examples in docs/state/errors.md and verifies their documented behaviour.
  *
  * <p>The class is long because it keeps each example of that page beside its tests.
  */

@@ -86,7 +86,7 @@ class RunbookCommandsTest {
     }
 
     private static List<String> commands() {
-        return BLOCK.matcher(Repository.read("docs/runbook.md"))
+        return BLOCK.matcher(Repository.read("docs/operations/runbook.md"))
                 .results()
                 .flatMap(block -> block.group(1).lines())
                 .filter(line -> line.startsWith("redis-cli "))

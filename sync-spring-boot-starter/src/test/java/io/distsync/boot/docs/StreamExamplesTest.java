@@ -23,7 +23,7 @@ import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 import reactor.core.scheduler.Schedulers;
 
-/** The examples of docs/streams.md. */
+/** The examples of docs/recipes/streams.md. */
 class StreamExamplesTest {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(30);

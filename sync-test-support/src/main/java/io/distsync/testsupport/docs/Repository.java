@@ -25,11 +25,11 @@ public final class Repository {
     /** Returns the directory of the parent project. */
     public static Path root() {
         Path directory = Path.of("").toAbsolutePath();
-        while (!Files.exists(directory.resolve("docs/semantics.md"))) {
+        while (!Files.exists(directory.resolve("docs/architecture.md"))) {
             Path parent = directory.getParent();
             if (parent == null) {
                 throw new IllegalStateException(
-                        "no docs/semantics.md above " + Path.of("").toAbsolutePath());
+                        "no docs/architecture.md above " + Path.of("").toAbsolutePath());
             }
             directory = parent;
         }

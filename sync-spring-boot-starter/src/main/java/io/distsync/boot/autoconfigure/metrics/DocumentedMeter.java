@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A meter of the library. Each package declares its meters in an enum that implements this interface, and the table in
- * docs/metrics.md is generated from these enums. The interface is internal to the starter.
+ * docs/reference/meters.md is generated from these enums. The interface is internal to the starter.
  */
 public interface DocumentedMeter extends MeterDocumentation {
 

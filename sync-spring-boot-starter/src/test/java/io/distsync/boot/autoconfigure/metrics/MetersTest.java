@@ -57,7 +57,7 @@ class MetersTest {
                             prometheus(meter),
                             meter.description()));
         }
-        Repository.compare("docs/metrics.md", "meters", table.toString());
+        Repository.compare("docs/reference/meters.md", "meters", table.toString());
     }
 
     @Test
@@ -72,7 +72,7 @@ class MetersTest {
                             names(observation.getLowCardinalityKeyNames()),
                             names(observation.getHighCardinalityKeyNames())));
         }
-        Repository.compare("docs/metrics.md", "observations", table.toString());
+        Repository.compare("docs/reference/meters.md", "observations", table.toString());
     }
 
     @Test

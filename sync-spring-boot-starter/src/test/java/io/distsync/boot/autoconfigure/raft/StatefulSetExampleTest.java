@@ -15,12 +15,12 @@ import org.yaml.snakeyaml.Yaml;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
-/** Binds the environment of the StatefulSet in docs/raft.md. */
+/** Binds the environment of the StatefulSet in docs/modes/raft.md. */
 class StatefulSetExampleTest {
 
     @Test
     void environmentConfiguresAMember() throws IOException {
-        String page = Files.readString(Path.of("../docs/raft.md"));
+        String page = Files.readString(Path.of("../docs/modes/raft.md"));
         int start = page.indexOf("apiVersion: apps/v1");
         Object manifest = new Yaml().load(page.substring(start, page.indexOf("```", start)));
         Map<String, Object> variables = new HashMap<>();
