@@ -74,7 +74,7 @@ import org.springframework.transaction.support.TransactionTemplate;
  *
  * <p>The class is long because it keeps each example of that page beside its tests.
  */
-class ResilienceExamplesTest {
+class ErrorExamplesTest {
 
     private final SilentBackend store = new SilentBackend();
     private final SyncService service =
@@ -143,7 +143,7 @@ class ResilienceExamplesTest {
 
     @Test
     void unappliedUpdateIsRetried() {
-        store.refuse(ResilienceExamplesTest::unreachable);
+        store.refuse(ErrorExamplesTest::unreachable);
         retry.getEventPublisher().onRetry(event -> store.refuse(null));
 
         assertThat(count().value().counter()).isEqualTo(1);
@@ -154,7 +154,7 @@ class ResilienceExamplesTest {
     @Test
     void unknownOutcomeIsNotRetried() {
         count();
-        store.loseReplies(ResilienceExamplesTest::noReply);
+        store.loseReplies(ErrorExamplesTest::noReply);
 
         assertThatThrownBy(this::count).isInstanceOf(OutcomeUnknownException.class);
         assertThat(retry.getMetrics().getNumberOfFailedCallsWithoutRetryAttempt())
@@ -200,7 +200,7 @@ class ResilienceExamplesTest {
     @Test
     void idempotentUpdateIsRetriedAfterAnUnknownOutcome() {
         place("41");
-        store.loseReplies(ResilienceExamplesTest::noReply);
+        store.loseReplies(ErrorExamplesTest::noReply);
         evenIfUnknown.getEventPublisher().onRetry(event -> store.loseReplies(null));
 
         assertThat(place("42").value().ids()).containsExactlyInAnyOrder("41", "42");
@@ -238,7 +238,7 @@ class ResilienceExamplesTest {
                 .withUserConfiguration(Resilient.class)
                 .run(context -> {
                     Counting counting = context.getBean(Counting.class);
-                    store.refuse(ResilienceExamplesTest::unreachable);
+                    store.refuse(ErrorExamplesTest::unreachable);
                     CompletableFuture<Void> healed = CompletableFuture.runAsync(
                             () -> store.refuse(null), CompletableFuture.delayedExecutor(400, TimeUnit.MILLISECONDS));
                     assertThat(counting.count().value().counter()).isEqualTo(1);
@@ -276,7 +276,7 @@ class ResilienceExamplesTest {
         assertThatThrownBy(this::countByTemplate).isInstanceOf(RejectedException.class);
         store.refuse(null);
         countByTemplate();
-        store.loseReplies(ResilienceExamplesTest::noReply);
+        store.loseReplies(ErrorExamplesTest::noReply);
         assertThatThrownBy(this::countByTemplate).isInstanceOf(OutcomeUnknownException.class);
         store.loseReplies(null);
         assertThat(countByTemplate().value().counter()).isEqualTo(3);
@@ -296,12 +296,12 @@ class ResilienceExamplesTest {
     void futureReportsTheOutcomeAfterATimeLimit() throws Exception {
         TimeLimiter limiter = TimeLimiter.of(Duration.ofMillis(50));
 
-        store.refuse(ResilienceExamplesTest::unreachable);
+        store.refuse(ErrorExamplesTest::unreachable);
         countWithin(limiter);
         store.refuse(null);
         service.send(AppState.class, new AppState());
         service.fetchLatest(AppState.class);
-        store.loseReplies(ResilienceExamplesTest::noReply);
+        store.loseReplies(ErrorExamplesTest::noReply);
         countWithin(limiter);
 
         assertThat(shown).containsExactly("certainly not applied", "applied once, or not at all");
@@ -328,7 +328,7 @@ class ResilienceExamplesTest {
             assertThatThrownBy(counting::run).isInstanceOf(RejectedException.class);
         }
         assertThat(breaker.getState()).isEqualTo(CircuitBreaker.State.CLOSED);
-        store.refuse(ResilienceExamplesTest::unreachable);
+        store.refuse(ErrorExamplesTest::unreachable);
         for (int i = 0; i < 2; i++) {
             assertThatThrownBy(counting::run).isInstanceOf(DeadlineExceededException.class);
         }

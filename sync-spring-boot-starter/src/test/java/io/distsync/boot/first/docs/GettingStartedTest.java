@@ -32,7 +32,7 @@ import org.springframework.context.ConfigurableApplicationContext;
 /** Runs the guide's tutorial on two nodes, with the settings, commands and responses from the document. */
 @ExtendWith(OutputCaptureExtension.class)
 @FullBuildTest
-class FirstStepsTest {
+class GettingStartedTest {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final HttpClient HTTP = HttpClient.newHttpClient();

@@ -4,11 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.distsync.SyncService;
 import io.distsync.Versioned;
-import io.distsync.docs.GuideExamplesTest.AppState;
+import io.distsync.docs.UpdateExamplesTest.AppState;
 import org.junit.jupiter.api.Test;
 
 /** Runs the README example that does not need Spring, with the guide's state type. */
-class ReadmeExamplesTest {
+class WithoutSpringExamplesTest {
 
     private long counter;
 

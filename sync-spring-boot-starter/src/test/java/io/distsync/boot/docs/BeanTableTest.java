@@ -21,7 +21,7 @@ import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.util.ClassUtils;
 
 /** Compares the guide's bean table with the beans that the starter defines when all optional libraries are present. */
-class GuideBeansTest {
+class BeanTableTest {
 
     private static final Pattern TABLE =
             Pattern.compile("### Beans\\R.*?\\R\\|---\\|---\\|\\R(.*?)\\R\\R", Pattern.DOTALL);
@@ -95,6 +95,6 @@ class GuideBeansTest {
     private static Stream<Class<?>> interfaces(Class<?> type) {
         return Stream.concat(
                 type.isInterface() ? Stream.of(type) : Stream.empty(),
-                Arrays.stream(type.getInterfaces()).flatMap(GuideBeansTest::interfaces));
+                Arrays.stream(type.getInterfaces()).flatMap(BeanTableTest::interfaces));
     }
 }

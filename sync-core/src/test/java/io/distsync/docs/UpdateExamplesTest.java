@@ -47,7 +47,7 @@ import tools.jackson.databind.json.JsonMapper;
  *
  * <p>The class is long because it mirrors the guide, with one independent test per example.
  */
-class GuideExamplesTest {
+class UpdateExamplesTest {
 
     private final SyncService service = SyncService.local();
     private final List<Object> shown = Collections.synchronizedList(new ArrayList<>());
