@@ -2,14 +2,17 @@ package io.distsync.docs;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.distsync.DistributedSync;
 import io.distsync.SyncService;
 import io.distsync.Topic;
 import io.distsync.backend.local.LocalSyncBackend;
+import io.distsync.docs.UpdateExamplesTest.AppState;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.RepeatedTest;
+import org.junit.jupiter.api.Test;
 
-/** Runs the example in docs/start/testing.md that does not need Spring. */
+/** Runs the examples in docs/start/testing.md that do not need Spring. */
 class TestingExamplesTest {
 
     private static final Topic<String> NOTE = Topic.of("note", String.class);
@@ -31,6 +34,18 @@ class TestingExamplesTest {
         try (SyncService service = SyncService.using(store)) {
             assertThat(service.fetchLatest(NOTE)).isEmpty();
             service.send(NOTE, "written");
+        }
+    }
+
+    @Test
+    void twoNodesSeeTheSameState() {
+        try (LocalSyncBackend store = LocalSyncBackend.create();
+                SyncService one = SyncService.using(store);
+                SyncService other = SyncService.using(store);
+                DistributedSync<AppState> view = other.sync(AppState.class)) {
+            one.optimisticUpdate(AppState.class, state -> state.plus(1));
+
+            assertThat(view.get().counter()).isEqualTo(1);
         }
     }
 }

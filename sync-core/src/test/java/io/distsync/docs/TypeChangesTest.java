@@ -11,7 +11,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Verifies the table under "Changing a state type" in docs/guide.md. */
+/** Verifies the table under "Changing a state type" in docs/state/types.md. */
 class TypeChangesTest {
 
     record Original(int max) {}

@@ -45,7 +45,7 @@ class RedisAclTest extends DurableRedisTestCase {
         assertThat(server.call("DBSIZE")).isEqualTo(0L);
     }
 
-    /** Uses the ACL rule from the guide. */
+    /** Uses the ACL rule from the manual. */
     @Test
     void userWithPermissionsForThePrefixIsServed() {
         assertThat(commitAs("~shop:*", "&shop:*", "+@all", "-@admin", "-@dangerous", "+info"))

@@ -119,9 +119,9 @@ class RedisServerCheckTest extends RedisTestCase {
         }
     }
 
-    /** Returns the ACL rules from the guide, without user name and password. */
+    /** Returns the ACL rules from the manual, without user name and password. */
     static List<String> documentedAclRules() {
-        List<String> rules = RULE.matcher(Repository.read("docs/guide.md"))
+        List<String> rules = RULE.matcher(Repository.read("docs/modes/redis.md"))
                 .results()
                 .map(rule -> rule.group(1))
                 .toList();

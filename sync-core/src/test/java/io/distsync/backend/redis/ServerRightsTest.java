@@ -31,14 +31,14 @@ class ServerRightsTest {
     }
 
     @Test
-    void guideListsTheCommandsThatOnlyCachesNeed() {
+    void manualListsTheCommandsThatOnlyCachesNeed() {
         String checked = Scripts.load("rights.lua");
-        String guide = Repository.read("docs/guide.md");
+        String page = Repository.read("docs/modes/redis.md");
 
         assertThat(CACHE_SCRIPTS.stream().flatMap(script -> commands(Scripts.load(script))))
                 .filteredOn(command -> !checked.contains("'" + command + "'"))
                 .isNotEmpty()
-                .allMatch(command -> guide.contains("`" + command + "`"));
+                .allMatch(command -> page.contains("`" + command + "`"));
     }
 
     private static Stream<String> commands(String script) {

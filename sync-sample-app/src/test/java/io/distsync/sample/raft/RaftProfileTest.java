@@ -23,7 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.springframework.boot.SpringApplication;
 import org.springframework.context.ConfigurableApplicationContext;
 
-/** Runs the sample with the profile of the README, on other ports. */
+/** Runs the sample with the profile that the tutorial uses, on other ports. */
 @FullBuildTest
 class RaftProfileTest {
 

@@ -20,11 +20,11 @@ import org.springframework.boot.context.annotation.ImportCandidates;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.util.ClassUtils;
 
-/** Compares the guide's bean table with the beans that the starter defines when all optional libraries are present. */
+/** Compares the manual's bean table with the beans that the starter defines when all optional libraries are present. */
 class BeanTableTest {
 
     private static final Pattern TABLE =
-            Pattern.compile("### Beans\\R.*?\\R\\|---\\|---\\|\\R(.*?)\\R\\R", Pattern.DOTALL);
+            Pattern.compile("## Beans\\R.*?\\R\\|---\\|---\\|\\R(.*?)\\R\\R", Pattern.DOTALL);
     private static final Pattern NAME = Pattern.compile("`(\\w+)(?:<T>)?`");
 
     /** Matches the types that applications use, excluding the starter's internals. */
@@ -60,7 +60,7 @@ class BeanTableTest {
     }
 
     private static Set<String> documented() {
-        String table = TABLE.matcher(Repository.read("docs/guide.md"))
+        String table = TABLE.matcher(Repository.read("docs/start/spring-boot.md"))
                 .results()
                 .map(found -> found.group(1))
                 .findFirst()

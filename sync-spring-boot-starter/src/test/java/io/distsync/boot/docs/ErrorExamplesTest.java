@@ -70,9 +70,9 @@ import org.springframework.transaction.support.DefaultTransactionStatus;
 import org.springframework.transaction.support.TransactionTemplate;
 
 /**
- * Runs the examples in docs/state/errors.md and verifies their documented behaviour.
+ * Runs the examples in docs/state/errors.md, and verifies its advice on retries, time limits and circuit breakers.
  *
- * <p>The class is long because it keeps each example of that page beside its tests.
+ * <p>The class is long because it keeps each example beside its tests.
  */
 class ErrorExamplesTest {
 
@@ -189,7 +189,8 @@ class ErrorExamplesTest {
             "orders",
             RetryConfig.custom()
                     .maxAttempts(4)
-                    .retryExceptions(NotAppliedException.class, OutcomeUnknownException.class)
+                    .retryOnException(
+                            failure -> Transient.isTransient(failure) || failure instanceof OutcomeUnknownException)
                     .build());
 
     Versioned<Orders> place(String id) {

@@ -23,7 +23,7 @@ import org.springframework.context.annotation.Configuration;
 import org.springframework.scheduling.annotation.EnableScheduling;
 import org.springframework.scheduling.annotation.Scheduled;
 
-/** Runs the Spring examples of docs/recipes/shards.md and of the guide's section on shards. */
+/** Runs the Spring examples of docs/recipes/shards.md. */
 class ShardExamplesTest {
 
     static class Invoices {

@@ -12,7 +12,7 @@ import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 
-/** The guide's example for Spring Boot 3.5. {@link SpringBoot3Test} runs it in its own JVM. */
+/** The manual's example for Spring Boot 3.5. {@link SpringBoot3Test} runs it in its own JVM. */
 @EnableAutoConfiguration
 final class SpringBoot3Application {
 

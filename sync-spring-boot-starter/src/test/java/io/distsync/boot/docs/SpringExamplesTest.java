@@ -37,7 +37,7 @@ class SpringExamplesTest {
 
     @Test
     void injectedServiceAndHandle() {
-        contexts.withUserConfiguration(Readme.class).run(context -> {
+        contexts.withUserConfiguration(Injection.class).run(context -> {
             Visits visits = context.getBean(Visits.class);
 
             visits.count();
@@ -48,12 +48,12 @@ class SpringExamplesTest {
 
     @Test
     void topicBeanAndListeners() {
-        contexts.withUserConfiguration(Guide.class, Display.class).run(context -> {
+        contexts.withUserConfiguration(Topics.class, Display.class).run(context -> {
             SyncService service = context.getBean(SyncService.class);
             Display display = context.getBean(Display.class);
 
             service.send(AppState.class, new AppState(1, "sent"));
-            service.send(new Guide().lobby(), new Room(List.of("ada")));
+            service.send(new Topics().lobby(), new Room(List.of("ada")));
 
             await().atMost(TIMEOUT)
                     .untilAsserted(() ->
@@ -123,10 +123,10 @@ class SpringExamplesTest {
 
     @Configuration(proxyBeanMethods = false)
     @Import(Visits.class)
-    static class Readme {}
+    static class Injection {}
 
     @Configuration(proxyBeanMethods = false)
-    static class Guide {
+    static class Topics {
 
         @Bean
         Topic<Room> lobby() {

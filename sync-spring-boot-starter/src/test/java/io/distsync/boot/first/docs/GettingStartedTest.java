@@ -16,7 +16,6 @@ import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.Matcher;
@@ -29,7 +28,7 @@ import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.ConfigurableApplicationContext;
 
-/** Runs the guide's tutorial on two nodes, with the settings, commands and responses from the document. */
+/** Runs docs/start/getting-started.md on two nodes, with the settings, commands and responses from that page. */
 @ExtendWith(OutputCaptureExtension.class)
 @FullBuildTest
 class GettingStartedTest {
@@ -37,8 +36,6 @@ class GettingStartedTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final HttpClient HTTP = HttpClient.newHttpClient();
 
-    private static final Pattern SECTION =
-            Pattern.compile("^## From zero .*?(?=^## )", Pattern.MULTILINE | Pattern.DOTALL);
     private static final Pattern BLOCK = Pattern.compile("^```(\\w+)\\R(.*?)^```", Pattern.MULTILINE | Pattern.DOTALL);
     private static final Pattern CURL = Pattern.compile("curl (?:-X (\\w+) )?localhost:(\\d+)(/\\S+)");
 
@@ -101,14 +98,11 @@ class GettingStartedTest {
     }
 
     private static List<String> blocks(String language) {
-        Matcher section = SECTION.matcher(Repository.read("docs/guide.md"));
-        assertThat(section.find()).isTrue();
-        List<String> blocks = new ArrayList<>();
-        BLOCK.matcher(section.group())
+        return BLOCK.matcher(Repository.read("docs/start/getting-started.md"))
                 .results()
                 .filter(block -> block.group(1).equals(language))
-                .forEach(block -> blocks.add(block.group(2)));
-        return blocks;
+                .map(block -> block.group(2))
+                .toList();
     }
 
     private static String port(ConfigurableApplicationContext context) {

@@ -1,4 +1,4 @@
-/** The guide's tutorial application. It has its own package to isolate component scanning. */
+/** The application of docs/start/getting-started.md. It has its own package to isolate component scanning. */
 @NullMarked
 package io.distsync.boot.first.docs;
 

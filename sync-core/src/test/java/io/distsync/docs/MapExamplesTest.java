@@ -1,0 +1,168 @@
+package io.distsync.docs;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.distsync.CommitOutcome;
+import io.distsync.LeaseOptions;
+import io.distsync.MapChange;
+import io.distsync.MapEntry;
+import io.distsync.MapListener;
+import io.distsync.MapPage;
+import io.distsync.MapReplica;
+import io.distsync.SyncMap;
+import io.distsync.SyncService;
+import io.distsync.Topic;
+import io.distsync.Versioned;
+import io.distsync.backend.Lease;
+import io.distsync.backend.Scope;
+import io.distsync.backend.Selection;
+import io.distsync.backend.Subscription;
+import io.distsync.version.Version;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+/** Runs the examples in docs/state/maps.md. {@link DocumentationTest} checks that both copies match. */
+class MapExamplesTest {
+
+    private final SyncService service = SyncService.local();
+    private final List<Object> shown = Collections.synchronizedList(new ArrayList<>());
+
+    @AfterEach
+    void close() {
+        service.close();
+    }
+
+    @Test
+    void maps() {
+        SyncMap<Long> accounts = service.map(Topic.of("accounts", Long.class));
+        accounts.put("alice", 100L);
+        accounts.put("bob", 0L);
+        accounts.update("bob", balance -> balance + 5);
+
+        CommitOutcome<Long> transfer = accounts.commit(commit -> commit.expectExists("alice")
+                .expectExists("bob")
+                .add("alice", -10)
+                .add("bob", 10));
+
+        assertThat(transfer.isCommitted()).isTrue();
+        assertThat(accounts.get("bob").orElseThrow().value()).isEqualTo(15L);
+    }
+
+    @Test
+    void sequentialKeys() {
+        SyncMap<String> queue = service.map(Topic.of("queue", String.class));
+
+        LeaseOptions lease = LeaseOptions.lease("contender-1", Duration.ofSeconds(10));
+        CommitOutcome<String> entered = queue.commit(
+                commit -> commit.putSequential("waiting/", "me", lease).select(Selection.first("waiting/", 1)));
+        if (entered instanceof CommitOutcome.Committed<String> committed) {
+            String mine = committed.written().get(0).key();
+            boolean first = committed.selected().entries().get(0).key().equals(mine);
+            show(mine + (first ? " is first" : " waits"));
+        }
+
+        assertThat(shown).hasSize(1).first().asString().endsWith("is first");
+    }
+
+    @Test
+    void fences() {
+        SyncMap<String> documents = service.map(Topic.of("documents", String.class));
+        Version token = documents.put("report", "v1").version();
+
+        CommitOutcome<String> written =
+                documents.commit(commit -> commit.fence("lock:report", token).put("report", "v2"));
+
+        assertThat(written.isCommitted()).isTrue();
+    }
+
+    @Test
+    void leases() {
+        SyncMap<String> instances = service.map(Topic.of("instances", String.class));
+
+        instances.put("node-1", "10.0.0.1:8080", LeaseOptions.lease("node-1#1", Duration.ofSeconds(10)));
+        List<Lease> gone = instances.keepAlive(List.of(new Lease("instances", "node-1", "node-1#1")));
+        if (!gone.isEmpty()) {
+            instances.put("node-1", "10.0.0.1:8080", LeaseOptions.lease("node-1#2", Duration.ofSeconds(10)));
+        }
+
+        assertThat(gone).isEmpty();
+    }
+
+    @Test
+    void pages() {
+        SyncMap<String> instances = service.map(Topic.of("instances", String.class));
+        instances.put("eu/1", "10.0.0.1:8080");
+        instances.put("us/1", "10.1.0.1:8080");
+
+        MapPage<String> page = instances.read(Selection.first("eu/", 100));
+        for (MapEntry<String> entry : page.entries()) {
+            show(entry.key() + " = " + entry.value());
+        }
+
+        assertThat(shown).containsExactly("eu/1 = 10.0.0.1:8080");
+    }
+
+    @Test
+    void followingAMap() {
+        SyncMap<String> orders = service.map(Topic.of("orders", String.class));
+        orders.put("1", "ordered");
+        Version checkpoint = orders.put("1", "paid").version();
+        orders.put("1", "shipped");
+
+        Subscription following = orders.follow(Scope.log(), checkpoint, new MapListener<String>() {
+            @Override
+            public void onChanges(List<MapChange<String>> changes) {
+                changes.forEach(
+                        change -> show(change.key() + " " + change.versioned().value()));
+            }
+
+            @Override
+            public void onReset(Version from, Version to) {
+                show("reset, continuing after " + to);
+            }
+        });
+
+        await().atMost(Duration.ofSeconds(20)).until(() -> shown.contains("1 shipped"));
+        following.close();
+        assertThat(shown).containsExactly("1 shipped");
+    }
+
+    @Test
+    void followingFromTheHeadSkipsEarlierChanges() {
+        SyncMap<String> orders = service.map(Topic.of("orders", String.class));
+        orders.put("earlier", "ordered");
+
+        Version head = orders.read(Selection.none()).head();
+        Subscription subscription =
+                orders.follow(Scope.log(), head, changes -> changes.forEach(change -> show(change.key())));
+
+        orders.put("later", "ordered");
+        await().atMost(Duration.ofSeconds(20)).until(() -> shown.contains("later"));
+        subscription.close();
+        assertThat(shown).containsExactly("later");
+    }
+
+    @Test
+    void replicas() {
+        SyncMap<String> instances = service.map(Topic.of("instances", String.class));
+        instances.put("node-1", "10.0.0.1:8080");
+
+        try (MapReplica<String> replica = instances.replica()) {
+            Optional<Versioned<String>> known = replica.get("node-1");
+            known.ifPresent(instance -> show(instance.value()));
+            show(replica.entries().size() + " entries at " + replica.version());
+        }
+
+        assertThat(shown).hasSize(2);
+    }
+
+    private void show(Object value) {
+        shown.add(value);
+    }
+}
