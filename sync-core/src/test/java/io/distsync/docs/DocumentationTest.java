@@ -3,24 +3,20 @@ package io.distsync.docs;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.distsync.testsupport.docs.Repository;
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
-import java.util.TreeSet;
-import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /**
- * Checks the documents against the repository. Every Java block must appear in a compiled test source, every relative
- * link must resolve, and docs/reference/guarantees.md must list exactly the numbered tests.
+ * Checks the documents against the repository. Every Java block must appear in a compiled test source, and every
+ * relative link must resolve.
  */
 class DocumentationTest {
 
@@ -36,14 +32,6 @@ class DocumentationTest {
     private static final Pattern TABLE_ROW = Pattern.compile("^(\\|).*$", Pattern.MULTILINE);
     private static final Pattern ITEM = Pattern.compile("^(- )", Pattern.MULTILINE);
     private static final Pattern HEADING_MARK = Pattern.compile("^(#+) ", Pattern.MULTILINE);
-
-    private static final Pattern RULE = Pattern.compile("^\\*\\*([A-Z][0-9]+)\\.\\*\\* ");
-    private static final Pattern CASE = Pattern.compile("^- `(\\w+)` (.+?)(?: \\[[A-Z_, ]+])?$");
-    private static final Pattern RULE_WITHOUT_TEST = Pattern.compile("^\\| ([A-Z][0-9]+) \\|", Pattern.MULTILINE);
-    private static final Pattern DISPLAY_NAME =
-            Pattern.compile("@DisplayName\\(\\s*((?:\"(?:[^\"\\\\]|\\\\.)*\"\\s*\\+?\\s*)+)\\)", Pattern.MULTILINE);
-    private static final Pattern STRING = Pattern.compile("\"((?:[^\"\\\\]|\\\\.)*)\"");
-    private static final Pattern NUMBERED = Pattern.compile("([A-Z][0-9]+|API): (.+)");
 
     @Test
     void everyJavaBlockAppearsInATestSource() {
@@ -74,6 +62,15 @@ class DocumentationTest {
     }
 
     @Test
+    void noPageOfTheManualExceeds15Kilobytes() {
+        assertThat(Stream.of("start", "state", "recipes", "modes", "operations")
+                        .flatMap(folder -> Repository.files("docs/" + folder, ".md").stream()))
+                .isNotEmpty()
+                .filteredOn(page -> page.toFile().length() > 15_000)
+                .isEmpty();
+    }
+
+    @Test
     void readmesHaveTheSameStructureCodeAndLinks() {
         String english = Repository.read(ROOT.resolve("README.md"));
         String chinese = Repository.read(ROOT.resolve("README.zh-CN.md"));
@@ -88,67 +85,6 @@ class DocumentationTest {
         return matches(LINK, ANY_BLOCK.matcher(document).replaceAll("")).stream()
                 .filter(link -> !link.startsWith("README"))
                 .toList();
-    }
-
-    @Test
-    void semanticsDocumentListsExactlyTheNumberedTests() {
-        Set<String> undocumented = testedCases();
-        undocumented.removeAll(documentedCases());
-        Set<String> untested = documentedCases();
-        untested.removeAll(testedCases());
-
-        assertThat(undocumented)
-                .as("tests that docs/reference/guarantees.md does not name")
-                .isEmpty();
-        assertThat(untested)
-                .as("tests that docs/reference/guarantees.md names but that do not exist")
-                .isEmpty();
-        assertThat(testedCases()).isNotEmpty();
-    }
-
-    @Test
-    void rulesListedAsUntestedHaveNoTest() {
-        Set<String> tested = testedCases().stream()
-                .map(name -> name.substring(0, name.indexOf(' ')))
-                .collect(Collectors.toSet());
-        List<String> withoutTest =
-                matches(RULE_WITHOUT_TEST, Repository.read(ROOT.resolve("docs/reference/guarantees.md")));
-        assertThat(withoutTest).isNotEmpty().doesNotContainAnyElementsOf(tested);
-    }
-
-    private static Set<String> documentedCases() {
-        Set<String> cases = new TreeSet<>();
-        String rule = "";
-        for (String line : Repository.read(ROOT.resolve("docs/reference/guarantees.md"))
-                .lines()
-                .toList()) {
-            if (line.startsWith("## ")) {
-                rule = line.startsWith("## API") ? "API" : "";
-            }
-            Matcher heading = RULE.matcher(line);
-            if (heading.find()) {
-                rule = heading.group(1);
-            }
-            Matcher named = CASE.matcher(line);
-            if (!rule.isEmpty() && named.matches()) {
-                cases.add(rule + " " + named.group(1) + " " + named.group(2));
-            }
-        }
-        return cases;
-    }
-
-    private static Set<String> testedCases() {
-        Set<String> cases = new TreeSet<>();
-        for (Path source : testSources().toList()) {
-            String testClass = source.getFileName().toString().replace(".java", "");
-            for (String name : matches(DISPLAY_NAME, Repository.read(source))) {
-                Matcher numbered = NUMBERED.matcher(String.join("", matches(STRING, name)));
-                if (numbered.matches()) {
-                    cases.add(numbered.group(1) + " " + testClass + " " + numbered.group(2));
-                }
-            }
-        }
-        return cases;
     }
 
     private static boolean resolves(Path document, String link) {
@@ -176,26 +112,11 @@ class DocumentationTest {
         return documents;
     }
 
-    private static Stream<Path> testSources() {
-        return modules()
-                .map(module -> module.resolve("src/test/java"))
-                .filter(Files::isDirectory)
-                .flatMap(sources -> Repository.files(sources.toString(), ".java").stream());
-    }
-
     /** Returns the test sources of all packages named {@code docs}. */
     private static Stream<String> exampleSources() {
-        return testSources()
+        return Repository.testSources().stream()
                 .filter(source -> source.getParent().endsWith("docs") && !source.endsWith("DocumentationTest.java"))
                 .map(Repository::read);
-    }
-
-    private static Stream<Path> modules() {
-        try (Stream<Path> children = Files.list(ROOT)) {
-            return children.filter(child -> Files.exists(child.resolve("pom.xml"))).toList().stream();
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
     }
 
     private static List<String> matches(Pattern pattern, String text) {

@@ -66,6 +66,20 @@ public final class Repository {
                 .toList();
     }
 
+    /** Returns the Java sources of all tests, including the suites of the test kit. */
+    public static List<Path> testSources() {
+        try (Stream<Path> modules = Files.list(root())) {
+            return Stream.concat(
+                            modules.map(module -> module.resolve("src/test/java")),
+                            Stream.of(root().resolve("sync-test-kit/src/main/java")))
+                    .filter(Files::isDirectory)
+                    .flatMap(sources -> files(sources.toString(), ".java").stream())
+                    .toList();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
     /**
      * Compares a generated section of a document with the expected text. With {@link #WRITE}, updates the section
      * instead.
