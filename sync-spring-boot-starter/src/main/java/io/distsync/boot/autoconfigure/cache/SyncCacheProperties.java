@@ -78,11 +78,12 @@ public record SyncCacheProperties(
      * @param softTimeout Longest wait for a load if stale-if-error provides a value; 0 disables it.
      * @param hardTimeout Longest wait for any load; 0 disables it.
      * @param loadWait Longest wait for another caller's load that shows no progress.
-     * @param reloadInterval Least time between the loads of a constantly evicted key on one node.
+     * @param reloadInterval Minimum time between the loads of a constantly evicted key on one node.
      * @param settlingTime Time after an eviction in which a load may still read the old row.
      * @param settlingTimeToLive Longest lifetime of a value that is loaded during the settling time.
      * @param maxValueSize Largest encoded value in Redis; a larger value stays in memory only.
-     * @param feedLossPolicy Behaviour of reads while the node receives no invalidations.
+     * @param feedLossPolicy Behaviour of reads while the node receives no invalidations: bypass-memory,
+     *     serve-stale or fail.
      * @param copyValues Whether each read returns a new copy, so that callers may modify cached values.
      */
     public record Options(

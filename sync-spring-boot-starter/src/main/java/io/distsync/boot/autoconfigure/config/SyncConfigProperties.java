@@ -20,7 +20,7 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  * @param cacheFile File that keeps the last valid values in plain text. An optional import reads it if the store is
  *     unreachable.
  * @param refreshScope Whether a change also refreshes the beans of Spring Cloud's refresh scope.
- * @param refreshJitter Maximum random delay before a node refreshes that scope.
+ * @param refreshJitter Maximum random delay before a node refreshes the beans of the refresh scope.
  * @param maxVersions Highest version of each profile's document that this node uses. With 0, it uses none. Set it to
  *     start a node and repair a document that prevents the start.
  * @param publishEvent Whether a change publishes Spring Cloud's EnvironmentChangeEvent, which rebinds mutable

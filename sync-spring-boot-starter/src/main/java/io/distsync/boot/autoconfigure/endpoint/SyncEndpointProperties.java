@@ -8,7 +8,7 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
 /**
  * Configuration properties for the endpoint.
  *
- * @param showValues When to show the values of topics.
+ * @param showValues When to show the values of topics: never, when-authorized or always.
  * @param roles Roles that authorize a user to see values. If empty, all authenticated users are authorized.
  */
 @ConfigurationProperties("management.endpoint.sync")
