@@ -88,7 +88,7 @@ groups:
           severity: warning
         annotations:
           summary: "{{ $labels.instance }} has been unable to reach Kafka for {{ $value | humanizeDuration }}"
-          runbook: docs/operations/runbook.md#changes-are-not-broadcast
+          runbook: docs/operations/runbook-stores.md#changes-are-not-broadcast
       - alert: SyncBroadcastPending
         expr: max by (application) (sync_broadcast_pending_commits) > 1000
         for: 5m
@@ -96,7 +96,7 @@ groups:
           severity: warning
         annotations:
           summary: "{{ $value }} commits are waiting in the outbox, which drops entries at 100,000 (per slot on Redis Cluster)"
-          runbook: docs/operations/runbook.md#changes-are-not-broadcast
+          runbook: docs/operations/runbook-stores.md#changes-are-not-broadcast
       - alert: SyncLocksLost
         expr: >-
           sum by (application) (increase(sync_locks_lost_total{reason!="maximum_hold"}[15m]))
@@ -105,7 +105,7 @@ groups:
           severity: warning
         annotations:
           summary: "Holders lost locks or permits before releasing them"
-          runbook: docs/operations/runbook.md#locks-are-lost
+          runbook: docs/operations/runbook-recipes.md#locks-are-lost
       - alert: SyncLocksStuck
         expr: >-
           sum by (application) (sync_locks_waiting_claims) > 0
@@ -115,7 +115,7 @@ groups:
           severity: warning
         annotations:
           summary: "{{ $value }} lock requests are waiting, and no lock has been granted for 10 minutes"
-          runbook: docs/operations/runbook.md#a-lock-seems-stuck
+          runbook: docs/operations/runbook-recipes.md#a-lock-seems-stuck
       - alert: SyncNoLeader
         expr: max by (application, election) (sync_leader) == 0
         for: 2m
@@ -123,14 +123,14 @@ groups:
           severity: critical
         annotations:
           summary: "Election {{ $labels.election }} has no leader"
-          runbook: docs/operations/runbook.md#the-leader-changes-or-there-is-none
+          runbook: docs/operations/runbook-recipes.md#the-leader-changes-or-there-is-none
       - alert: SyncLeaderFlapping
         expr: sum by (application, election) (increase(sync_leader_changes_total[15m])) > 4
         labels:
           severity: warning
         annotations:
           summary: "Election {{ $labels.election }} had {{ $value | humanize }} leader changes in 15 minutes"
-          runbook: docs/operations/runbook.md#the-leader-changes-or-there-is-none
+          runbook: docs/operations/runbook-recipes.md#the-leader-changes-or-there-is-none
       - alert: SyncServiceEmpty
         expr: max by (application, service) (sync_registry_instances{status="up"}) == 0
         for: 1m
@@ -138,7 +138,7 @@ groups:
           severity: critical
         annotations:
           summary: "No instance of {{ $labels.service }} is up"
-          runbook: docs/operations/runbook.md#a-service-has-no-instances
+          runbook: docs/operations/runbook-recipes.md#a-service-has-no-instances
       - alert: SyncRegistrationFailing
         expr: max by (application, instance) (sync_registrations_instances{status="retrying"}) > 0
         for: 2m
@@ -146,7 +146,7 @@ groups:
           severity: warning
         annotations:
           summary: "{{ $labels.instance }} cannot register"
-          runbook: docs/operations/runbook.md#a-service-has-no-instances
+          runbook: docs/operations/runbook-recipes.md#a-service-has-no-instances
       - alert: SyncCacheDegraded
         expr: min by (application, instance) (sync_cache_mode{mode="normal"}) == 0
         for: 2m
@@ -154,7 +154,7 @@ groups:
           severity: warning
         annotations:
           summary: "The caches of {{ $labels.instance }} are degraded"
-          runbook: docs/operations/runbook.md#caches-are-degraded
+          runbook: docs/operations/runbook-recipes.md#caches-are-degraded
       - alert: SyncConfigRejected
         expr: min by (application, instance) (sync_config_valid) == 0
         for: 2m
@@ -162,7 +162,7 @@ groups:
           severity: warning
         annotations:
           summary: "{{ $labels.instance }} rejects the newest configuration"
-          runbook: docs/operations/runbook.md#a-configuration-change-has-no-effect
+          runbook: docs/operations/runbook-recipes.md#a-configuration-change-has-no-effect
       - alert: SyncShardsUnowned
         expr: min by (application, group) (sync_shards_unowned_shards) > 0
         for: 5m
@@ -170,7 +170,7 @@ groups:
           severity: critical
         annotations:
           summary: "Shards of {{ $labels.group }} have no owner"
-          runbook: docs/operations/runbook.md#shards-have-no-owner
+          runbook: docs/operations/runbook-recipes.md#shards-have-no-owner
       - alert: SyncProjectionFailed
         expr: max by (application, store, projection) (sync_projection_state{state="failed"}) > 0
         for: 1m
@@ -178,7 +178,7 @@ groups:
           severity: critical
         annotations:
           summary: "Projection {{ $labels.projection }} of {{ $labels.store }} has failed"
-          runbook: docs/operations/runbook.md#a-projection-has-stopped-or-lags
+          runbook: docs/operations/runbook-recipes.md#a-projection-has-stopped-or-lags
       - alert: SyncProjectionBehind
         expr: max by (application, store, projection) (sync_projection_lag_revisions) > 10000
         for: 10m
@@ -186,7 +186,7 @@ groups:
           severity: warning
         annotations:
           summary: "Projection {{ $labels.projection }} of {{ $labels.store }} lags"
-          runbook: docs/operations/runbook.md#a-projection-has-stopped-or-lags
+          runbook: docs/operations/runbook-recipes.md#a-projection-has-stopped-or-lags
       - alert: SyncEventStoreFull
         expr: max by (application, store) (sync_events_size_bytes / sync_events_limit_bytes) > 0.8
         for: 5m
@@ -194,7 +194,7 @@ groups:
           severity: warning
         annotations:
           summary: "Event store {{ $labels.store }} is {{ $value | humanizePercentage }} full"
-          runbook: docs/operations/runbook.md#an-event-store-is-full
+          runbook: docs/operations/runbook-recipes.md#an-event-store-is-full
       - alert: SyncRaftNoMajority
         expr: max by (application, instance) (sync_raft_majority) == 0
         for: 1m
@@ -202,7 +202,7 @@ groups:
           severity: critical
         annotations:
           summary: "{{ $labels.instance }} reaches no majority"
-          runbook: docs/operations/runbook.md#a-raft-member-has-no-majority
+          runbook: docs/operations/runbook-stores.md#a-raft-member-has-no-majority
       - alert: SyncRaftMemberBehind
         expr: max by (application) (sync_raft_lag) > 100
         for: 10m
@@ -210,7 +210,7 @@ groups:
           severity: warning
         annotations:
           summary: "A Raft member of {{ $labels.application }} is down or lags"
-          runbook: docs/operations/runbook.md#a-raft-member-is-down
+          runbook: docs/operations/runbook-stores.md#a-raft-member-is-down
       - alert: SyncRaftStateLarge
         expr: max by (application) (sync_raft_state_size_bytes / sync_raft_state_quota_bytes) > 0.8
         for: 5m
@@ -218,7 +218,7 @@ groups:
           severity: warning
         annotations:
           summary: "The Raft state of {{ $labels.application }} is near its quota"
-          runbook: docs/operations/runbook.md#the-raft-state-is-near-its-quota
+          runbook: docs/operations/runbook-stores.md#the-raft-state-is-near-its-quota
       - alert: SyncRaftElections
         expr: max by (application) (changes(sync_raft_term[15m])) > 5
         for: 1m
@@ -226,4 +226,4 @@ groups:
           severity: warning
         annotations:
           summary: "The Raft leader of {{ $labels.application }} changes often"
-          runbook: docs/operations/runbook.md#raft-elections-are-frequent
+          runbook: docs/operations/runbook-stores.md#raft-elections-are-frequent

@@ -18,7 +18,6 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
@@ -50,8 +49,7 @@ class DashboardTest {
     private static final Pattern FAMILY = Pattern.compile("^# TYPE ((?:sync|cache)_\\w+) ", Pattern.MULTILINE);
     private static final Pattern LABEL_PLACEHOLDER = Pattern.compile("\\{\\{\\s*(?:\\$labels\\.)?(\\w+)\\s*}}");
     private static final Pattern RUNBOOK_ROW =
-            Pattern.compile("^\\|.*\\| (.*`Sync.*) \\| \\[[^\\]]*]\\((#[^)]*)\\) \\|$", Pattern.MULTILINE);
-    private static final Pattern HEADING = Pattern.compile("^## (.*)$", Pattern.MULTILINE);
+            Pattern.compile("^\\| \\[.*]\\(([\\w.-]*)(#[\\w-]+)\\) \\| (`.+`) \\|$", Pattern.MULTILINE);
 
     @Test
     void panelsDoNotOverlap() {
@@ -72,26 +70,21 @@ class DashboardTest {
 
     @Test
     void everyAlertLinksToItsRunbookSection() {
-        String runbook = Repository.read("docs/operations/runbook.md");
         Map<String, String> documented = new HashMap<>();
-        RUNBOOK_ROW.matcher(runbook).results().forEach(row -> {
-            for (String alert : row.group(1).split(", ", -1)) {
-                documented.put(alert.replace("`", ""), "docs/operations/runbook.md" + row.group(2));
-            }
-        });
+        RUNBOOK_ROW
+                .matcher(Repository.read("docs/operations/runbook.md"))
+                .results()
+                .forEach(row -> {
+                    String page = row.group(1).isEmpty() ? "runbook.md" : row.group(1);
+                    for (String alert : row.group(3).split(", ", -1)) {
+                        documented.put(alert.replace("`", ""), "docs/operations/" + page + row.group(2));
+                    }
+                });
         Map<String, String> linked = new HashMap<>();
         rules().forEach(rule -> linked.put(
                 rule.at("/alert").asString(), rule.at("/annotations/runbook").asString()));
-        Set<String> anchors = HEADING.matcher(runbook)
-                .results()
-                .map(heading -> "docs/operations/runbook.md#"
-                        + heading.group(1)
-                                .toLowerCase(Locale.ROOT)
-                                .replaceAll("[^a-z0-9 -]", "")
-                                .replace(' ', '-'))
-                .collect(Collectors.toSet());
+        // DocumentationTest checks that the links in the table resolve.
         assertThat(linked).isEqualTo(documented).isNotEmpty();
-        assertThat(anchors).containsAll(linked.values());
     }
 
     /** Compares the queries with the metrics of nodes in Kafka and Raft mode, which together expose every meter. */

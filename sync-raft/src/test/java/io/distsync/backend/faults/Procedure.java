@@ -13,7 +13,13 @@ import java.util.stream.Stream;
  */
 record Procedure(String title, List<String> commands) {
 
-    private static final List<String> PAGES = List.of("docs/operations/runbook.md", "docs/modes/raft.md");
+    private static final List<String> PAGES = List.of(
+            "docs/operations/runbook.md",
+            "docs/operations/runbook-recipes.md",
+            "docs/operations/runbook-stores.md",
+            "docs/operations/redis-procedures.md",
+            "docs/operations/upgrading.md",
+            "docs/modes/raft.md");
     private static final Pattern BEFORE_HEADING = Pattern.compile("^(?=#{2,} )", Pattern.MULTILINE);
     private static final Pattern FIRST_STEP = Pattern.compile("^ *1\\. ", Pattern.MULTILINE);
     private static final String PROGRAM = "redis-cli ";

@@ -30,7 +30,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.FieldSource;
 import org.springframework.boot.context.properties.bind.DataObjectPropertyName;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
@@ -40,6 +40,9 @@ import tools.jackson.databind.json.JsonMapper;
  * RunbookCommandsTest} checks the commands.
  */
 class OperatorDocumentsTest {
+
+    static final List<String> RUNBOOK = List.of(
+            "docs/operations/runbook.md", "docs/operations/runbook-recipes.md", "docs/operations/runbook-stores.md");
 
     private static final Pattern BLOCK = Pattern.compile("^```\\w*\\R(.*?)^```", Pattern.MULTILINE | Pattern.DOTALL);
     private static final Pattern CODE = Pattern.compile("`([^`\\n]+)`");
@@ -101,7 +104,7 @@ class OperatorDocumentsTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"docs/operations/runbook.md", "docs/operations/failures.md"})
+    @FieldSource("RUNBOOK")
     void documentedLogEventsExistAtTheStatedLevel(String document) {
         List<String> logged = LogStatement.all().stream()
                 .map(statement -> LogEvent.valueOf(statement.event()))
@@ -113,11 +116,11 @@ class OperatorDocumentsTest {
                 .map(reference -> reference.group(1) + " " + reference.group(2))
                 .toList();
 
-        assertThat(documented).hasSizeGreaterThan(10).isSubsetOf(logged);
+        assertThat(documented).hasSizeGreaterThan(5).isSubsetOf(logged);
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"docs/operations/runbook.md", "docs/operations/failures.md"})
+    @FieldSource("RUNBOOK")
     void documentedExceptionsExist(String document) {
         Set<String> types = Repository.publishedSources().stream()
                 .map(source -> source.getFileName().toString().replace(".java", ""))
@@ -140,26 +143,27 @@ class OperatorDocumentsTest {
                 .collect(Collectors.joining());
         Set<String> named = new LinkedHashSet<>();
         List<String> missing = new ArrayList<>();
-        FIELDS.matcher(unwrap(Repository.read("docs/operations/runbook.md")))
-                .results()
-                .forEach(found -> {
-                    boolean isHealthField =
-                            found.group().toLowerCase(Locale.ROOT).startsWith("health");
-                    for (String field : codeSpans(found.group(1))) {
-                        if (field.equals(field.toUpperCase(Locale.ROOT))) {
-                            continue; // a status such as UP, not a field
-                        }
-                        named.add(field);
-                        if (isHealthField
-                                ? !Arrays.stream(field.split("\\."))
-                                        .allMatch(part -> sources.contains('"' + part + '"'))
-                                : !paths.contains(field)) {
-                            missing.add(found.group());
-                        }
-                    }
-                });
+        FIELDS.matcher(unwrap(runbook())).results().forEach(found -> {
+            boolean isHealthField = found.group().toLowerCase(Locale.ROOT).startsWith("health");
+            for (String field : codeSpans(found.group(1))) {
+                if (field.equals(field.toUpperCase(Locale.ROOT))) {
+                    continue; // a status such as UP, not a field
+                }
+                named.add(field);
+                if (isHealthField
+                        ? !Arrays.stream(field.split("\\.")).allMatch(part -> sources.contains('"' + part + '"'))
+                        : !paths.contains(field)) {
+                    missing.add(found.group());
+                }
+            }
+        });
         assertThat(missing).isEmpty();
         assertThat(named).hasSizeGreaterThan(15);
+    }
+
+    /** Returns the text of all pages of the runbook. */
+    static String runbook() {
+        return RUNBOOK.stream().map(Repository::read).collect(Collectors.joining());
     }
 
     private static void paths(Type type, String path, Set<String> paths) {

@@ -6,7 +6,6 @@ import io.distsync.SyncService;
 import io.distsync.backend.redis.RedisSyncBackend;
 import io.distsync.lock.LockGrant;
 import io.distsync.lock.SyncLocks;
-import io.distsync.testsupport.docs.Repository;
 import io.distsync.testsupport.redis.RedisServer;
 import io.distsync.testsupport.redis.RedisServer.Durability;
 import io.distsync.testsupport.redis.RespClient;
@@ -86,7 +85,7 @@ class RunbookCommandsTest {
     }
 
     private static List<String> commands() {
-        return BLOCK.matcher(Repository.read("docs/operations/runbook.md"))
+        return BLOCK.matcher(OperatorDocumentsTest.runbook())
                 .results()
                 .flatMap(block -> block.group(1).lines())
                 .filter(line -> line.startsWith("redis-cli "))

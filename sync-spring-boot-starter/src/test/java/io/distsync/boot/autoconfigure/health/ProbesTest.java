@@ -8,14 +8,13 @@ import io.distsync.backend.FeedState;
 import io.distsync.boot.autoconfigure.AppState;
 import io.distsync.boot.autoconfigure.ControllableBackend;
 import io.distsync.boot.autoconfigure.WholeApplication;
+import io.distsync.testsupport.docs.Repository;
 import io.distsync.testsupport.tier.ServerTest;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Instant;
 import java.util.Map;
 import java.util.Objects;
@@ -66,7 +65,7 @@ class ProbesTest {
     /** Uses the configuration from the guide. */
     @Test
     void readinessDependsOnViewsIfTheirStatusIsMapped() throws Exception {
-        try (ConfigurableApplicationContext context = start(propertiesFromGuide())) {
+        try (ConfigurableApplicationContext context = start(propertiesFromManual())) {
             ControllableBackend backend = context.getBean(ControllableBackend.class);
             assertThat(status(context, "/actuator/health/readiness")).isEqualTo(200);
             backend.storeUndecodable("app_state");
@@ -82,8 +81,8 @@ class ProbesTest {
         }
     }
 
-    private static String[] propertiesFromGuide() throws Exception {
-        String section = Files.readString(Path.of("..", "docs", "guide.md")).split("### Kubernetes probes\n", -1)[1];
+    private static String[] propertiesFromManual() {
+        String section = Repository.read("docs/operations/monitoring.md").split("## Kubernetes probes\n", -1)[1];
         String yaml = section.split("```yaml\n", -1)[1].split("```", -1)[0];
         YamlPropertiesFactoryBean properties = new YamlPropertiesFactoryBean();
         properties.setResources(new ByteArrayResource(yaml.getBytes(StandardCharsets.UTF_8)));
