@@ -214,6 +214,7 @@ final class SessionManager implements Heartbeat.Listener {
     }
 
     private void onConnectFailure(CompletableFuture<Session> result, Throwable cause) {
+        lastFailure = cause; // a caller that finds no attempt reports this failure
         attempt = null;
         NotAppliedException reason = closed;
         if (reason != null) {
@@ -223,7 +224,6 @@ final class SessionManager implements Heartbeat.Listener {
         if (failedAttempts == 0) {
             logUnreachable(name, cause);
         }
-        lastFailure = cause;
         failedAttempts++;
         result.completeExceptionally(unavailable());
         reconnectLater();

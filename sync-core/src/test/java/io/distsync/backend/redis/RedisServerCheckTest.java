@@ -5,6 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.AppenderBase;
 import io.distsync.backend.Commit;
 import io.distsync.backend.CommitResult;
 import io.distsync.backend.CommitResult.Committed;
@@ -30,12 +33,15 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.slf4j.LoggerFactory;
 
 /** Tests that the handshake rejects an unsuitable server or missing permissions, and reports the reason. */
 @ServerTest
@@ -186,6 +192,33 @@ class RedisServerCheckTest extends RedisTestCase {
                         .hasMessageContaining("builder(RedisClusterClient, RedisURI)")
                         .hasMessageContaining("spring.data.redis.cluster.nodes");
             }
+        }
+    }
+
+    /** The appender runs in the middle of the handling of the failure, as a concurrent caller could. */
+    @Test
+    void callDuringTheReportOfARejectionReceivesItsReason() {
+        CompletableFuture<SyncBackend> built = new CompletableFuture<>();
+        CompletableFuture<CompletionStage<?>> call = new CompletableFuture<>();
+        AppenderBase<ILoggingEvent> caller = new AppenderBase<>() {
+            @Override
+            protected void append(ILoggingEvent line) {
+                if (line.getFormattedMessage().contains("WRONGPASS")) {
+                    call.complete(built.join().read("t", Selection.none()));
+                }
+            }
+        };
+        caller.start();
+        Logger log = (Logger) LoggerFactory.getLogger(Server.class);
+        log.addAppender(caller);
+        RedisURI uri = RedisURI.builder(RedisURI.create("127.0.0.1", server.port()))
+                .withAuthentication("nobody", "wrong")
+                .build();
+        try (SyncBackend backend = RedisSyncBackend.builder(driver, uri).build()) {
+            built.complete(backend);
+            assertThatThrownBy(() -> answer(answer(call))).isInstanceOf(RejectedException.class);
+        } finally {
+            log.detachAppender(caller);
         }
     }
 
