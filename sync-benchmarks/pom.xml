@@ -11,7 +11,7 @@
 
   <artifactId>sync-benchmarks</artifactId>
   <name>sync-benchmarks</name>
-  <description>JMH benchmarks; -Pbenchmarks builds target/benchmarks.jar, which runs them.</description>
+  <description>Benchmarks and the soak test; -Pbenchmarks builds target/benchmarks.jar, which runs them.</description>
 
   <properties>
     <!-- This module is never published, so its dependency versions need not converge. -->
@@ -200,7 +200,7 @@
                   <resource>META-INF/spring/org.springframework.boot.autoconfigure.AutoConfiguration.imports</resource>
                 </transformer>
                 <transformer implementation="org.apache.maven.plugins.shade.resource.ManifestResourceTransformer">
-                  <mainClass>org.openjdk.jmh.Main</mainClass>
+                  <mainClass>io.distsync.benchmarks.Benchmarks</mainClass>
                   <manifestEntries>
                     <Multi-Release>true</Multi-Release>
                   </manifestEntries>

@@ -1,4 +1,4 @@
-/** Benchmarks of distsync and its alternatives, and the runners that compare them. */
+/** The command line of the benchmarks. The subpackages hold the runner and the comparisons of each subject. */
 @NullMarked
 package io.distsync.benchmarks;
 

@@ -6,11 +6,9 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
-/** Renders the outcome of a run as Markdown, CSV and SVG. */
+/** Renders the outcome of a run as Markdown and CSV. */
 final class Report {
 
     private final Outcome outcome;
@@ -21,10 +19,7 @@ final class Report {
         this.name = outcome.plan().mode().argument();
     }
 
-    /**
-     * Writes the CSV file and the chart into the folder. If a sibling document with the folder's name has markers for
-     * this mode, the tables replace the text between them. Otherwise the tables go into the folder too.
-     */
+    /** Writes the samples and the tables into the folder. */
     void write(Path folder) throws IOException {
         Files.createDirectories(folder);
         Files.writeString(
@@ -32,18 +27,7 @@ final class Report {
                 outcome.samples().stream()
                         .map(Sample::csv)
                         .collect(Collectors.joining("\n", Sample.HEADER + "\n", "\n")));
-        Files.writeString(folder.resolve(name + ".svg"), Chart.of(outcome));
-        Path document = folder.resolveSibling(folder.getFileName() + ".md");
-        String picture = "![Heap, threads and keys over time](" + folder.getFileName() + "/" + name + ".svg)";
-        Matcher place = Pattern.compile("(?s)(?<=<!-- " + name + " -->\n).*(?=<!-- /" + name + " -->)")
-                .matcher(Files.exists(document) ? Files.readString(document) : "");
-        if (place.find()) {
-            Files.writeString(
-                    document,
-                    place.replaceFirst(Matcher.quoteReplacement("\n" + markdown() + "\n" + picture + "\n\n")));
-        } else {
-            Files.writeString(folder.resolve(name + ".md"), markdown());
-        }
+        Files.writeString(folder.resolve(name + ".md"), markdown());
     }
 
     String markdown() {

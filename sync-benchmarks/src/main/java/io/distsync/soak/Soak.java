@@ -9,8 +9,8 @@ import java.util.List;
 import java.util.Locale;
 
 /**
- * Runs the soak test: {@code --mode redis|kafka --minutes 60 --to docs/soak}. Exits with status 1 after a violation or
- * a leak. See docs/operations/soak.md for the workload and the checks.
+ * Runs the soak test: {@code --mode redis|kafka --minutes 60}. Exits with status 1 after a violation or
+ * a leak. See docs/operations/performance.md for the workload and the checks.
  */
 public final class Soak {
 

@@ -40,27 +40,15 @@ class SoakTest {
 
     @ParameterizedTest
     @EnumSource(Plan.Mode.class)
-    void reportIsWrittenBetweenTheMarkers(Plan.Mode mode) throws Exception {
+    void reportHasTablesAndSamples(Plan.Mode mode) throws Exception {
         Outcome outcome = Samples.outcome(mode, Samples.sample(0, 20, 100), Samples.sample(60, 21, 100));
-        Path document = folder.resolve("soak.md");
-        Files.writeString(
-                document,
-                "before\n<!-- " + mode.argument() + " -->\nyesterday\n<!-- /" + mode.argument() + " -->\nafter\n");
 
-        Report report = new Report(outcome);
-        report.write(folder.resolve("soak"));
-        report.write(folder.resolve("soak"));
+        new Report(outcome).write(folder);
 
-        assertThat(Files.readString(document))
-                .startsWith("before\n<!--")
-                .endsWith("-->\nafter\n")
-                .contains("**Passed.**")
-                .doesNotContain("yesterday")
-                .containsOnlyOnce("### " + mode.title());
-        assertThat(Files.readString(folder.resolve("soak").resolve(mode.argument() + ".csv")))
+        assertThat(Files.readString(folder.resolve(mode.argument() + ".md")))
+                .startsWith("### " + mode.title())
+                .contains("**Passed.**");
+        assertThat(Files.readString(folder.resolve(mode.argument() + ".csv")))
                 .startsWith(Sample.HEADER + "\n0,load,20.0,");
-        assertThat(Files.readString(folder.resolve("soak").resolve(mode.argument() + ".svg")))
-                .startsWith("<svg ")
-                .endsWith("</svg>\n");
     }
 }

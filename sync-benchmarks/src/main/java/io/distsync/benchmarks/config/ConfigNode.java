@@ -41,13 +41,4 @@ record ConfigNode(LiveProperties<ConfigNode.Pool> pool) {
                         "spring.data.redis.host=127.0.0.1")
                 .run(arguments);
     }
-
-    /** Prints the startup time in milliseconds, and the value with which the application has started. */
-    public static void main(String[] arguments) {
-        long begin = System.nanoTime();
-        ConfigurableApplicationContext context = start(arguments);
-        System.out.println((System.nanoTime() - begin) / 1_000_000 + " "
-                + context.getBean(Pool.class).maxConnections());
-        Runtime.getRuntime().halt(0);
-    }
 }

@@ -1,4 +1,4 @@
-/** Measurements of live configuration. */
+/** Compares live configuration with a plain topic and with Spring's {@code Environment}. */
 @NullMarked
 package io.distsync.benchmarks.config;
 

@@ -16,7 +16,7 @@ import org.h2.jdbcx.JdbcConnectionPool;
  * Axon's event store on an H2 database in this process's memory, without network or disk. A lock per stream assigns
  * the sequence numbers, as Axon's repositories do.
  */
-final class AxonJournal implements Journal {
+final class AxonJournal implements Journal, AutoCloseable {
 
     private final JdbcConnectionPool pool = JdbcConnectionPool.create("jdbc:h2:mem:" + UUID.randomUUID(), "", "");
     private final Map<String, AtomicLong> sequences = new ConcurrentHashMap<>();

@@ -1,4 +1,4 @@
-/** Measurements of the event store. */
+/** Compares the event store with a hand-written script and with Axon. */
 @NullMarked
 package io.distsync.benchmarks.event;
 

@@ -1,13 +1,12 @@
 package io.distsync.benchmarks.raft;
 
-import io.distsync.benchmarks.AppState;
+import io.distsync.benchmarks.state.AppState;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
-import java.util.concurrent.atomic.LongAdder;
 import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 import org.apache.ratis.thirdparty.com.google.protobuf.Empty;
 import org.apache.ratis.thirdparty.com.google.protobuf.InvalidProtocolBufferException;
@@ -41,7 +40,6 @@ final class EtcdClient implements AutoCloseable {
 
     private final ManagedChannel channel;
     private final AtomicReference<State> latest = new AtomicReference<>(State.ABSENT);
-    private final LongAdder transactions = new LongAdder();
 
     EtcdClient(int port) {
         channel = NettyChannelBuilder.forAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), port))
@@ -60,7 +58,6 @@ final class EtcdClient implements AutoCloseable {
             State before = Objects.requireNonNull(latest.get());
             AppState next = before.value().incremented();
             Message reply = call(TXN, putOrGet(before.revision(), next));
-            transactions.increment();
             succeeded = reply.number(2) == 1;
             State after = succeeded
                     ? new State(reply.child(1).number(3), next)
@@ -77,10 +74,6 @@ final class EtcdClient implements AutoCloseable {
         Message put = Message.EMPTY.with(2, KEY.with(2, JsonMapper.shared().writeValueAsString(value)));
         Message get = Message.EMPTY.with(1, KEY);
         return Message.EMPTY.with(1, compare).with(2, put).with(3, get);
-    }
-
-    long transactions() {
-        return transactions.sum();
     }
 
     long counter() {

@@ -1,44 +1,44 @@
 package io.distsync.benchmarks.raft;
 
-import io.distsync.benchmarks.Checks;
+import io.distsync.benchmarks.runner.Checks;
+import io.distsync.benchmarks.runner.Fixture;
+import io.distsync.benchmarks.runner.Trial;
 import io.distsync.testsupport.net.Ports;
 import java.io.File;
-import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
-import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Three processes of the {@code etcd} on the PATH, with default settings. The client calls the leader directly. */
-final class EtcdCluster implements AutoCloseable {
+/** Three processes of the {@code etcd} on the PATH, with the default settings. The client calls the leader directly. */
+final class EtcdCluster {
 
-    private final List<Process> processes = new CopyOnWriteArrayList<>();
     private final List<EtcdClient> clients = new ArrayList<>();
-    private final Thread shutdownHook = new Thread(this::kill, "etcd-at-exit");
 
-    EtcdCluster(Path directory) throws IOException {
-        Runtime.getRuntime().addShutdownHook(shutdownHook);
+    EtcdCluster(Fixture fixture) {
+        Path directory = fixture.directory();
         List<Integer> peerPorts = List.of(Ports.free(), Ports.free(), Ports.free());
         String members =
                 peerPorts.stream().map(port -> name(port) + "=" + url(port)).collect(Collectors.joining(","));
         for (int peerPort : peerPorts) {
             int clientPort = Ports.free();
-            ProcessBuilder etcd = new ProcessBuilder(
-                    "etcd",
-                    "--name=" + name(peerPort),
-                    "--data-dir=" + directory.resolve(name(peerPort)),
-                    "--listen-peer-urls=" + url(peerPort),
-                    "--initial-advertise-peer-urls=" + url(peerPort),
-                    "--listen-client-urls=" + url(clientPort),
-                    "--advertise-client-urls=" + url(clientPort),
-                    "--initial-cluster=" + members,
-                    "--logger=zap",
-                    "--log-level=error");
-            processes.add(etcd.redirectError(ProcessBuilder.Redirect.INHERIT).start());
-            clients.add(new EtcdClient(clientPort));
+            start(
+                    fixture,
+                    new ProcessBuilder(
+                            "etcd",
+                            "--name=" + name(peerPort),
+                            "--data-dir=" + directory.resolve(name(peerPort)),
+                            "--listen-peer-urls=" + url(peerPort),
+                            "--initial-advertise-peer-urls=" + url(peerPort),
+                            "--listen-client-urls=" + url(clientPort),
+                            "--advertise-client-urls=" + url(clientPort),
+                            "--initial-cluster=" + members,
+                            "--logger=zap",
+                            "--log-level=error"));
+            clients.add(fixture.own(new EtcdClient(clientPort)));
         }
     }
 
@@ -47,22 +47,27 @@ final class EtcdCluster implements AutoCloseable {
                 .anyMatch(directory -> Files.isExecutable(Path.of(directory, "etcd")));
     }
 
-    /** Increments the counter on several threads, and verifies the stored result. */
-    Load update(int threads, long millis) {
+    /** Returns a trial in which the threads increment one state. */
+    Trial updates(int threads) {
         Checks.eventually("etcd has a leader", () -> clients.stream().anyMatch(EtcdClient::isConnectedToLeader));
         EtcdClient leader = clients.stream()
                 .filter(EtcdClient::isConnectedToLeader)
                 .findAny()
-                .orElse(clients.get(0));
-        long before = leader.counter();
-        Load load = Load.run(threads, millis, leader::increment);
-        Checks.requireEqual("etcd's counter", leader.counter(), before + load.count());
-        return load;
+                .orElseThrow();
+        return Trial.ofRate(
+                Collections.nCopies(threads, leader::increment),
+                updates -> Checks.requireEqual("counter", leader.counter(), updates));
     }
 
-    /** Returns the number of transactions so far, including those whose comparison failed. */
-    long transactions() {
-        return clients.stream().mapToLong(EtcdClient::transactions).sum();
+    /** A shutdown hook ends the process if the run is interrupted. */
+    private static void start(Fixture fixture, ProcessBuilder etcd) {
+        Process process = Checks.unchecked(etcd.redirectError(ProcessBuilder.Redirect.INHERIT)::start);
+        Thread hook = new Thread(process::destroyForcibly, "etcd-at-exit");
+        Runtime.getRuntime().addShutdownHook(hook);
+        fixture.onClose(() -> {
+            process.destroyForcibly().waitFor();
+            Runtime.getRuntime().removeShutdownHook(hook);
+        });
     }
 
     private static String name(int port) {
@@ -71,16 +76,5 @@ final class EtcdCluster implements AutoCloseable {
 
     private static String url(int port) {
         return "http://127.0.0.1:" + port;
-    }
-
-    private void kill() {
-        processes.forEach(process -> process.destroyForcibly().onExit().join());
-    }
-
-    @Override
-    public void close() {
-        clients.forEach(EtcdClient::close);
-        kill();
-        Runtime.getRuntime().removeShutdownHook(shutdownHook);
     }
 }

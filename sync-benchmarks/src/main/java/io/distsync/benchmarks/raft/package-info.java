@@ -1,4 +1,4 @@
-/** Measures Raft mode beside etcd and Hazelcast. Each system runs as three processes on loopback. */
+/** Compares Raft mode with etcd and Hazelcast. Each system runs as three processes on loopback. */
 @NullMarked
 package io.distsync.benchmarks.raft;
 

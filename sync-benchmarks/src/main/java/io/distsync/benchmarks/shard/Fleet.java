@@ -2,129 +2,95 @@ package io.distsync.benchmarks.shard;
 
 import io.distsync.SyncService;
 import io.distsync.Topic;
-import io.distsync.backend.SyncBackend;
-import io.distsync.benchmarks.shard.CountingBackend.Traffic;
+import io.distsync.benchmarks.runner.Checks;
+import io.distsync.benchmarks.runner.Fixture;
 import io.distsync.shard.Shard;
 import io.distsync.shard.ShardGroup;
 import io.distsync.shard.ShardListener;
 import io.distsync.shard.ShardOptions;
 import io.distsync.shard.SyncShards;
+import io.distsync.testsupport.redis.RedisServer;
 import java.time.Duration;
 import java.util.ArrayDeque;
+import java.util.List;
 import java.util.Map;
 import java.util.Queue;
-import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.concurrent.locks.LockSupport;
-import java.util.function.BooleanSupplier;
+import java.util.stream.Stream;
 
-/** The members of one group in this JVM. Each has its own service and connection, and fences one topic. */
-final class Fleet implements ShardListener, AutoCloseable {
+/** The members of one shard group in this JVM. Each member has its own service and connections, and fences one topic. */
+final class Fleet implements ShardListener {
 
-    /* Threads. One thread controls the fleet. Callback threads record starts in atomic fields. */
+    /* Threads. One thread controls the members. Callback threads record the starts of shards. */
 
-    private static final Duration TIMEOUT = Duration.ofSeconds(60);
+    private static final String GROUP = "orders";
+    private static final ShardOptions OPTIONS =
+            ShardOptions.defaults().withSettleTime(Duration.ZERO).withFencedTopics(Topic.of(GROUP, String.class));
 
-    final Traffic traffic = new Traffic();
-    final AtomicLong starts = new AtomicLong();
-
-    private final String name = UUID.randomUUID().toString();
-    private final Queue<SyncBackend> connections;
-    private final int count;
-    private final ShardOptions options;
-    private final Queue<Node> nodes = new ArrayDeque<>();
+    private final int shards;
+    private final Queue<Member> members = new ArrayDeque<>();
     private final Map<Integer, Shard> owners = new ConcurrentHashMap<>();
     private final AtomicLong lastStartNanos = new AtomicLong(Long.MIN_VALUE);
     private volatile boolean overlapped;
 
-    private record Node(SyncBackend connection, SyncService service, SyncShards shards, ShardGroup group) {}
+    private record Member(SyncService service, SyncShards shards, ShardGroup group) {}
 
-    /** @param connections the idle connections, which members borrow */
-    Fleet(Queue<SyncBackend> connections, int count, ShardOptions options) {
-        this.connections = connections;
-        this.count = count;
-        this.options = options.withFencedTopics(Topic.of(name, String.class));
-    }
-
-    String name() {
-        return name;
+    Fleet(Fixture fixture, int size, int shards) {
+        this.shards = shards;
+        RedisServer redis = fixture.startRedis();
+        List<SyncService> services = Stream.generate(() -> fixture.service(fixture.backend(redis)))
+                .limit(size)
+                .toList();
+        fixture.onClose(this::leaveAll);
+        services.forEach(this::join);
+        awaitBalance();
     }
 
     @Override
     public void started(Shard shard) {
+        lastStartNanos.accumulateAndGet(System.nanoTime(), Math::max);
         Shard previous = owners.put(shard.index(), shard);
         if (previous != null && previous.isValid() && shard.isValid()) {
             overlapped = true;
         }
-        lastStartNanos.accumulateAndGet(System.nanoTime(), Math::max);
-        starts.incrementAndGet();
     }
 
-    void add(int members) {
-        for (int i = 0; i < members; i++) {
-            SyncBackend connection = connections.remove();
-            SyncService service = SyncService.using(new CountingBackend(connection, traffic));
-            SyncShards shards = SyncShards.using(service);
-            nodes.add(new Node(connection, service, shards, shards.join(name, count, options, this)));
-        }
-        await(() -> nodes.stream().allMatch(node -> node.group().status().members() == nodes.size()));
+    /** Returns the nanoseconds from closing the member until its last shard has started elsewhere. */
+    long restartOldestMember() {
+        Member oldest = members.remove();
+        long start = System.nanoTime();
+        oldest.shards().close();
+        awaitBalance();
+        long nanos = lastStartNanos.get() - start;
+        join(oldest.service());
+        awaitBalance();
+        return nanos;
     }
 
-    /** Closes the oldest member. */
-    void remove() {
-        Node node = nodes.remove();
-        node.shards().close();
-        node.service().close();
-        connections.add(node.connection());
+    void verify() {
+        Checks.require("no shard has two valid owners", !overlapped);
     }
 
-    /** Ends the oldest member without a further request, right after a renewal. Returns the time of the crash. */
-    long crash() {
-        ShardGroup group = nodes.element().group();
-        Duration fresh = options.lease().multipliedBy(97).dividedBy(100);
-        await(() -> group.owned().stream().anyMatch(shard -> shard.remaining().compareTo(fresh) > 0));
-        long now = System.nanoTime();
-        nodes.element().service().close();
-        remove();
-        return now;
+    private void join(SyncService service) {
+        SyncShards node = SyncShards.using(service);
+        members.add(new Member(service, node, node.join(GROUP, shards, OPTIONS, this)));
     }
 
-    void awaitAllOwned() {
-        await(() -> nodes.stream().mapToInt(node -> node.group().owned().size()).sum() == count);
-    }
-
-    void awaitBalance() {
-        await(() -> {
-            var shares =
-                    nodes.stream().mapToInt(node -> node.group().owned().size()).summaryStatistics();
-            return shares.getSum() == count && shares.getMax() - shares.getMin() <= 1;
+    private void awaitBalance() {
+        Checks.eventually("every shard has started and the shares are even", () -> {
+            var shares = members.stream()
+                    .mapToInt(member -> member.group().owned().size())
+                    .summaryStatistics();
+            return shares.getSum() == shards
+                    && shares.getMax() - shares.getMin() <= 1
+                    && owners.values().stream().filter(Shard::isValid).count() == shards;
         });
     }
 
-    double millisToLastStart(long sinceNanos) {
-        return (lastStartNanos.get() - sinceNanos) / 1e6;
-    }
-
-    static void await(BooleanSupplier condition) {
-        long deadline = System.nanoTime() + TIMEOUT.toNanos();
-        while (!condition.getAsBoolean()) {
-            if (System.nanoTime() - deadline > 0) {
-                throw new IllegalStateException("the group did not reach the expected state within " + TIMEOUT);
-            }
-            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(5));
-        }
-    }
-
-    @Override
-    public void close() {
-        nodes.forEach(node -> node.group().setWeight(0));
-        while (!nodes.isEmpty()) {
-            remove();
-        }
-        if (overlapped) {
-            throw new IllegalStateException("a shard had two valid owners");
-        }
+    /** A weight of zero keeps the last members from taking over all shards. */
+    private void leaveAll() {
+        members.forEach(member -> member.group().setWeight(0));
+        members.forEach(member -> member.shards().close());
     }
 }

@@ -1,4 +1,4 @@
-/** Measurements of shard groups. */
+/** Measures the hand-over of shards. */
 @NullMarked
 package io.distsync.benchmarks.shard;
 

@@ -1,0 +1,61 @@
+package io.distsync.benchmarks;
+
+import io.distsync.benchmarks.runner.Comparison;
+import io.distsync.benchmarks.runner.Rounds;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.List;
+
+/** The comparisons and the rounds that the arguments select. */
+record CommandLine(List<Comparison> comparisons, Rounds rounds) {
+
+    static final String USAGE = """
+            Usage: list                 prints the comparisons and their contenders
+                   [NAME...] [OPTION...]  runs the named comparisons, or all of them
+              --warm-up N  rounds that are not measured (default: 8)
+              --rounds N   measured rounds (default: 7)
+              --millis N   duration of one contender's turn in a round (default: 400)
+              --peers N    runs only distsync and the first N peers (default: all)""";
+
+    static CommandLine parse(List<Comparison> available, List<String> arguments) {
+        List<Comparison> named = new ArrayList<>();
+        int warmUp = 8;
+        int measured = 7;
+        int millis = 400;
+        int peers = Integer.MAX_VALUE;
+        for (Iterator<String> words = arguments.iterator(); words.hasNext(); ) {
+            String word = words.next();
+            switch (word) {
+                case "--warm-up" -> warmUp = number(word, words, 0);
+                case "--rounds" -> measured = number(word, words, 1);
+                case "--millis" -> millis = number(word, words, 1);
+                case "--peers" -> peers = number(word, words, 0);
+                default -> named.add(find(available, word));
+            }
+        }
+        int limit = peers;
+        return new CommandLine(
+                (named.isEmpty() ? available : named)
+                        .stream()
+                                .map(comparison -> comparison.withFirstPeers(limit))
+                                .toList(),
+                new Rounds(warmUp, measured, Duration.ofMillis(millis)));
+    }
+
+    private static int number(String option, Iterator<String> words, int min) {
+        String value = words.hasNext() ? words.next() : "";
+        if (!value.matches("\\d{1,9}") || Integer.parseInt(value) < min) {
+            throw new IllegalArgumentException(
+                    option + " needs a number of at least " + min + ", but got '" + value + "'");
+        }
+        return Integer.parseInt(value);
+    }
+
+    private static Comparison find(List<Comparison> available, String name) {
+        return available.stream()
+                .filter(comparison -> comparison.name().equals(name))
+                .findFirst()
+                .orElseThrow(() -> new IllegalArgumentException("Unknown comparison or option: " + name));
+    }
+}

@@ -1,0 +1,152 @@
+package io.distsync.benchmarks.state;
+
+import io.distsync.backend.kafka.KafkaSyncBackend;
+import io.distsync.backend.redis.RedisSyncBackend;
+import io.distsync.benchmarks.runner.Checks;
+import io.distsync.benchmarks.runner.Fixture;
+import io.distsync.testsupport.kafka.KafkaProcess;
+import io.distsync.testsupport.redis.RedisServer;
+import io.lettuce.core.RedisURI;
+import java.time.Duration;
+import java.util.BitSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
+import java.util.function.LongConsumer;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.consumer.KafkaConsumer;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.Producer;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.serialization.StringDeserializer;
+import org.apache.kafka.common.serialization.StringSerializer;
+
+/** The contenders that store a state in Redis and broadcast it through a Kafka topic with one partition. */
+final class KafkaStore {
+
+    /** The short session timeout of test brokers can expire while the broker waits for a processor. */
+    private static final String SESSION_TIMEOUT = "broker.session.timeout.ms=9000";
+
+    private static final Duration POLL = Duration.ofMillis(100);
+
+    private KafkaStore() {}
+
+    /** Runs distsync in Kafka mode. An update returns before the broker acknowledges its record. */
+    static Store service(Fixture fixture) {
+        RedisServer redis = fixture.startRedis();
+        String broker = broker(fixture);
+        return () -> topic -> {
+            KafkaSyncBackend backend = fixture.own(KafkaSyncBackend.builder(
+                            RedisSyncBackend.builder(RedisURI.create(redis.uri())), Map.of("bootstrap.servers", broker))
+                    .topics(Set.of(topic))
+                    .build());
+            Checks.require(
+                    "the Kafka topics are usable", Checks.unchecked(() -> backend.awaitTopics(Checks.TIMEOUT) == null));
+            SharedState state =
+                    new ServiceStore(() -> fixture.service(backend)).connect().state(topic);
+            return new Broadcast(state, state::listen, broker, "stream_" + topic);
+        };
+    }
+
+    /** Runs a compare-and-set script and then {@code send().get()}. Concurrent updates may reach Kafka out of order. */
+    static Store script(Fixture fixture) {
+        RedisServer redis = fixture.startRedis();
+        String broker = broker(fixture);
+        return () -> topic -> {
+            createTopic(broker, topic);
+            Producer<String, String> producer = fixture.own(new KafkaProducer<>(
+                    Map.of("bootstrap.servers", broker, "linger.ms", 0),
+                    new StringSerializer(),
+                    new StringSerializer()));
+            SharedState state = ScriptStore.broadcasting(
+                    fixture.lettuce(redis).connect().sync(),
+                    topic,
+                    json -> Checks.unchecked(producer.send(new ProducerRecord<>(topic, topic, json))::get));
+            return new Broadcast(
+                    state, listeners -> follow(fixture, consumer(broker, topic), listeners), broker, topic);
+        };
+    }
+
+    private static String broker(Fixture fixture) {
+        return fixture.shared(KafkaProcess.class, () -> fixture.own(KafkaProcess.launchToMeasure(SESSION_TIMEOUT)))
+                .bootstrapServers();
+    }
+
+    private static void createTopic(String broker, String topic) {
+        try (Admin admin = Admin.create(Map.of("bootstrap.servers", broker))) {
+            if (!Checks.unchecked(admin.listTopics().names()::get).contains(topic)) {
+                Checks.unchecked(admin.createTopics(List.of(new NewTopic(topic, 1, (short) 1)))
+                        .all()::get);
+            }
+        }
+    }
+
+    /** Returns a consumer that starts at the first record. */
+    private static KafkaConsumer<String, String> consumer(String broker, String topic) {
+        KafkaConsumer<String, String> consumer = new KafkaConsumer<>(
+                Map.of("bootstrap.servers", broker, "auto.offset.reset", "earliest"),
+                new StringDeserializer(),
+                new StringDeserializer());
+        consumer.assign(List.of(new TopicPartition(topic, 0)));
+        return consumer;
+    }
+
+    private static void follow(Fixture fixture, KafkaConsumer<String, String> consumer, List<LongConsumer> listeners) {
+        AtomicBoolean closed = new AtomicBoolean();
+        Thread thread = new Thread(
+                () -> {
+                    try (consumer) {
+                        while (!closed.get()) {
+                            consumer.poll(POLL)
+                                    .forEach(record -> SharedState.deliver(AppState.parse(record.value()), listeners));
+                        }
+                    }
+                },
+                "kafka-listener");
+        thread.start();
+        fixture.onClose(() -> {
+            closed.set(true);
+            thread.join();
+        });
+    }
+
+    /** A state whose verification also requires every update in the Kafka topic. Duplicates are allowed. */
+    private record Broadcast(
+            SharedState stored, Consumer<List<LongConsumer>> subscribe, String broker, String kafkaTopic)
+            implements SharedState {
+
+        @Override
+        public void increment() {
+            stored.increment();
+        }
+
+        @Override
+        public long fetch() {
+            return stored.fetch();
+        }
+
+        @Override
+        public void listen(List<LongConsumer> listeners) {
+            subscribe.accept(listeners);
+        }
+
+        @Override
+        public void verify(long updates) {
+            stored.verify(updates);
+            BitSet counters = new BitSet();
+            try (KafkaConsumer<String, String> consumer = consumer(broker, kafkaTopic)) {
+                Checks.eventually("Kafka has every update", () -> {
+                    consumer.poll(POLL)
+                            .forEach(record -> counters.set(Math.toIntExact(
+                                    AppState.parse(record.value()).counter())));
+                    return counters.nextClearBit(1) > updates;
+                });
+            }
+            Checks.requireEqual("number of states in Kafka", counters.cardinality(), updates);
+        }
+    }
+}

@@ -1,0 +1,95 @@
+package io.distsync.benchmarks.state;
+
+import io.distsync.benchmarks.runner.Comparison;
+import io.distsync.benchmarks.runner.Contender;
+import io.distsync.benchmarks.runner.Fixture;
+import io.distsync.benchmarks.runner.Metric;
+import io.distsync.benchmarks.runner.Trial;
+import java.util.List;
+import java.util.function.Function;
+import java.util.stream.Stream;
+
+/** The comparisons of updates, listeners and reads. */
+public final class StateComparisons {
+
+    private static final Product REDIS = new Product("distsync", ServiceStore::onRedis);
+    private static final Product LOCAL = new Product("distsync", ServiceStore::local);
+    private static final Product KAFKA = new Product("distsync", KafkaStore::service);
+    private static final Product GET_AND_SCRIPT = new Product("GET and script", ScriptStore::reading);
+    private static final Product SCRIPT = new Product("script", ScriptStore::publishing);
+    private static final Product SCRIPT_AND_SEND = new Product("script and send", KafkaStore::script);
+    private static final Product REDISSON_LOCK = new Product("Redisson", RedissonStore::locking);
+    private static final Product REDISSON_TOPIC = new Product("Redisson", RedissonStore::publishing);
+    private static final Product HAZELCAST = new Product("Hazelcast", HazelcastStore::new);
+    private static final Product CURATOR = new Product("Curator", CuratorStore::new);
+    private static final Product ATOMIC = new Product("AtomicReference", fixture -> new AtomicStore());
+
+    private record Product(String name, Function<Fixture, Store> start) {}
+
+    private StateComparisons() {}
+
+    /** Returns the comparisons in the order of the table. */
+    public static List<Comparison> all() {
+        Function<Store, Trial> singleThread = store -> StateWorkloads.updates(store, 1, 1);
+        Function<Store, Trial> hotKey = store -> StateWorkloads.updates(store, 1, 50);
+        Function<Store, Trial> listener = store -> StateWorkloads.propagation(store, 1, 1);
+        return List.of(
+                new Comparison(
+                        "single-thread",
+                        "1 thread updates a state",
+                        Metric.RATE,
+                        run(singleThread, REDIS, GET_AND_SCRIPT, SCRIPT, REDISSON_LOCK, HAZELCAST, CURATOR)),
+                new Comparison(
+                        "hot-key",
+                        "50 threads update a state",
+                        Metric.RATE,
+                        run(hotKey, REDIS, GET_AND_SCRIPT, REDISSON_LOCK, HAZELCAST, CURATOR)),
+                new Comparison(
+                        "hot-key-nodes",
+                        "4 nodes × 4 threads",
+                        Metric.RATE,
+                        run(store -> StateWorkloads.updates(store, 4, 4), REDIS, GET_AND_SCRIPT, REDISSON_LOCK)),
+                new Comparison(
+                        "listener",
+                        "Update to a listener on another node",
+                        Metric.TIME,
+                        run(listener, REDIS, SCRIPT, REDISSON_TOPIC, HAZELCAST, CURATOR)),
+                new Comparison(
+                        "fan-out",
+                        "8 nodes × 100 listeners",
+                        Metric.TIME,
+                        run(store -> StateWorkloads.propagation(store, 8, 100), REDIS, SCRIPT, REDISSON_TOPIC)),
+                new Comparison(
+                        "many-topics",
+                        "Listeners on 10,000 topics",
+                        Metric.TIME,
+                        run(store -> StateWorkloads.manyTopics(store, 10_000), REDIS, SCRIPT, REDISSON_TOPIC)),
+                new Comparison(
+                        "read",
+                        "1 thread calls `fetchLatest`",
+                        Metric.RATE,
+                        run(
+                                StateWorkloads::reads,
+                                REDIS,
+                                new Product("GET", ScriptStore::reading),
+                                REDISSON_LOCK,
+                                HAZELCAST,
+                                CURATOR)),
+                new Comparison(
+                        "kafka-hot-key", "50 threads, Kafka mode", Metric.RATE, run(hotKey, KAFKA, SCRIPT_AND_SEND)),
+                new Comparison(
+                        "kafka-listener",
+                        "Update to a listener, Kafka mode",
+                        Metric.TIME,
+                        run(listener, KAFKA, SCRIPT_AND_SEND)),
+                new Comparison(
+                        "local-single-thread", "1 thread, local mode", Metric.RATE, run(singleThread, LOCAL, ATOMIC)),
+                new Comparison("local-hot-key", "50 threads, local mode", Metric.RATE, run(hotKey, LOCAL, ATOMIC)));
+    }
+
+    private static List<Contender> run(Function<Store, Trial> workload, Product... products) {
+        return Stream.of(products)
+                .map(product -> new Contender(product.name(), product.start().andThen(workload)))
+                .toList();
+    }
+}

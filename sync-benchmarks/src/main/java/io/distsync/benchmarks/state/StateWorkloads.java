@@ -1,0 +1,73 @@
+package io.distsync.benchmarks.state;
+
+import io.distsync.benchmarks.runner.Arrivals;
+import io.distsync.benchmarks.runner.Checks;
+import io.distsync.benchmarks.runner.Trial;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Stream;
+
+/** The workloads that run on any {@link Store}. */
+final class StateWorkloads {
+
+    private static final String TOPIC = "app_state";
+
+    private StateWorkloads() {}
+
+    /** All threads of all nodes increment one state. */
+    static Trial updates(Store store, int nodes, int threadsPerNode) {
+        List<SharedState> states =
+                Stream.generate(() -> store.connect().state(TOPIC)).limit(nodes).toList();
+        List<Runnable> threads = states.stream()
+                .flatMap(state -> Collections.<Runnable>nCopies(threadsPerNode, state::increment).stream())
+                .toList();
+        return Trial.ofRate(threads, states.get(0)::verify);
+    }
+
+    /** One node increments a state. The time ends when the last listener of the other nodes has the new state. */
+    static Trial propagation(Store store, int nodes, int listenersPerNode) {
+        SharedState writer = store.connect().state(TOPIC);
+        Arrivals arrivals = new Arrivals();
+        for (int node = 0; node < nodes; node++) {
+            store.connect()
+                    .state(TOPIC)
+                    .listen(Stream.generate(arrivals::newListener)
+                            .limit(listenersPerNode)
+                            .toList());
+        }
+        return Trial.ofTime(() -> arrivals.time(nodes * listenersPerNode, writer::increment), updates -> {
+            writer.verify(updates);
+            arrivals.verify();
+        });
+    }
+
+    /** One node increments the topics in turn, and another node listens to all of them. */
+    static Trial manyTopics(Store store, int topics) {
+        Store.Node writer = store.connect();
+        Store.Node reader = store.connect();
+        Arrivals arrivals = new Arrivals();
+        List<SharedState> states = new ArrayList<>();
+        for (int topic = 0; topic < topics; topic++) {
+            states.add(writer.state("topic-" + topic));
+            reader.state("topic-" + topic).listen(List.of(arrivals.newListener()));
+        }
+        AtomicInteger next = new AtomicInteger();
+        return Trial.ofTime(() -> arrivals.time(1, states.get(next.getAndIncrement() % topics)::increment), updates -> {
+            for (int topic = 0; topic < topics; topic++) {
+                states.get(topic).verify(updates / topics + (topic < updates % topics ? 1 : 0));
+            }
+            arrivals.verify();
+        });
+    }
+
+    /** One thread reads a state that another node has written. */
+    static Trial reads(Store store) {
+        SharedState writer = store.connect().state(TOPIC);
+        writer.increment();
+        SharedState reader = store.connect().state(TOPIC);
+        return Trial.ofRate(
+                List.of(() -> Checks.requireEqual("counter", reader.fetch(), 1)), reads -> writer.verify(1));
+    }
+}
