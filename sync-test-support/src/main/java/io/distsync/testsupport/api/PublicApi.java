@@ -58,13 +58,13 @@ public final class PublicApi {
     }
 
     /**
-     * Collects the accessible types and members of a module.
+     * Collects the accessible types and members of a module, except those in a package with the segment {@code internal}.
      *
      * @param member any class of the module
      * @param isPublished false for types that are public but internal
      */
     public static PublicApi ofModule(Class<?> member, Predicate<Class<?>> isPublished) {
-        PublicApi api = new PublicApi(isPublished.and(PublicApi::isAccessible));
+        PublicApi api = new PublicApi(isPublished.and(type -> isAccessible(type) && !isInternal(type)));
         classesOfModule(member).filter(api.isPublished).forEach(api::addType);
         return api;
     }
@@ -128,6 +128,10 @@ public final class PublicApi {
         } catch (ClassNotFoundException e) {
             throw new IllegalStateException(e);
         }
+    }
+
+    private static boolean isInternal(Class<?> type) {
+        return List.of(type.getPackageName().split("\\.")).contains("internal");
     }
 
     private static boolean isAccessible(Class<?> type) {
