@@ -1,7 +1,7 @@
 package io.distsync;
 
 import io.distsync.backend.Check;
-import io.distsync.version.TokenFormat;
+import io.distsync.internal.text.TokenFormat;
 import io.distsync.version.Version;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

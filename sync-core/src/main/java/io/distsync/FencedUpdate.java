@@ -7,7 +7,7 @@ import io.distsync.backend.Selection;
 import io.distsync.error.ConflictException;
 import io.distsync.error.StaleTokenException;
 import io.distsync.log.Text;
-import io.distsync.version.TokenFormat;
+import io.distsync.internal.text.TokenFormat;
 import io.distsync.version.Version;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;

@@ -38,6 +38,7 @@ class ArchitectureTest {
     private static final String REDIS = "io.distsync.backend.redis..";
     private static final String KAFKA = "io.distsync.backend.kafka..";
     private static final String VERSION = "io.distsync.version..";
+    private static final String TEXT = "io.distsync.internal.text..";
     private static final String ERROR = "io.distsync.error..";
     private static final String TIME = "io.distsync.time..";
     private static final String CONCURRENT = "io.distsync.concurrent..";
@@ -71,7 +72,7 @@ class ArchitectureTest {
             .resideInAPackage(SPI)
             .should()
             .onlyDependOnClassesThat()
-            .resideInAnyPackage("java..", "org.slf4j..", "org.jspecify..", ERROR, VERSION, TIME, SPI)
+            .resideInAnyPackage("java..", "org.slf4j..", "org.jspecify..", ERROR, VERSION, TEXT, TIME, SPI)
             .allowEmptyShould(true)
             .because("authors of backends must not inherit the service, the recipes or a client library");
 

@@ -1,6 +1,6 @@
 package io.distsync.backend;
 
-import io.distsync.version.TokenFormat;
+import io.distsync.internal.text.TokenFormat;
 import io.distsync.version.Version;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

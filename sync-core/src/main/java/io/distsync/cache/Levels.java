@@ -9,7 +9,7 @@ import io.distsync.cache.CacheLookup.Hit;
 import io.distsync.cache.MemoryEntry.Content;
 import io.distsync.cache.MemoryStripe.Stamp;
 import io.distsync.version.Limits;
-import io.distsync.version.TopicName;
+import io.distsync.internal.text.TopicName;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;

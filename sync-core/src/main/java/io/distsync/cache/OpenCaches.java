@@ -6,7 +6,7 @@ import io.distsync.backend.CacheStore.State;
 import io.distsync.backend.PayloadFormat;
 import io.distsync.lease.CloseAwaiter;
 import io.distsync.log.LogEvent;
-import io.distsync.version.TopicName;
+import io.distsync.internal.text.TopicName;
 import java.time.Duration;
 import java.util.BitSet;
 import java.util.HashMap;

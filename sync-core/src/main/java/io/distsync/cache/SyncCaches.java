@@ -6,7 +6,7 @@ import io.distsync.backend.PayloadFormat;
 import io.distsync.log.Text;
 import io.distsync.time.Scheduler;
 import io.distsync.time.TimeSource;
-import io.distsync.version.TopicName;
+import io.distsync.internal.text.TopicName;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;

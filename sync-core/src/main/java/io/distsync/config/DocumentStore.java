@@ -12,7 +12,7 @@ import io.distsync.backend.Selection;
 import io.distsync.backend.Subscription;
 import io.distsync.backend.TopicOptions;
 import io.distsync.version.Limits;
-import io.distsync.version.TopicName;
+import io.distsync.internal.text.TopicName;
 import io.distsync.version.Version;
 import java.util.ArrayList;
 import java.util.Collections;

@@ -8,7 +8,7 @@ import io.distsync.lease.Callbacks;
 import io.distsync.log.Text;
 import io.distsync.time.Scheduler;
 import io.distsync.time.TimeSource;
-import io.distsync.version.TopicName;
+import io.distsync.internal.text.TopicName;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;

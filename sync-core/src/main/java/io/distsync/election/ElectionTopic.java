@@ -21,7 +21,7 @@ import io.distsync.lease.LossReason;
 import io.distsync.log.LogEvent;
 import io.distsync.log.Text;
 import io.distsync.time.Scheduler;
-import io.distsync.version.TopicName;
+import io.distsync.internal.text.TopicName;
 import io.distsync.version.Version;
 import java.time.Duration;
 import java.util.List;

@@ -9,7 +9,7 @@ import io.distsync.error.ServiceClosedException;
 import io.distsync.lease.Callbacks;
 import io.distsync.lease.CloseAwaiter;
 import io.distsync.log.Text;
-import io.distsync.version.TopicName;
+import io.distsync.internal.text.TopicName;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;

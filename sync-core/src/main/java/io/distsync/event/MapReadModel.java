@@ -13,7 +13,7 @@ import io.distsync.backend.TopicOptions;
 import io.distsync.lease.FencingToken;
 import io.distsync.log.Text;
 import io.distsync.version.Limits;
-import io.distsync.version.TopicName;
+import io.distsync.internal.text.TopicName;
 import io.distsync.version.Version;
 import java.util.ArrayList;
 import java.util.Collections;

@@ -8,7 +8,7 @@ import io.distsync.error.RejectedException;
 import io.distsync.log.Text;
 import io.distsync.time.Scheduler;
 import io.distsync.version.Limits;
-import io.distsync.version.TopicName;
+import io.distsync.internal.text.TopicName;
 import io.distsync.version.Version;
 import java.util.List;
 import java.util.Map;

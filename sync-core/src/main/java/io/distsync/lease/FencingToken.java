@@ -1,6 +1,6 @@
 package io.distsync.lease;
 
-import io.distsync.version.TokenFormat;
+import io.distsync.internal.text.TokenFormat;
 import io.distsync.version.Version;
 import java.util.HexFormat;
 

@@ -11,7 +11,7 @@ import io.distsync.lease.HoldStatus;
 import io.distsync.log.Text;
 import io.distsync.time.Scheduler;
 import io.distsync.time.TimeSource;
-import io.distsync.version.TopicName;
+import io.distsync.internal.text.TopicName;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;

@@ -7,7 +7,7 @@ import io.distsync.SyncService;
 import io.distsync.Topic;
 import io.distsync.Versioned;
 import io.distsync.time.TimeSource;
-import io.distsync.version.TopicName;
+import io.distsync.internal.text.TopicName;
 import io.distsync.version.Version;
 import java.time.Duration;
 import java.time.Instant;

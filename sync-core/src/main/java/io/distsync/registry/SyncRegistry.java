@@ -14,7 +14,7 @@ import io.distsync.log.Text;
 import io.distsync.time.Scheduler;
 import io.distsync.time.TimeSource;
 import io.distsync.version.Limits;
-import io.distsync.version.TopicName;
+import io.distsync.internal.text.TopicName;
 import java.net.URI;
 import java.time.Instant;
 import java.util.Collection;

@@ -68,7 +68,7 @@ public final class Limits {
     }
 
     /** Returns whether {@link #checkTopic} accepts the name. */
-    static boolean isTopic(String name) {
+    public static boolean isTopic(String name) {
         return !name.isEmpty()
                 && name.length() <= MAX_TOPIC_LENGTH
                 && name.chars().allMatch(c -> isTopicCharacter((char) c));

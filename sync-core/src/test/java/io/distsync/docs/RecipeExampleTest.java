@@ -8,7 +8,7 @@ import io.distsync.RecipeNodes;
 import io.distsync.ServiceFixture;
 import io.distsync.SyncService;
 import io.distsync.Topic;
-import io.distsync.version.TopicName;
+import io.distsync.internal.text.TopicName;
 import org.junit.jupiter.api.Test;
 
 /** The example of "Adding a recipe" in CONTRIBUTING.md. */

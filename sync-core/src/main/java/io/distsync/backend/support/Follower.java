@@ -11,7 +11,7 @@ import io.distsync.backend.Subscription;
 import io.distsync.concurrent.Mailbox;
 import io.distsync.log.Text;
 import io.distsync.time.Scheduler;
-import io.distsync.version.TopicName;
+import io.distsync.internal.text.TopicName;
 import io.distsync.version.Version;
 import java.util.ArrayDeque;
 import java.util.List;

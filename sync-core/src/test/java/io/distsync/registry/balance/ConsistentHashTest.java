@@ -2,6 +2,7 @@ package io.distsync.registry.balance;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.distsync.internal.text.XxHash64;
 import io.distsync.registry.ServiceInstance;
 import io.distsync.testsupport.random.RandomTrials;
 import java.util.ArrayList;

@@ -14,7 +14,7 @@ import io.distsync.error.DeadlineExceededException;
 import io.distsync.error.SyncException;
 import io.distsync.log.LogEvent;
 import io.distsync.log.Text;
-import io.distsync.version.TopicName;
+import io.distsync.internal.text.TopicName;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.time.Duration;

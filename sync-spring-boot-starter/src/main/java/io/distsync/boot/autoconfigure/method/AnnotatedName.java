@@ -1,6 +1,6 @@
 package io.distsync.boot.autoconfigure.method;
 
-import io.distsync.version.TopicName;
+import io.distsync.internal.text.TopicName;
 
 /** Validates the lock or election name of an annotation after placeholder resolution. */
 public final class AnnotatedName {

@@ -1,4 +1,4 @@
-package io.distsync.registry.balance;
+package io.distsync.internal.text;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -1,10 +1,11 @@
-package io.distsync.version;
+package io.distsync.internal.text;
 
+import io.distsync.version.Version;
 import java.util.HexFormat;
 
 /**
  * The one notation of a fencing token, for the packages that know a token only as a {@link Version}. Applications store
- * and parse this text, so it must not change. Internal: not for applications.
+ * and parse this text, so it must not change.
  */
 public final class TokenFormat {
 

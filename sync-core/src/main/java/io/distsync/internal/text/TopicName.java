@@ -1,5 +1,6 @@
-package io.distsync.version;
+package io.distsync.internal.text;
 
+import io.distsync.version.Limits;
 import java.nio.ByteBuffer;
 import java.nio.CharBuffer;
 import java.nio.charset.CharacterCodingException;
@@ -10,7 +11,7 @@ import java.util.HexFormat;
 
 /**
  * Maps the name of a lock, counter or other recipe to a topic name. Any non-empty text is accepted, and different names
- * map to different topics. Internal: not for applications.
+ * map to different topics.
  *
  * <p>A name that is valid in a topic name is used unchanged, as in release 0.1.0. Any other name is escaped, truncated
  * and followed by its digest: {@code nightly report} becomes {@code lock:nightly_20report::sha256::<digest>}.

@@ -1,6 +1,6 @@
-package io.distsync.registry.balance;
+package io.distsync.internal.text;
 
-/** XXH64 of a string's UTF-16 code units, in little-endian byte order. Internal: not for applications. */
+/** XXH64 of a string's UTF-16 code units, in little-endian byte order. */
 public final class XxHash64 {
 
     /*
