@@ -3,7 +3,7 @@ package io.distsync;
 import io.distsync.backend.BackendInfo;
 import io.distsync.backend.PayloadFormat;
 import io.distsync.backend.TopicOptions;
-import io.distsync.codec.InternalExactFormat;
+import io.distsync.internal.codec.ExactFormat;
 import io.distsync.concurrent.AdaptiveYield;
 import io.distsync.time.Scheduler;
 import io.distsync.time.TimeSource;
@@ -22,7 +22,7 @@ public final class InternalRawMap {
 
     private final DefaultSyncMap<byte[]> map;
     private final ServiceContext context;
-    private final Map<Type, InternalExactFormat<?>> exactFormats = new ConcurrentHashMap<>();
+    private final Map<Type, ExactFormat<?>> exactFormats = new ConcurrentHashMap<>();
 
     /** Opens the topic. Its log records keys only, so the store keeps each value once. */
     public InternalRawMap(SyncService service, String topic, TopicOptions.Retention retention) {
@@ -50,13 +50,13 @@ public final class InternalRawMap {
 
     /** Returns the format of the type with the checks that reveal a loss. The caller must ensure that {@code T} is that type. */
     @SuppressWarnings("unchecked") // each format is stored under its own type
-    public <T> InternalExactFormat<T> exactFormat(Type type) {
-        InternalExactFormat<?> known = exactFormats.get(type);
+    public <T> ExactFormat<T> exactFormat(Type type) {
+        ExactFormat<?> known = exactFormats.get(type);
         if (known == null) {
-            known = InternalExactFormat.of(context.formats().format(type));
+            known = ExactFormat.of(context.formats().format(type));
             exactFormats.put(type, known);
         }
-        return (InternalExactFormat<T>) known;
+        return (ExactFormat<T>) known;
     }
 
     /** Starts the span of a write on the caller's thread. */

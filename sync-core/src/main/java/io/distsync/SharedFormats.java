@@ -2,7 +2,7 @@ package io.distsync;
 
 import io.distsync.backend.PayloadFormat;
 import io.distsync.codec.Codec;
-import io.distsync.codec.InternalExactFormat;
+import io.distsync.internal.codec.ExactFormat;
 import io.distsync.log.LogEvent;
 import java.lang.reflect.Type;
 import java.util.concurrent.ConcurrentHashMap;
@@ -39,7 +39,7 @@ final class SharedFormats {
     }
 
     /** The format of one type. */
-    final class Shared<T> implements PayloadFormat<T>, InternalExactFormat.Wrapper<T> {
+    final class Shared<T> implements PayloadFormat<T>, ExactFormat.Wrapper<T> {
 
         private final PayloadFormat<T> format;
         private volatile boolean isChecked;

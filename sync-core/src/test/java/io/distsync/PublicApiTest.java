@@ -28,7 +28,6 @@ class PublicApiTest {
             "io.distsync.cache.InternalConstants",
             "io.distsync.cache.InternalCopier",
             "io.distsync.cache.InternalPinnedKey",
-            "io.distsync.codec.InternalExactFormat",
             "io.distsync.event.InternalEventWork",
             "io.distsync.InternalMapCalls",
             "io.distsync.InternalRawMap");

@@ -1,7 +1,7 @@
 package io.distsync.cache;
 
 import io.distsync.backend.PayloadFormat;
-import io.distsync.codec.InternalExactFormat;
+import io.distsync.internal.codec.ExactFormat;
 import io.distsync.error.UndecodableStateException;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
@@ -22,12 +22,12 @@ final class CheckedFormat<V> implements InternalCacheFormat<V> {
     private static final int SEAL_LENGTH = Integer.SIZE / 2;
 
     private final PayloadFormat<V> format;
-    private final InternalExactFormat<V> exact;
+    private final ExactFormat<V> exact;
     private volatile byte @Nullable [] knownSeal;
 
     private CheckedFormat(PayloadFormat<V> format) {
         this.format = format;
-        exact = InternalExactFormat.of(format);
+        exact = ExactFormat.of(format);
     }
 
     static <V> InternalCacheFormat<V> of(PayloadFormat<V> format) {
@@ -78,7 +78,7 @@ final class CheckedFormat<V> implements InternalCacheFormat<V> {
         if (sealed && !Arrays.equals(bytes, bytes.length - SEAL_LENGTH, bytes.length, seal, 0, SEAL_LENGTH)) {
             throw new UndecodableStateException("it was written for another version of its type");
         }
-        InternalExactFormat.Inspection<V> inspection = exact.inspect(bytes);
+        ExactFormat.Inspection<V> inspection = exact.inspect(bytes);
         // The shape omits classes that only the value names, such as unregistered subtypes.
         if (!sealed || exact.isSuspect()) {
             requireNone(inspection.unknown(), "its type lacks the stored properties ");

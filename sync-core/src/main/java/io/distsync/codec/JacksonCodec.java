@@ -1,6 +1,7 @@
 package io.distsync.codec;
 
 import io.distsync.backend.PayloadFormat;
+import io.distsync.internal.codec.JsonFormat;
 import java.lang.reflect.Type;
 import tools.jackson.databind.json.JsonMapper;
 

@@ -1,7 +1,7 @@
 package io.distsync.event;
 
 import io.distsync.InternalRawMap;
-import io.distsync.codec.InternalExactFormat;
+import io.distsync.internal.codec.ExactFormat;
 import io.distsync.error.UndecodableStateException;
 import io.distsync.log.Text;
 import java.lang.reflect.Modifier;
@@ -25,7 +25,7 @@ public final class EventTypes<E> {
     private record Decoder<T, E>(Class<T> stored, Function<? super T, ? extends E> upcaster) {
 
         E decode(InternalRawMap topic, byte[] data) {
-            InternalExactFormat.Inspection<T> decoded =
+            ExactFormat.Inspection<T> decoded =
                     topic.<T>exactFormat(stored).inspect(data);
             // Either difference alone is a compatible change. Both together are how a renamed property looks.
             if (!decoded.unknown().isEmpty() && !decoded.missing().isEmpty()) {

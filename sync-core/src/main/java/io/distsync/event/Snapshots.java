@@ -1,7 +1,7 @@
 package io.distsync.event;
 
 import io.distsync.InternalRawMap;
-import io.distsync.codec.InternalExactFormat;
+import io.distsync.internal.codec.ExactFormat;
 import io.distsync.error.UndecodableStateException;
 import java.lang.reflect.Type;
 import java.util.Arrays;
@@ -46,8 +46,8 @@ record Snapshots<S>(
         if (snapshot == null || !snapshot.schema().equals(schema) || snapshot.isForeignTo(owner)) {
             return new Absent<>();
         }
-        InternalExactFormat<S> format = topic.exactFormat(type);
-        InternalExactFormat.Inspection<S> decoded;
+        ExactFormat<S> format = topic.exactFormat(type);
+        ExactFormat.Inspection<S> decoded;
         try {
             decoded = format.inspect(snapshot.state());
         } catch (UndecodableStateException e) {
@@ -65,7 +65,7 @@ record Snapshots<S>(
         return isTrusted(snapshot, decoded.value(), format) ? new Trusted<>(aggregate) : new Doubtful<>(aggregate);
     }
 
-    private boolean isTrusted(Snapshot snapshot, S state, InternalExactFormat<S> format) {
+    private boolean isTrusted(Snapshot snapshot, S state, ExactFormat<S> format) {
         if (snapshot.shape() != null) {
             return snapshot.shape().equals(format.shape());
         }
@@ -86,7 +86,7 @@ record Snapshots<S>(
      * @throws IllegalArgumentException if the snapshot would not decode to the state
      */
     Snapshot take(InternalRawMap topic, Aggregate<S> aggregate) {
-        InternalExactFormat<S> format = topic.exactFormat(type);
+        ExactFormat<S> format = topic.exactFormat(type);
         Snapshot snapshot = new Snapshot(
                 schema,
                 aggregate.version(),

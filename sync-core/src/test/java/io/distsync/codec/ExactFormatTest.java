@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.fasterxml.jackson.annotation.JsonAlias;
 import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import com.fasterxml.jackson.annotation.JsonInclude;
+import io.distsync.internal.codec.ExactFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -50,8 +51,8 @@ class ExactFormatTest {
         assertThat(exact(Untyped.class).isSuspect()).isTrue();
     }
 
-    private static <T> InternalExactFormat<T> exact(Class<T> type) {
-        return InternalExactFormat.of(format(type));
+    private static <T> ExactFormat<T> exact(Class<T> type) {
+        return ExactFormat.of(format(type));
     }
 
     record Untyped(Map<String, Object> values) {}

@@ -1,8 +1,8 @@
-package io.distsync.codec;
+package io.distsync.internal.codec;
 
-import io.distsync.codec.Outline.Part;
-import io.distsync.codec.UnknownProperties.Owner;
-import io.distsync.codec.UnknownProperties.Property;
+import io.distsync.internal.codec.Outline.Part;
+import io.distsync.internal.codec.UnknownProperties.Owner;
+import io.distsync.internal.codec.UnknownProperties.Property;
 import io.distsync.error.NotAppliedException;
 import io.distsync.log.Text;
 import java.io.ByteArrayOutputStream;

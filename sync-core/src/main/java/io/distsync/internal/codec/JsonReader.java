@@ -1,4 +1,4 @@
-package io.distsync.codec;
+package io.distsync.internal.codec;
 
 import io.distsync.error.UndecodableStateException;
 import io.distsync.log.LogEvent;

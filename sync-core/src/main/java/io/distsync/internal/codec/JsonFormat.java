@@ -1,8 +1,8 @@
-package io.distsync.codec;
+package io.distsync.internal.codec;
 
 import io.distsync.backend.PayloadFormat;
-import io.distsync.codec.JsonReader.Reading;
-import io.distsync.codec.ValueComparison.Difference;
+import io.distsync.internal.codec.JsonReader.Reading;
+import io.distsync.internal.codec.ValueComparison.Difference;
 import io.distsync.error.NotAppliedException;
 import io.distsync.error.UndecodableStateException;
 import java.util.ArrayList;
@@ -20,7 +20,7 @@ import tools.jackson.databind.json.JsonMapper;
  * The JSON format of one type. It writes only what it can read back: it decodes every value of a {@link TypeInspection
  * suspect} type and every {@link Merge merge}, and compares the copy with the caller's value.
  */
-final class JsonFormat<T> implements PayloadFormat<T> {
+public final class JsonFormat<T> implements PayloadFormat<T> {
 
     private final JavaType type;
     private final JsonReader<T> reader;
@@ -36,7 +36,7 @@ final class JsonFormat<T> implements PayloadFormat<T> {
     private volatile boolean hasFailedCheck;
     private volatile boolean hasSeenUnknown;
 
-    JsonFormat(JavaType type, JsonMapper mapper, boolean writesMapperSettings) {
+    public JsonFormat(JavaType type, JsonMapper mapper, boolean writesMapperSettings) {
         this.type = type;
         Lazy<JsonForm<T>> plain = form(mapper, MapperSettings.NONE);
         Lazy<JsonForm<T>> features = form(mapper, MapperSettings.FEATURES);

@@ -1,4 +1,4 @@
-package io.distsync.codec;
+package io.distsync.internal.codec;
 
 import tools.jackson.databind.DeserializationContext;
 import tools.jackson.databind.ValueDeserializer;

@@ -1,4 +1,4 @@
-package io.distsync.codec;
+package io.distsync.internal.codec;
 
 import java.lang.reflect.Field;
 import java.math.BigDecimal;

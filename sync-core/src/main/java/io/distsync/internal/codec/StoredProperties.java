@@ -1,4 +1,4 @@
-package io.distsync.codec;
+package io.distsync.internal.codec;
 
 import java.util.Collections;
 import java.util.HashSet;

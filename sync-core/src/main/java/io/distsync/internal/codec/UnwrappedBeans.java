@@ -1,4 +1,4 @@
-package io.distsync.codec;
+package io.distsync.internal.codec;
 
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import java.util.function.BiPredicate;

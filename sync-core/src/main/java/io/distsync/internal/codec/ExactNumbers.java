@@ -1,4 +1,4 @@
-package io.distsync.codec;
+package io.distsync.internal.codec;
 
 import java.math.BigDecimal;
 import java.math.BigInteger;

@@ -1,4 +1,4 @@
-package io.distsync.codec;
+package io.distsync.internal.codec;
 
 import io.distsync.backend.PayloadFormat;
 import io.distsync.error.UndecodableStateException;
@@ -8,9 +8,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A view of a format for values that stand in for a computation, such as snapshots. Such a value must be read back
- * exactly, so this view accepts no conversion. Internal: not for applications.
+ * exactly, so this view accepts no conversion.
  */
-public final class InternalExactFormat<T> {
+public final class ExactFormat<T> {
 
     /** A format that only delegates to another one. */
     public interface Wrapper<T> {
@@ -52,17 +52,17 @@ public final class InternalExactFormat<T> {
     private final PayloadFormat<T> format;
     private final @Nullable JsonFormat<T> json;
 
-    private InternalExactFormat(PayloadFormat<T> format) {
+    private ExactFormat(PayloadFormat<T> format) {
         this.format = format;
         this.json = format instanceof JsonFormat<T> own ? own : null;
     }
 
     /** Returns the view of a format. For a codec other than the JSON codec, it can only compare values. */
     @SuppressWarnings("unchecked") // a wrapper has the type of the format that it wraps
-    public static <T> InternalExactFormat<T> of(PayloadFormat<T> format) {
+    public static <T> ExactFormat<T> of(PayloadFormat<T> format) {
         return format instanceof Wrapper<?> wrapper
                 ? of((PayloadFormat<T>) wrapper.wrapped())
-                : new InternalExactFormat<>(format);
+                : new ExactFormat<>(format);
     }
 
     /**

@@ -1,7 +1,7 @@
-package io.distsync.codec;
+package io.distsync.internal.codec;
 
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
-import io.distsync.codec.Outline.Part;
+import io.distsync.internal.codec.Outline.Part;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
