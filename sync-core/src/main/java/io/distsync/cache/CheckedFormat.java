@@ -1,6 +1,7 @@
 package io.distsync.cache;
 
 import io.distsync.backend.PayloadFormat;
+import io.distsync.internal.cache.CacheFormat;
 import io.distsync.internal.codec.ExactFormat;
 import io.distsync.error.UndecodableStateException;
 import java.nio.ByteBuffer;
@@ -16,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * <p>JSON ends with a <i>seal</i>: the hash of the type's shape, written as white space. Earlier releases parse such
  * JSON as before, and this release recognizes a value of another version of the type.
  */
-final class CheckedFormat<V> implements InternalCacheFormat<V> {
+final class CheckedFormat<V> implements CacheFormat<V> {
 
     private static final String DIGITS = " \t\n\r";
     private static final int SEAL_LENGTH = Integer.SIZE / 2;
@@ -30,8 +31,8 @@ final class CheckedFormat<V> implements InternalCacheFormat<V> {
         exact = ExactFormat.of(format);
     }
 
-    static <V> InternalCacheFormat<V> of(PayloadFormat<V> format) {
-        return format instanceof InternalCacheFormat<V> own ? own : new CheckedFormat<>(format);
+    static <V> CacheFormat<V> of(PayloadFormat<V> format) {
+        return format instanceof CacheFormat<V> own ? own : new CheckedFormat<>(format);
     }
 
     @Override

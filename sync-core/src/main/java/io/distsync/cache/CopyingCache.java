@@ -2,6 +2,7 @@ package io.distsync.cache;
 
 import io.distsync.cache.CacheLookup.Hit;
 import io.distsync.cache.CacheLookup.Miss;
+import io.distsync.internal.cache.DeferrableCache;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.HashMap;
@@ -20,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * A cache with {@link CacheOptions#copyValues()}. It takes a snapshot of each value before the call that supplied the
  * value returns, and gives each reader a new copy. A caller that receives no copy loads the value for itself.
  */
-final class CopyingCache<K, V> implements SyncCache<K, V>, InternalCopier<V> {
+final class CopyingCache<K, V> implements SyncCache<K, V>, DeferrableCache<V> {
 
     final DefaultSyncCache<K, Snapshot<V>> cache;
     private final Snapshots<V> snapshots;

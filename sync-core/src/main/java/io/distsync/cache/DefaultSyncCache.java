@@ -7,6 +7,7 @@ import io.distsync.cache.Levels.Intent;
 import io.distsync.cache.Levels.Ticket;
 import io.distsync.error.BackendUnavailableException;
 import io.distsync.error.SyncException;
+import io.distsync.internal.cache.CacheFormat;
 import io.distsync.log.Text;
 import java.time.Duration;
 import java.util.Collection;
@@ -44,7 +45,7 @@ final class DefaultSyncCache<K, V> implements SyncCache<K, V> {
     private final Set<CompletableFuture<Void>> writesInFlight = ConcurrentHashMap.newKeySet();
 
     DefaultSyncCache(
-            String name, String storedName, InternalCacheFormat<V> format, CacheOptions options, CacheContext context) {
+            String name, String storedName, CacheFormat<V> format, CacheOptions options, CacheContext context) {
         this.name = name;
         keyEncoder = new CacheKeys(name, storedName, context.store().stripes(), options.keyMapper());
         this.context = context;

@@ -1,5 +1,6 @@
 package io.distsync.cache;
 
+import io.distsync.internal.cache.Fields;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;

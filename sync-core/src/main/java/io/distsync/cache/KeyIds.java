@@ -2,6 +2,7 @@ package io.distsync.cache;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
+import io.distsync.internal.cache.Fields;
 import java.io.File;
 import java.lang.reflect.Array;
 import java.lang.reflect.Method;

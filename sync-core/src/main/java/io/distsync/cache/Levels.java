@@ -8,6 +8,7 @@ import io.distsync.backend.CacheStore.Reply;
 import io.distsync.cache.CacheLookup.Hit;
 import io.distsync.cache.MemoryEntry.Content;
 import io.distsync.cache.MemoryStripe.Stamp;
+import io.distsync.internal.cache.CacheFormat;
 import io.distsync.version.Limits;
 import io.distsync.internal.text.TopicName;
 import java.time.Duration;
@@ -39,7 +40,7 @@ final class Levels<V> {
     final long refreshWindowNanos;
     private final CacheStore store;
 
-    Levels(String cache, InternalCacheFormat<V> format, CacheOptions options, CacheContext context) {
+    Levels(String cache, CacheFormat<V> format, CacheOptions options, CacheContext context) {
         this.context = context;
         this.options = options;
         store = context.store();

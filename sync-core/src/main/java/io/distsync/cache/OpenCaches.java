@@ -4,6 +4,7 @@ import io.distsync.backend.CacheStore;
 import io.distsync.backend.CacheStore.Address;
 import io.distsync.backend.CacheStore.State;
 import io.distsync.backend.PayloadFormat;
+import io.distsync.internal.cache.CacheFormat;
 import io.distsync.lease.CloseAwaiter;
 import io.distsync.log.LogEvent;
 import io.distsync.internal.text.TopicName;
@@ -67,7 +68,7 @@ final class OpenCaches implements CacheStore.Listener {
     }
 
     <V> SyncCache<?, V> open(String name, PayloadFormat<V> format, CacheOptions options) {
-        InternalCacheFormat<V> exact = CheckedFormat.of(format);
+        CacheFormat<V> exact = CheckedFormat.of(format);
         if (!options.copyValues()) {
             return register(name, exact, options);
         }
@@ -75,7 +76,7 @@ final class OpenCaches implements CacheStore.Listener {
         return new CopyingCache<>(register(name, snapshots, options), snapshots);
     }
 
-    private <V> DefaultSyncCache<?, V> register(String name, InternalCacheFormat<V> format, CacheOptions options) {
+    private <V> DefaultSyncCache<?, V> register(String name, CacheFormat<V> format, CacheOptions options) {
         String storedName = TopicName.of("", name);
         DefaultSyncCache<?, V> cache = new DefaultSyncCache<>(name, storedName, format, options, context);
         byStoredName.put(storedName, cache);

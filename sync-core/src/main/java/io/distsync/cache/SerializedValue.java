@@ -1,5 +1,7 @@
 package io.distsync.cache;
 
+import io.distsync.internal.cache.ConstantSearch;
+import io.distsync.internal.cache.Fields;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -99,7 +101,7 @@ final class SerializedValue<V> implements Supplier<V> {
 
     private final class Writer extends ObjectOutputStream {
 
-        private final InternalConstants search = new InternalConstants(List.of());
+        private final ConstantSearch search = new ConstantSearch(List.of());
 
         Writer(OutputStream buffer) throws IOException {
             super(buffer);
@@ -119,7 +121,7 @@ final class SerializedValue<V> implements Supplier<V> {
                 constants.add(object);
                 return new Constant(constants.size() - 1);
             }
-            if (holder != null || (InternalConstants.mayBeUnnamed(type) && !(object instanceof Comparator))) {
+            if (holder != null || (ConstantSearch.mayBeUnnamed(type) && !(object instanceof Comparator))) {
                 throw new NotSerializableException(
                         type.getName() + " lacks equals, and its instances may be constants");
             }

@@ -1,5 +1,6 @@
 package io.distsync.cache;
 
+import io.distsync.internal.cache.CacheFormat;
 import io.distsync.log.LogEvent;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
@@ -7,16 +8,16 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Converts between the values of one cache and their snapshots. The stored form is the same as without snapshots. */
-final class Snapshots<V> implements InternalCacheFormat<Snapshot<V>> {
+final class Snapshots<V> implements CacheFormat<Snapshot<V>> {
 
     private static final Logger log = LoggerFactory.getLogger(Snapshots.class);
 
     private final String cache;
-    private final InternalCacheFormat<V> format;
+    private final CacheFormat<V> format;
     private final int maxBytes;
     private final AtomicBoolean warned = new AtomicBoolean();
 
-    Snapshots(String cache, InternalCacheFormat<V> format, int maxBytes) {
+    Snapshots(String cache, CacheFormat<V> format, int maxBytes) {
         this.cache = cache;
         this.format = format;
         this.maxBytes = maxBytes;

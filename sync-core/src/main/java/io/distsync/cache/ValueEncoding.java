@@ -1,5 +1,6 @@
 package io.distsync.cache;
 
+import io.distsync.internal.cache.CacheFormat;
 import io.distsync.log.LogEvent;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
@@ -19,13 +20,13 @@ final class ValueEncoding<V> {
     private static final byte PRESENT = 1;
 
     private final String cache;
-    private final InternalCacheFormat<V> format;
+    private final CacheFormat<V> format;
     private final int maxBytes;
     private final Counters counters;
     private final AtomicBoolean loggedUnshared = new AtomicBoolean();
     private final AtomicBoolean loggedUndecodable = new AtomicBoolean();
 
-    ValueEncoding(String cache, InternalCacheFormat<V> format, int maxBytes, Counters counters) {
+    ValueEncoding(String cache, CacheFormat<V> format, int maxBytes, Counters counters) {
         this.cache = cache;
         this.format = format;
         this.maxBytes = maxBytes;

@@ -1,6 +1,9 @@
 package io.distsync.cache;
 
 import com.fasterxml.jackson.annotation.JsonIgnore;
+import io.distsync.internal.cache.AccessOrder;
+import io.distsync.internal.cache.ConstantSearch;
+import io.distsync.internal.cache.Fields;
 import java.lang.reflect.Array;
 import java.lang.reflect.Field;
 import java.util.Arrays;
@@ -26,7 +29,7 @@ final class ValueOutline {
     /** The quotes, the colon and one letter of a property name. */
     private static final int BYTES_PER_FIELD = 4;
 
-    private final InternalConstants constants = new InternalConstants(List.of());
+    private final ConstantSearch constants = new ConstantSearch(List.of());
     private final IdentityHashMap<Object, Long> sizes = new IdentityHashMap<>();
     private final Set<Trait> traits = new HashSet<>();
     private final Set<Field> assigned = new HashSet<>();
@@ -86,7 +89,7 @@ final class ValueOutline {
 
     private long visitContainer(Object container) {
         if (container instanceof Map<?, ?> map) {
-            if (InternalAccessOrder.appliesTo(map)) {
+            if (AccessOrder.appliesTo(map)) {
                 traits.add(new Trait("the access order of a map", null));
             }
             return visitAll(map.keySet()) + visitAll(map.values());
@@ -112,13 +115,13 @@ final class ValueOutline {
 
     private long visitObject(Object object) {
         Field constant = constants.fieldOf(object);
-        if (constant != null || InternalConstants.mayBeUnnamed(object.getClass())) {
+        if (constant != null || ConstantSearch.mayBeUnnamed(object.getClass())) {
             String name = constant == null ? "a " + object.getClass().getName() : "the constant '" + constant + "'";
             traits.add(new Trait("the identity of " + name, System.identityHashCode(object)));
             return 1;
         }
         mayCopyAConstant |= constants.candidates(object.getClass()).stream()
-                .map(InternalConstants::valueOf)
+                .map(ConstantSearch::valueOf)
                 .anyMatch(object.getClass()::isInstance);
         long size = 1;
         for (Field field : Fields.of(object.getClass())) {

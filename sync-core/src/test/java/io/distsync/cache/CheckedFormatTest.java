@@ -13,6 +13,7 @@ import com.sun.management.ThreadMXBean;
 import io.distsync.backend.PayloadFormat;
 import io.distsync.codec.Codec;
 import io.distsync.error.UndecodableStateException;
+import io.distsync.internal.cache.CacheFormat;
 import io.distsync.testsupport.random.RandomTrials;
 import io.distsync.testsupport.random.RandomValues;
 import java.lang.management.ManagementFactory;
@@ -93,7 +94,7 @@ class CheckedFormatTest {
 
     @Test
     void generatedValueIsSharedExactlyIfItsCopyBehavesLikeIt() {
-        InternalCacheFormat<Tree> format = checked(Tree.class);
+        CacheFormat<Tree> format = checked(Tree.class);
         RandomTrials.run(1_000, random -> {
             List<String> hazards = new ArrayList<>();
             Tree tree = tree(random, 2, hazards);
@@ -136,7 +137,7 @@ class CheckedFormatTest {
 
     @Test
     void constantThatDecodesToItselfIsShared() {
-        InternalCacheFormat<Currency> format = checked(Currency.class);
+        CacheFormat<Currency> format = checked(Currency.class);
 
         assertThat(format.decode(format.encode(Currency.EURO))).isSameAs(Currency.EURO);
     }
@@ -148,7 +149,7 @@ class CheckedFormatTest {
         for (Object written : releases) {
             byte[] stored = checked(written.getClass()).encode(written);
             for (Object other : releases) {
-                InternalCacheFormat<Object> reader = checked(other.getClass());
+                CacheFormat<Object> reader = checked(other.getClass());
                 if (other.equals(written)) {
                     assertThat(reader.decode(stored)).isEqualTo(written);
                 } else {
@@ -183,7 +184,7 @@ class CheckedFormatTest {
     @Test
     void encodingStopsAtTheLimit() {
         Rows rows = new Rows(Collections.nCopies(3_000, new Named("x".repeat(50_000))));
-        InternalCacheFormat<Rows> format = checked(Rows.class);
+        CacheFormat<Rows> format = checked(Rows.class);
         ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
         long before = threads.getCurrentThreadAllocatedBytes();
 
@@ -195,7 +196,7 @@ class CheckedFormatTest {
 
     @Test
     void formatOfTheApplicationSharesMessagesInItsOwnBytes() {
-        InternalCacheFormat<StringValue> format = custom(StringValue::toByteArray, bytes -> {
+        CacheFormat<StringValue> format = custom(StringValue::toByteArray, bytes -> {
             try {
                 return StringValue.parseFrom(bytes);
             } catch (InvalidProtocolBufferException e) {
@@ -209,7 +210,7 @@ class CheckedFormatTest {
 
     @Test
     void errorsOfAFormatKeepAValueInMemoryAndCountAsAMiss() {
-        InternalCacheFormat<String> overflowing = custom(text -> new byte[1], bytes -> {
+        CacheFormat<String> overflowing = custom(text -> new byte[1], bytes -> {
             throw new StackOverflowError();
         });
         ValueEncoding<String> encoding = new ValueEncoding<>("a", overflowing, 100, new Counters());
@@ -218,11 +219,11 @@ class CheckedFormatTest {
         assertThat(encoding.decode(new byte[] {1, 0})).isNull();
     }
 
-    private static <V> InternalCacheFormat<V> checked(Class<?> type) {
+    private static <V> CacheFormat<V> checked(Class<?> type) {
         return CheckedFormat.of(Codec.json().<V>format(type));
     }
 
-    private static <V> InternalCacheFormat<V> custom(Function<V, byte[]> encoder, Function<byte[], V> decoder) {
+    private static <V> CacheFormat<V> custom(Function<V, byte[]> encoder, Function<byte[], V> decoder) {
         return CheckedFormat.of(new PayloadFormat<V>() {
             @Override
             public byte[] encode(V value) {

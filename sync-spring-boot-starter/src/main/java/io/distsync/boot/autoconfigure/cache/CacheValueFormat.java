@@ -1,6 +1,6 @@
 package io.distsync.boot.autoconfigure.cache;
 
-import io.distsync.cache.InternalCacheFormat;
+import io.distsync.internal.cache.CacheFormat;
 import io.distsync.error.UndecodableStateException;
 import java.io.ByteArrayOutputStream;
 import java.lang.reflect.Field;
@@ -26,7 +26,7 @@ import tools.jackson.databind.json.JsonMapper;
  *
  * <p>The encoder decodes each result once, so a value that fails to decode never reaches another node.
  */
-final class CacheValueFormat implements InternalCacheFormat<Object> {
+final class CacheValueFormat implements CacheFormat<Object> {
 
     static final String ENUM = "enum";
     static final String CONSTANT = "constant";

@@ -1,6 +1,6 @@
 package io.distsync.boot.autoconfigure.cache;
 
-import io.distsync.cache.InternalAccessOrder;
+import io.distsync.internal.cache.AccessOrder;
 import java.lang.reflect.Modifier;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -80,7 +80,7 @@ enum Container {
             throw new IllegalArgumentException(
                     "the comparator of a " + value.getClass().getName() + " cannot be stored");
         }
-        if (value instanceof Map<?, ?> map && InternalAccessOrder.appliesTo(map)) {
+        if (value instanceof Map<?, ?> map && AccessOrder.appliesTo(map)) {
             throw new IllegalArgumentException("the access order of a map cannot be stored");
         }
         for (Container kind : values()) {

@@ -1,8 +1,8 @@
 package io.distsync.boot.autoconfigure.cache;
 
 import io.distsync.cache.CacheLookup;
-import io.distsync.cache.InternalCopier;
-import io.distsync.cache.InternalCopier.Copy;
+import io.distsync.internal.cache.DeferrableCache;
+import io.distsync.internal.cache.DeferrableCache.Copy;
 import io.distsync.cache.SyncCache;
 import java.util.Optional;
 import java.util.concurrent.Callable;
@@ -206,8 +206,8 @@ abstract sealed class SpringCache implements Cache permits SharedCache, Operatio
 
     @SuppressWarnings("unchecked") // The cache copies its own type of values.
     private Optional<Copy<Object>> copy(Object value) {
-        return cache instanceof InternalCopier
-                ? ((InternalCopier<Object>) cache).copy(value)
+        return cache instanceof DeferrableCache
+                ? ((DeferrableCache<Object>) cache).copy(value)
                 : Optional.of(new Copy<>(value, () -> true));
     }
 

@@ -1,6 +1,6 @@
 package io.distsync.boot.autoconfigure.cache;
 
-import io.distsync.cache.InternalConstants;
+import io.distsync.internal.cache.ConstantSearch;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
 import java.lang.reflect.ParameterizedType;
@@ -44,8 +44,8 @@ final class TrustedClasses {
     }
 
     /** Starts a search for the constants in one value. */
-    InternalConstants constants() {
-        return new InternalConstants(services);
+    ConstantSearch constants() {
+        return new ConstantSearch(services);
     }
 
     /** Trusts a type that comes from the application's code, with its type arguments and its field types. */

@@ -1,6 +1,6 @@
 package io.distsync.boot.autoconfigure.cache;
 
-import io.distsync.cache.InternalConstants;
+import io.distsync.internal.cache.ConstantSearch;
 import java.lang.reflect.Array;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
@@ -23,7 +23,7 @@ import org.springframework.util.ReflectionUtils;
 final class ValueDecoder {
 
     private final TrustedClasses trusted;
-    private final InternalConstants constants;
+    private final ConstantSearch constants;
     private final List<Definition> definitions = new ArrayList<>();
     private final List<Object> objects = new ArrayList<>();
     /** Records, containers, arrays and mutable scalars. A part is null until it has been created. */
@@ -188,14 +188,14 @@ final class ValueDecoder {
         return constants.candidates(type).stream()
                 .filter(field -> Modifier.isFinal(field.getModifiers())
                         && CacheValueFormat.nameOf(field).equals(name))
-                .map(InternalConstants::valueOf)
+                .map(ConstantSearch::valueOf)
                 .filter(value -> value != null && value.getClass() == type)
                 .findFirst()
                 .orElseThrow(() -> new IllegalArgumentException("the constant " + name + " is unknown"));
     }
 
     private static void requireNoCopyOf(Field holder, Object object) {
-        Object constant = InternalConstants.valueOf(holder);
+        Object constant = ConstantSearch.valueOf(holder);
         if (constant != null
                 && constant.getClass() == object.getClass()
                 && ObjectLayout.of(object.getClass()).haveEqualScalars(constant, object)) {

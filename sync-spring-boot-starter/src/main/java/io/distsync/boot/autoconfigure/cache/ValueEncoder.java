@@ -1,6 +1,6 @@
 package io.distsync.boot.autoconfigure.cache;
 
-import io.distsync.cache.InternalConstants;
+import io.distsync.internal.cache.ConstantSearch;
 import java.lang.reflect.Array;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
@@ -25,7 +25,7 @@ final class ValueEncoder {
 
     private final TrustedClasses trusted;
     private final JsonGenerator json;
-    private final InternalConstants constants;
+    private final ConstantSearch constants;
     private final Map<Class<?>, Integer> classNumbers = new HashMap<>();
     private final IdentityHashMap<Object, Integer> objectNumbers = new IdentityHashMap<>();
     private final IdentityHashMap<Object, Integer> partNumbers = new IdentityHashMap<>();
@@ -137,7 +137,7 @@ final class ValueEncoder {
         ObjectLayout layout = ObjectLayout.of(type);
         if (layout.hasSerializationHooks()) {
             throw new IllegalArgumentException(type.getName() + " customizes its serialization");
-        } else if (InternalConstants.mayBeUnnamed(type) && !(value instanceof Comparator)) {
+        } else if (ConstantSearch.mayBeUnnamed(type) && !(value instanceof Comparator)) {
             throw new IllegalArgumentException(type.getName() + " lacks equals, and its instances may be constants");
         } else if (!layout.isRecord()) {
             objectNumbers.put(value, objectNumbers.size());

@@ -1,12 +1,9 @@
-package io.distsync.cache;
+package io.distsync.internal.cache;
 
 import io.distsync.backend.PayloadFormat;
 
-/**
- * A format that guarantees exact values, so a cache adds no checks of its own. Internal: this type serves the Spring
- * Boot starter, and may change in any release.
- */
-public interface InternalCacheFormat<V> extends PayloadFormat<V> {
+/** A format that guarantees exact values, so a cache adds no checks of its own. */
+public interface CacheFormat<V> extends PayloadFormat<V> {
 
     /**
      * Encodes a value, and stops when it is certain to exceed the limit. The result may still be larger than the limit.

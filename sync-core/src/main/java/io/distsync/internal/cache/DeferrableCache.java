@@ -1,13 +1,10 @@
-package io.distsync.cache;
+package io.distsync.internal.cache;
 
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
 
-/**
- * The part of a cache with {@link CacheOptions#copyValues()} that copies a value. Internal: this type serves the Spring
- * Boot starter, and may change in any release.
- */
-public interface InternalCopier<V> {
+/** The part of a cache with {@code CacheOptions.copyValues()} that copies a value. */
+public interface DeferrableCache<V> {
 
     /** Returns an independent copy, or nothing if the value cannot be copied. */
     Optional<Copy<V>> copy(V value);

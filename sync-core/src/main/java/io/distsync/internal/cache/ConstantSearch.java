@@ -1,4 +1,4 @@
-package io.distsync.cache;
+package io.distsync.internal.cache;
 
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
@@ -16,10 +16,8 @@ import org.jspecify.annotations.Nullable;
  * Finds the constants in one value: objects that a static field holds, and that callers compare by identity because
  * they lack {@code equals} or are Kotlin objects. The search covers the classes of the objects seen so far, with their
  * supertypes, enclosing classes and member classes. An instance is not thread-safe.
- *
- * <p>Internal: this type serves the Spring Boot starter, and may change in any release.
  */
-public final class InternalConstants {
+public final class ConstantSearch {
 
     private static final String KOTLIN_OBJECT = "INSTANCE";
 
@@ -28,7 +26,7 @@ public final class InternalConstants {
         protected List<Field> computeValue(Class<?> type) {
             Set<Class<?>> related = new LinkedHashSet<>();
             addRelated(type, related);
-            return related.stream().flatMap(InternalConstants::staticFields).toList();
+            return related.stream().flatMap(ConstantSearch::staticFields).toList();
         }
     };
 
@@ -36,7 +34,7 @@ public final class InternalConstants {
     private final Map<Class<?>, List<Field>> candidates = new HashMap<>();
 
     /** Creates a search that also covers the given classes. */
-    public InternalConstants(Collection<Class<?>> holders) {
+    public ConstantSearch(Collection<Class<?>> holders) {
         this.holders = new LinkedHashSet<>(holders);
     }
 

@@ -1,4 +1,4 @@
-package io.distsync.cache;
+package io.distsync.internal.cache;
 
 import java.lang.reflect.Array;
 import java.lang.reflect.Field;
@@ -11,7 +11,7 @@ import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /** Reads the fields of keys and values. */
-final class Fields {
+public final class Fields {
 
     private static final ClassLoader PLATFORM = ClassLoader.getPlatformClassLoader();
 
@@ -39,12 +39,12 @@ final class Fields {
     private Fields() {}
 
     /** Returns the instance fields by name, those of a subclass first. The ids of keys depend on this order. */
-    static List<Field> of(Class<?> type) {
+    public static List<Field> of(Class<?> type) {
         return INSTANCE_FIELDS.get(type);
     }
 
     /** Returns the value of a field that is accessible. */
-    static @Nullable Object read(Field field, @Nullable Object owner) {
+    public static @Nullable Object read(Field field, @Nullable Object owner) {
         try {
             return field.get(owner);
         } catch (IllegalAccessException e) {
@@ -53,34 +53,39 @@ final class Fields {
     }
 
     /** Returns the value of a field that no code has assigned: null, zero or false. */
-    static @Nullable Object initialValue(Field field) {
+    public static @Nullable Object initialValue(Field field) {
         return field.getType().isPrimitive() ? Array.get(Array.newInstance(field.getType(), 1), 0) : null;
     }
 
-    static boolean isFinal(Field field) {
+    /** Returns whether the field is final. */
+    public static boolean isFinal(Field field) {
         return Modifier.isFinal(field.getModifiers());
     }
 
-    static boolean isTransient(Field field) {
+    /** Returns whether the field is transient. */
+    public static boolean isTransient(Field field) {
         return Modifier.isTransient(field.getModifiers());
     }
 
     /** Returns whether a field looks like the place in which an object remembers its hash code. */
-    static boolean isHashCode(Field field) {
+    public static boolean isHashCode(Field field) {
         return (field.getType() == int.class || field.getType() == Integer.class)
                 && field.getName().toLowerCase(Locale.ROOT).contains("hash");
     }
 
-    static boolean isJdkClass(Class<?> type) {
+    /** Returns whether the boot or the platform class loader has defined the class. */
+    public static boolean isJdkClass(Class<?> type) {
         ClassLoader loader = type.getClassLoader();
         return loader == null || loader == PLATFORM;
     }
 
-    static boolean hasEquals(Class<?> type) {
+    /** Returns whether the class or a superclass overrides {@link Object#equals}. */
+    public static boolean hasEquals(Class<?> type) {
         return HAS_EQUALS.get(type);
     }
 
-    static boolean overrides(Class<?> type, String method, Class<?>... parameters) {
+    /** Returns whether the class or a superclass overrides a public method of {@link Object}. */
+    public static boolean overrides(Class<?> type, String method, Class<?>... parameters) {
         try {
             return type.getMethod(method, parameters).getDeclaringClass() != Object.class;
         } catch (NoSuchMethodException hiddenFromReflection) {

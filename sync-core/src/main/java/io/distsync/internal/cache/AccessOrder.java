@@ -1,4 +1,4 @@
-package io.distsync.cache;
+package io.distsync.internal.cache;
 
 import java.io.IOException;
 import java.io.ObjectOutputStream;
@@ -10,13 +10,10 @@ import java.util.Objects;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Detects a {@link LinkedHashMap} in access order, which has no method that reveals this mode. Internal: this type
- * serves the Spring Boot starter, and may change in any release.
- */
-public final class InternalAccessOrder {
+/** Detects a {@link LinkedHashMap} in access order, which has no method that reveals this mode. */
+public final class AccessOrder {
 
-    private InternalAccessOrder() {}
+    private AccessOrder() {}
 
     /** Returns whether a read may reorder the map. The test leaves the map unchanged. */
     @SuppressWarnings("unchecked") // only this method sees the clone
