@@ -1,5 +1,6 @@
 package io.distsync.boot;
 
+import io.distsync.boot.internal.event.SpringSqlTransactions;
 import io.distsync.event.SqlReadModel;
 import javax.sql.DataSource;
 import org.springframework.transaction.PlatformTransactionManager;
@@ -23,6 +24,6 @@ public final class SqlReadModels {
             PlatformTransactionManager transactionManager,
             String name,
             SqlReadModel.Handler<E> handler) {
-        return SqlReadModel.of(InternalSqlTransactions.of(dataSource, transactionManager), name, handler);
+        return SqlReadModel.of(SpringSqlTransactions.of(dataSource, transactionManager), name, handler);
     }
 }

@@ -11,9 +11,6 @@ import io.distsync.boot.autoconfigure.StartupBackend;
 import io.distsync.boot.autoconfigure.StatusSection;
 import io.distsync.boot.autoconfigure.StoreResetListener;
 import io.distsync.boot.autoconfigure.SyncProperties;
-import io.distsync.boot.autoconfigure.method.CallerTransaction;
-import io.distsync.boot.autoconfigure.method.MissedCalls;
-import io.distsync.boot.autoconfigure.method.RunningWork;
 import io.distsync.boot.autoconfigure.metrics.DocumentedMeter;
 import io.distsync.boot.autoconfigure.metrics.MeterTag;
 import io.distsync.testsupport.api.ApiFile;
@@ -50,16 +47,12 @@ class PublicApiTest {
             StatusSection.class,
             DocumentedMeter.class,
             MeterTag.class,
-            InternalSqlTransactions.class,
             ConditionalOnMode.class,
             SeparateCacheStore.class,
             CurrentInjection.class,
             StartupBackend.class,
             ProcessName.class,
             BeanNameCheck.class,
-            CallerTransaction.class,
-            MissedCalls.class,
-            RunningWork.class,
             StoreResetListener.class);
 
     private final PublicApi api =

@@ -142,8 +142,8 @@ class RuntimeHintsTest {
                         .map(access -> access.getOriginOwner().getSimpleName() + " " + target(access)))
                 .containsOnly(
                         // ReadModelTransactions.Hints registers the getter of each transaction manager.
-                        "InternalSqlTransactions org.springframework.util.ClassUtils.getMethodIfAvailable",
-                        "InternalSqlTransactions org.springframework.util.ReflectionUtils.invokeMethod",
+                        "SpringSqlTransactions org.springframework.util.ClassUtils.getMethodIfAvailable",
+                        "SpringSqlTransactions org.springframework.util.ReflectionUtils.invokeMethod",
                         // Annotated methods and their declarations in proxied interfaces.
                         "AnnotatedMethods org.springframework.core.MethodIntrospector.selectMethods",
                         "InterceptedMethod org.springframework.util.ClassUtils.hasMethod",

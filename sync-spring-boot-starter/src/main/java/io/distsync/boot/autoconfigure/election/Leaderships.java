@@ -3,7 +3,7 @@ package io.distsync.boot.autoconfigure.election;
 import io.distsync.boot.LeaderOnly;
 import io.distsync.boot.SyncLeadership;
 import io.distsync.boot.autoconfigure.method.AnnotatedMethods;
-import io.distsync.boot.autoconfigure.method.RunningWork;
+import io.distsync.boot.internal.method.RunningWork;
 import io.distsync.boot.autoconfigure.method.ThreadStack;
 import io.distsync.election.LeaderTerm;
 import io.distsync.election.SyncElections;

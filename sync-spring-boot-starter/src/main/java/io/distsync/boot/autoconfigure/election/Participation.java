@@ -2,7 +2,7 @@ package io.distsync.boot.autoconfigure.election;
 
 import io.distsync.boot.LeadershipGranted;
 import io.distsync.boot.LeadershipRevoked;
-import io.distsync.boot.autoconfigure.method.RunningWork;
+import io.distsync.boot.internal.method.RunningWork;
 import io.distsync.election.Candidacy;
 import io.distsync.election.LeaderTerm;
 import io.distsync.election.LeadershipListener;

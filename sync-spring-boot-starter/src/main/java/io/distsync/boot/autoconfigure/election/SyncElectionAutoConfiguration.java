@@ -7,7 +7,7 @@ import io.distsync.boot.autoconfigure.ActiveService;
 import io.distsync.boot.autoconfigure.SyncAutoConfiguration;
 import io.distsync.boot.autoconfigure.method.AnnotatedMethodPostProcessor;
 import io.distsync.boot.autoconfigure.method.AnnotatedMethods;
-import io.distsync.boot.autoconfigure.method.MissedCalls;
+import io.distsync.boot.internal.method.MissedCalls;
 import io.distsync.election.SyncElections;
 import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.HierarchicalBeanFactory;

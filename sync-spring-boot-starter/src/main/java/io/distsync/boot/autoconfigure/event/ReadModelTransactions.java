@@ -1,6 +1,6 @@
 package io.distsync.boot.autoconfigure.event;
 
-import io.distsync.boot.InternalSqlTransactions;
+import io.distsync.boot.internal.event.SpringSqlTransactions;
 import io.distsync.event.InternalEventWork;
 import io.distsync.event.SqlReadModel;
 import java.util.List;
@@ -29,7 +29,7 @@ final class ReadModelTransactions implements BeanPostProcessor {
     public Object postProcessBeforeInitialization(Object bean, String name) {
         InternalEventWork.of(bean)
                 .ifPresent(
-                        work -> work.useTransactions(source -> InternalSqlTransactions.select(source, candidates())));
+                        work -> work.useTransactions(source -> SpringSqlTransactions.select(source, candidates())));
         return bean;
     }
 
@@ -38,7 +38,7 @@ final class ReadModelTransactions implements BeanPostProcessor {
         return Stream.concat(Stream.ofNullable(managers.getIfUnique()), managers.orderedStream());
     }
 
-    /** Registers the getters through which {@link InternalSqlTransactions} finds the data source of a manager. */
+    /** Registers the getters through which {@link SpringSqlTransactions} finds the data source of a manager. */
     static final class Hints implements RuntimeHintsRegistrar {
 
         @Override

@@ -1,6 +1,6 @@
 package io.distsync.boot.autoconfigure.lock;
 
-import io.distsync.boot.autoconfigure.method.RunningWork;
+import io.distsync.boot.internal.method.RunningWork;
 import io.distsync.lock.LockGrant;
 import java.util.concurrent.CompletableFuture;
 import org.springframework.context.SmartLifecycle;

@@ -1,7 +1,7 @@
 package io.distsync.boot.autoconfigure.lock;
 
 import io.distsync.boot.OnBusy;
-import io.distsync.boot.autoconfigure.method.CallerTransaction;
+import io.distsync.boot.internal.method.CallerTransaction;
 import io.distsync.error.SyncException;
 import io.distsync.lease.Release;
 import io.distsync.lock.LockGrant;

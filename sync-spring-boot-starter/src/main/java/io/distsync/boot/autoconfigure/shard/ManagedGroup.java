@@ -1,7 +1,7 @@
 package io.distsync.boot.autoconfigure.shard;
 
 import io.distsync.Topic;
-import io.distsync.boot.autoconfigure.method.RunningWork;
+import io.distsync.boot.internal.method.RunningWork;
 import io.distsync.shard.Shard;
 import io.distsync.shard.ShardGroup;
 import io.distsync.shard.ShardListener;

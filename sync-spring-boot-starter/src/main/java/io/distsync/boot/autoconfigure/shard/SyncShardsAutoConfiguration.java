@@ -8,7 +8,7 @@ import io.distsync.boot.autoconfigure.ProcessName;
 import io.distsync.boot.autoconfigure.SyncAutoConfiguration;
 import io.distsync.boot.autoconfigure.method.AnnotatedMethodPostProcessor;
 import io.distsync.boot.autoconfigure.method.AnnotatedMethods;
-import io.distsync.boot.autoconfigure.method.MissedCalls;
+import io.distsync.boot.internal.method.MissedCalls;
 import io.distsync.shard.SyncShards;
 import io.distsync.time.TimeSource;
 import io.micrometer.core.instrument.binder.MeterBinder;

@@ -1,4 +1,4 @@
-package io.distsync.boot;
+package io.distsync.boot.internal.event;
 
 import io.distsync.event.SqlReadModel;
 import java.lang.reflect.Method;
@@ -24,29 +24,34 @@ import org.springframework.transaction.support.TransactionSynchronizationUtils;
 import org.springframework.util.ClassUtils;
 import org.springframework.util.ReflectionUtils;
 
-/** Runs the statements of a {@link SqlReadModel} in Spring's transactions. Internal: not for applications. */
-public final class InternalSqlTransactions implements SqlReadModel.Transactions {
+/** Runs the statements of a {@link SqlReadModel} in Spring's transactions. */
+public final class SpringSqlTransactions implements SqlReadModel.Transactions {
 
     private final DataSource dataSource;
     private final PlatformTransactionManager manager;
 
-    private InternalSqlTransactions(DataSource dataSource, PlatformTransactionManager manager) {
+    private SpringSqlTransactions(DataSource dataSource, PlatformTransactionManager manager) {
         this.dataSource = targetOf(dataSource);
         this.manager = manager;
     }
 
-    static SqlReadModel.Transactions of(DataSource dataSource, PlatformTransactionManager manager) {
+    /**
+     * Uses the given transaction manager.
+     *
+     * @throws IllegalArgumentException if it does not manage the data source
+     */
+    public static SqlReadModel.Transactions of(DataSource dataSource, PlatformTransactionManager manager) {
         Objects.requireNonNull(dataSource, "dataSource");
         if (!manages(Objects.requireNonNull(manager, "transactionManager"), dataSource)) {
             throw new IllegalArgumentException(notManaged(manager, dataSource));
         }
-        return new InternalSqlTransactions(dataSource, manager);
+        return new SpringSqlTransactions(dataSource, manager);
     }
 
     /** Uses the first candidate that manages the data source, or else a new JDBC transaction manager. */
     public static SqlReadModel.Transactions select(
             DataSource dataSource, Stream<PlatformTransactionManager> candidates) {
-        return new InternalSqlTransactions(
+        return new SpringSqlTransactions(
                 dataSource,
                 candidates
                         .filter(candidate -> manages(candidate, dataSource))

@@ -1,4 +1,4 @@
-package io.distsync.boot.autoconfigure.method;
+package io.distsync.boot.internal.method;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;

@@ -1,4 +1,4 @@
-package io.distsync.boot.autoconfigure.method;
+package io.distsync.boot.internal.method;
 
 import java.util.Map;
 import java.util.Optional;

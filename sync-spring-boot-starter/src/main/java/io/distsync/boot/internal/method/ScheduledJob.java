@@ -1,6 +1,6 @@
-package io.distsync.boot.autoconfigure.method;
+package io.distsync.boot.internal.method;
 
-import io.distsync.boot.autoconfigure.method.MissedCalls.Parts;
+import io.distsync.boot.internal.method.MissedCalls.Parts;
 import io.micrometer.observation.ObservationRegistry;
 import java.time.Instant;
 import java.util.Objects;

@@ -1,4 +1,4 @@
-package io.distsync.boot.autoconfigure.method;
+package io.distsync.boot.internal.method;
 
 import io.distsync.time.TimeSource;
 import java.lang.reflect.Method;

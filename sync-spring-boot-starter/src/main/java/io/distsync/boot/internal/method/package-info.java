@@ -1,0 +1,5 @@
+/** Support for the methods that run under a lock, a leadership or a shard. */
+@NullMarked
+package io.distsync.boot.internal.method;
+
+import org.jspecify.annotations.NullMarked;
