@@ -28,6 +28,7 @@ public sealed interface CacheLookup<V> {
          */
         boolean fill(@Nullable V value);
 
+        /** Behaves like {@link #fill} without blocking. */
         CompletableFuture<Boolean> fillAsync(@Nullable V value);
 
         /**

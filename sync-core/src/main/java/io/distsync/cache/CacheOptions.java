@@ -27,6 +27,7 @@ public final class CacheOptions {
         this.values = values;
     }
 
+    /** Returns the default options. Each {@code with} method states its default. */
     public static CacheOptions defaults() {
         return DEFAULTS;
     }
@@ -37,6 +38,7 @@ public final class CacheOptions {
         return with(copy -> copy.timeToLive = value);
     }
 
+    /** Returns how long an entry lives after it was written. */
     public Duration timeToLive() {
         return values.timeToLive;
     }
@@ -50,6 +52,7 @@ public final class CacheOptions {
         return with(copy -> copy.jitter = value);
     }
 
+    /** Returns the largest fraction by which a time to live is randomly shortened. */
     public double jitter() {
         return values.jitter;
     }
@@ -62,6 +65,7 @@ public final class CacheOptions {
         return with(copy -> copy.maximumSize = value);
     }
 
+    /** Returns the number of entries in the memory of each node, or 0 if the memory level is disabled. */
     public long maximumSize() {
         return values.maximumSize;
     }
@@ -75,6 +79,7 @@ public final class CacheOptions {
         return with(copy -> copy.maxStale = value);
     }
 
+    /** Returns how long a disconnected node may serve a value from memory. */
     public Duration maxStale() {
         return values.maxStale;
     }
@@ -88,6 +93,7 @@ public final class CacheOptions {
         return with(copy -> copy.negativeTimeToLive = value);
     }
 
+    /** Returns how long a null value lives, or zero if negative entries are disabled. */
     public Duration negativeTimeToLive() {
         return values.negativeTimeToLive;
     }
@@ -101,6 +107,7 @@ public final class CacheOptions {
         return with(copy -> copy.refreshAhead = value);
     }
 
+    /** Returns the fraction of the time to live after which a read reloads the entry, or 0 if it never does. */
     public double refreshAhead() {
         return values.refreshAhead;
     }
@@ -114,6 +121,7 @@ public final class CacheOptions {
         return with(copy -> copy.staleIfError = value);
     }
 
+    /** Returns how long after its expiry a value may replace the result of a failed or slow load. */
     public Duration staleIfError() {
         return values.staleIfError;
     }
@@ -127,6 +135,7 @@ public final class CacheOptions {
         return with(copy -> copy.softTimeout = value);
     }
 
+    /** Returns how long a caller waits for a load if an expired value is available, or zero for no limit. */
     public Duration softTimeout() {
         return values.softTimeout;
     }
@@ -140,6 +149,7 @@ public final class CacheOptions {
         return with(copy -> copy.hardTimeout = value);
     }
 
+    /** Returns how long a caller waits for a load at most, or zero for no limit. */
     public Duration hardTimeout() {
         return values.hardTimeout;
     }
@@ -153,6 +163,7 @@ public final class CacheOptions {
         return with(copy -> copy.loadWait = value);
     }
 
+    /** Returns how long callers wait for a load that shows no sign of life, or zero if they do not wait. */
     public Duration loadWait() {
         return values.loadWait;
     }
@@ -166,6 +177,7 @@ public final class CacheOptions {
         return with(copy -> copy.reloadInterval = value);
     }
 
+    /** Returns the least time between the loads of a constantly evicted key, or zero for no limit. */
     public Duration reloadInterval() {
         return values.reloadInterval;
     }
@@ -179,6 +191,7 @@ public final class CacheOptions {
         return with(copy -> copy.settlingTime = value);
     }
 
+    /** Returns how long after an eviction a loader may still read the old value. */
     public Duration settlingTime() {
         return values.settlingTime;
     }
@@ -192,6 +205,7 @@ public final class CacheOptions {
         return with(copy -> copy.settlingTimeToLive = value);
     }
 
+    /** Returns how long a value lives at most if it was loaded during the settling time. */
     public Duration settlingTimeToLive() {
         return values.settlingTimeToLive;
     }
@@ -205,6 +219,7 @@ public final class CacheOptions {
         return with(copy -> copy.maxValueBytes = value);
     }
 
+    /** Returns the size in bytes of the largest encoded value in the shared level. */
     public int maxValueBytes() {
         return values.maxValueBytes;
     }
@@ -218,6 +233,7 @@ public final class CacheOptions {
         return with(copy -> copy.copyValues = value);
     }
 
+    /** Returns whether each read returns a new copy of the value. */
     public boolean copyValues() {
         return values.copyValues;
     }
@@ -228,6 +244,7 @@ public final class CacheOptions {
         return with(copy -> copy.feedLossPolicy = value);
     }
 
+    /** Returns how reads behave while the feed is down. */
     public FeedLossPolicy feedLossPolicy() {
         return values.feedLossPolicy;
     }
@@ -241,6 +258,7 @@ public final class CacheOptions {
         return with(copy -> copy.keyMapper = value);
     }
 
+    /** Returns the function that returns the value by which nodes identify a key. */
     public UnaryOperator<Object> keyMapper() {
         return values.keyMapper;
     }

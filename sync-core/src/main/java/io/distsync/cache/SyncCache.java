@@ -35,8 +35,10 @@ import org.jspecify.annotations.Nullable;
  */
 public interface SyncCache<K, V> {
 
+    /** Returns the name with which the cache was opened. Caches of the same name share their entries across nodes. */
     String name();
 
+    /** Returns the options with which this node opened the cache. */
     CacheOptions options();
 
     /** Returns the value from memory or the store, or {@code null} if the key is absent or its value is null. */
@@ -79,6 +81,7 @@ public interface SyncCache<K, V> {
      */
     CacheLookup<V> lookup(K key);
 
+    /** Behaves like {@link #lookup} without blocking. */
     CompletableFuture<CacheLookup<V>> lookupAsync(K key);
 
     /** Behaves like {@link #lookup}, but neither waits for other callers nor makes them wait. */
@@ -90,6 +93,7 @@ public interface SyncCache<K, V> {
      */
     void put(K key, @Nullable V value);
 
+    /** Behaves like {@link #put} without blocking. */
     CompletableFuture<Void> putAsync(K key, @Nullable V value);
 
     /**
@@ -105,6 +109,7 @@ public interface SyncCache<K, V> {
     /** Removes the key on all nodes. */
     void evict(K key);
 
+    /** Behaves like {@link #evict} without blocking. */
     CompletableFuture<Void> evictAsync(K key);
 
     /** Removes the keys on all nodes, with fewer messages than single evictions need. The removal is not atomic. */
@@ -113,6 +118,7 @@ public interface SyncCache<K, V> {
     /** Removes all keys on all nodes. The duration does not depend on the number of entries. */
     void clear();
 
+    /** Behaves like {@link #clear} without blocking. */
     CompletableFuture<Void> clearAsync();
 
     /** Returns the current mode. On Redis Cluster, this is the worst mode of any key. */

@@ -53,6 +53,7 @@ public final class SyncCaches implements AutoCloseable {
         return builder(service).build();
     }
 
+    /** Returns a builder for caches on the backend of the service. */
     public static Builder builder(SyncService service) {
         return new Builder(Objects.requireNonNull(service, "service"));
     }

@@ -113,6 +113,7 @@ public final class LeasedCounter implements AutoCloseable {
         subscription = map.follow(Scope.entries(), Version.ABSENT, remoteShares);
     }
 
+    /** Returns the name that was passed to {@link SyncCounters#leased}, without the topic prefix. */
     public String name() {
         return name;
     }

@@ -25,6 +25,7 @@ public final class SyncCounter {
         this.map = map;
     }
 
+    /** Returns the name that was passed to {@link SyncCounters#counter}, without the topic prefix. */
     public String name() {
         return name;
     }

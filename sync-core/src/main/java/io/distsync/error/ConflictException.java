@@ -9,6 +9,7 @@ public final class ConflictException extends NotAppliedException {
 
     private final transient Version current;
 
+    /** Creates an exception with the version that the last attempt conflicted with. */
     public ConflictException(String message, Version current) {
         super(message);
         this.current = current;

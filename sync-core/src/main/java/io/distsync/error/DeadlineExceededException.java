@@ -5,10 +5,12 @@ public final class DeadlineExceededException extends NotAppliedException {
 
     private static final long serialVersionUID = 1L;
 
+    /** Creates an exception with a message and no cause. */
     public DeadlineExceededException(String message) {
         super(message);
     }
 
+    /** Creates an exception with a message and a cause. */
     public DeadlineExceededException(String message, Throwable cause) {
         super(message, cause);
     }

@@ -10,10 +10,12 @@ public class NotAppliedException extends SyncException {
 
     private static final long serialVersionUID = 1L;
 
+    /** Creates an exception with a message and no cause. */
     public NotAppliedException(String message) {
         super(message);
     }
 
+    /** Creates an exception with a message and a cause. */
     public NotAppliedException(String message, Throwable cause) {
         super(message, cause);
     }

@@ -8,10 +8,12 @@ public final class OutcomeUnknownException extends SyncException {
 
     private static final long serialVersionUID = 1L;
 
+    /** Creates an exception with a message and no cause. */
     public OutcomeUnknownException(String message) {
         super(message);
     }
 
+    /** Creates an exception with a message and a cause. */
     public OutcomeUnknownException(String message, Throwable cause) {
         super(message, cause);
     }

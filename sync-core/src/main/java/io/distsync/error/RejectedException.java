@@ -8,10 +8,12 @@ public final class RejectedException extends NotAppliedException {
 
     private static final long serialVersionUID = 1L;
 
+    /** Creates an exception with a message and no cause. */
     public RejectedException(String message) {
         super(message);
     }
 
+    /** Creates an exception with a message and a cause. */
     public RejectedException(String message, Throwable cause) {
         super(message, cause);
     }

@@ -13,6 +13,7 @@ public final class SkippedChangesException extends SyncException {
     private final transient Version from;
     private final transient Version to;
 
+    /** Creates an exception for the changes after {@code from}, up to and including {@code to}. */
     public SkippedChangesException(Version from, Version to) {
         super("changes after " + from + " up to " + to
                 + " were skipped; subscribe again to continue from the current state");

@@ -9,6 +9,7 @@ public final class StaleTokenException extends NotAppliedException {
 
     private final transient Version newest;
 
+    /** Creates an exception with the newest token that the topic has seen. */
     public StaleTokenException(String message, Version newest) {
         super(message);
         this.newest = newest;

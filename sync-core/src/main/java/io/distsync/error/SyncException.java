@@ -9,10 +9,12 @@ public abstract class SyncException extends RuntimeException {
 
     private static final long serialVersionUID = 1L;
 
+    /** Creates an exception with a message and no cause. */
     protected SyncException(String message) {
         super(message);
     }
 
+    /** Creates an exception with a message and a cause. */
     protected SyncException(String message, Throwable cause) {
         super(message, cause);
     }

@@ -72,6 +72,7 @@ public final class EventStore<E> implements AutoCloseable {
         return new Builder<>(service, name, types);
     }
 
+    /** Returns the name with which the event store was opened, without the topic prefix. */
     public String name() {
         return log.name();
     }

@@ -39,6 +39,7 @@ public final class Projection implements AutoCloseable {
         resources.push(registration);
     }
 
+    /** Returns the name that identifies the projection within its event store. */
     public String name() {
         return definition.name();
     }

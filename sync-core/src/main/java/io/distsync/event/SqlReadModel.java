@@ -61,6 +61,7 @@ public final class SqlReadModel<E> extends ReadModel<E> {
     @FunctionalInterface
     public interface Work {
 
+        /** Runs the statements. The caller commits or rolls back, and closes the connection. */
         void run(Connection connection) throws SQLException;
     }
 

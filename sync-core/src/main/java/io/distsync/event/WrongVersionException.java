@@ -10,6 +10,7 @@ public final class WrongVersionException extends NotAppliedException {
 
     private final long actual;
 
+    /** Creates an exception for a stream whose {@code actual} version does not meet the expectation. */
     public WrongVersionException(String stream, Expected expected, long actual) {
         super("stream '" + Text.quote(stream) + "' has version " + actual + ", but the caller expected " + expected);
         this.actual = actual;

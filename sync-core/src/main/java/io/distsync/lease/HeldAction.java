@@ -9,5 +9,6 @@ package io.distsync.lease;
 @FunctionalInterface
 public interface HeldAction<H, E extends Exception> {
 
+    /** Runs the code with the lock grant or permit, which is released afterwards. */
     void run(H held) throws E;
 }

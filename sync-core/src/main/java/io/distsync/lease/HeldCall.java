@@ -10,5 +10,6 @@ package io.distsync.lease;
 @FunctionalInterface
 public interface HeldCall<H, R, E extends Exception> {
 
+    /** Computes the result with the lock grant or permit, which is released afterwards. */
     R call(H held) throws E;
 }

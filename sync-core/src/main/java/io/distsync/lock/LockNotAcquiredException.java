@@ -7,6 +7,7 @@ public final class LockNotAcquiredException extends NotAppliedException {
 
     private static final long serialVersionUID = 1L;
 
+    /** Creates an exception with a message and no cause. */
     public LockNotAcquiredException(String message) {
         super(message);
     }

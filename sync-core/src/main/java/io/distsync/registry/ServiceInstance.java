@@ -63,10 +63,16 @@ public record ServiceInstance(
                 InstanceStatus.UP);
     }
 
+    /**
+     * Returns a copy with the given id, which must be unique within the service.
+     *
+     * @throws IllegalArgumentException if the id is blank
+     */
     public ServiceInstance withId(String value) {
         return new ServiceInstance(service, value, host, port, secure, weight, pool, zone, metadata, status);
     }
 
+    /** Returns a copy that tells callers whether to use TLS. The default is {@code false}. */
     public ServiceInstance withSecure(boolean value) {
         return new ServiceInstance(service, id, host, port, value, weight, pool, zone, metadata, status);
     }
@@ -80,18 +86,22 @@ public record ServiceInstance(
         return new ServiceInstance(service, id, host, port, secure, value, pool, zone, metadata, status);
     }
 
+    /** Returns a copy in the given pool, by which callers can filter. The default is the empty string. */
     public ServiceInstance withPool(String value) {
         return new ServiceInstance(service, id, host, port, secure, weight, value, zone, metadata, status);
     }
 
+    /** Returns a copy in the given zone, which nearby callers can prefer. The default is the empty string. */
     public ServiceInstance withZone(String value) {
         return new ServiceInstance(service, id, host, port, secure, weight, pool, value, metadata, status);
     }
 
+    /** Returns a copy whose whole metadata is replaced. Keys and values must not be null. */
     public ServiceInstance withMetadata(Map<String, String> value) {
         return new ServiceInstance(service, id, host, port, secure, weight, pool, zone, value, status);
     }
 
+    /** Returns a copy with the given status. The default is {@link InstanceStatus#UP}. */
     public ServiceInstance withStatus(InstanceStatus value) {
         return new ServiceInstance(service, id, host, port, secure, weight, pool, zone, metadata, value);
     }

@@ -37,6 +37,7 @@ public final class ServiceSnapshot {
                 service, version, instances.stream().sorted(BY_ID).toList());
     }
 
+    /** Returns the name of the service whose instances this snapshot lists. */
     public String service() {
         return service;
     }

@@ -69,6 +69,7 @@ public final class ServiceView {
         subscription = map.follow(Scope.entries(), Version.ABSENT, new Feed());
     }
 
+    /** Returns the name of the service whose instances this view follows. */
     public String service() {
         return service;
     }

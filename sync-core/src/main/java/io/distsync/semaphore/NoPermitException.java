@@ -7,6 +7,7 @@ public final class NoPermitException extends NotAppliedException {
 
     private static final long serialVersionUID = 1L;
 
+    /** Creates an exception with a message and no cause. */
     public NoPermitException(String message) {
         super(message);
     }

@@ -72,6 +72,7 @@ public final class SyncSemaphore {
         this.lastCapacity = initialPermits;
     }
 
+    /** Returns the name that was passed to {@link SyncSemaphores#semaphore}, without the topic prefix. */
     public String name() {
         return name;
     }

@@ -51,6 +51,7 @@ public interface ShardGroup extends ShardView {
     /** Work on one shard. */
     @FunctionalInterface
     interface Task<E extends Throwable> {
+        /** Does the work for a shard that this node owns. */
         void run(Shard shard) throws E;
     }
 }

@@ -8,6 +8,7 @@ import io.distsync.election.LeaderTerm;
  */
 public record LeadershipGranted(LeaderTerm term) {
 
+    /** Returns the name of the election that this node now leads. */
     public String election() {
         return term.election();
     }

@@ -9,6 +9,7 @@ import io.distsync.election.RevocationReason;
  */
 public record LeadershipRevoked(LeaderTerm term, RevocationReason reason) {
 
+    /** Returns the name of the election that this node no longer leads. */
     public String election() {
         return term.election();
     }

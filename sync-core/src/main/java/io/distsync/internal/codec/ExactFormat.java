@@ -15,6 +15,7 @@ public final class ExactFormat<T> {
     /** A format that only delegates to another one. */
     public interface Wrapper<T> {
 
+        /** Returns the format that does the work. */
         PayloadFormat<T> wrapped();
     }
 
@@ -34,6 +35,7 @@ public final class ExactFormat<T> {
             this.missing = new Lazy<>(missing);
         }
 
+        /** Returns the decoded value. */
         public T value() {
             return value;
         }

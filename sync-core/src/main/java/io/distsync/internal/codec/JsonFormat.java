@@ -36,6 +36,11 @@ public final class JsonFormat<T> implements PayloadFormat<T> {
     private volatile boolean hasFailedCheck;
     private volatile boolean hasSeenUnknown;
 
+    /**
+     * Creates the format of a type.
+     *
+     * @param writesMapperSettings whether values are written with the mapper's features, naming and date format
+     */
     public JsonFormat(JavaType type, JsonMapper mapper, boolean writesMapperSettings) {
         this.type = type;
         Lazy<JsonForm<T>> plain = form(mapper, MapperSettings.NONE);

@@ -169,6 +169,7 @@ public final class Balancer {
     @FunctionalInterface
     public interface Call<T extends @Nullable Object, E extends Exception> {
 
+        /** Calls the instance that the balancer has chosen, and returns the result. */
         T to(ServiceInstance instance) throws E;
     }
 

@@ -7,6 +7,7 @@ public final class NoInstanceException extends NotAppliedException {
 
     private static final long serialVersionUID = 1L;
 
+    /** Creates an exception with a message and no cause. */
     public NoInstanceException(String message) {
         super(message);
     }

@@ -31,11 +31,13 @@ public final class AnnotatedMethods<A extends Annotation, M> {
     private final Reader<A, M> reader;
     private final Map<MethodClassKey, M> read = new ConcurrentHashMap<>();
 
+    /** Creates an empty cache that parses annotations of the given type with the reader. */
     public AnnotatedMethods(Class<A> type, Reader<A, M> reader) {
         this.type = type;
         this.reader = reader;
     }
 
+    /** Returns the annotation type that marks the methods. */
     public Class<A> type() {
         return type;
     }

@@ -78,6 +78,7 @@ public record InterceptedMethod(Class<? extends Annotation> annotation, String p
         }
     }
 
+    /** Returns whether the method is asynchronous, that is, whether it returns a {@link CompletionStage}. */
     public boolean returnsStage() {
         return CompletionStage.class.isAssignableFrom(returnType);
     }

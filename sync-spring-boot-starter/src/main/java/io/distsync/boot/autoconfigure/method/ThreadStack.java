@@ -17,6 +17,7 @@ public final class ThreadStack<T> {
         return stack == null ? List.of() : List.copyOf(stack);
     }
 
+    /** Adds a non-null value as the innermost value of the current thread. */
     public void push(T value) {
         Deque<T> stack = stacks.get();
         if (stack == null) {
@@ -26,6 +27,7 @@ public final class ThreadStack<T> {
         stack.push(value);
     }
 
+    /** Removes the innermost value of the current thread. Does nothing if its stack is empty. */
     public void pop() {
         Deque<T> stack = stacks.get();
         if (stack != null) {

@@ -12,6 +12,7 @@ import java.util.Optional;
 @FunctionalInterface
 public interface HostAddress {
 
+    /** Returns the host name or IP address at which other services reach this instance. */
     String find();
 
     /**
