@@ -3,6 +3,7 @@ package io.distsync.cache;
 import io.distsync.cache.CacheLookup.Hit;
 import io.distsync.cache.CacheLookup.Miss;
 import io.distsync.internal.cache.DeferrableCache;
+import io.distsync.internal.cache.PinnedKey;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.HashMap;
@@ -23,12 +24,17 @@ import org.jspecify.annotations.Nullable;
  */
 final class CopyingCache<K, V> implements SyncCache<K, V>, DeferrableCache<V> {
 
-    final DefaultSyncCache<K, Snapshot<V>> cache;
+    private final DefaultSyncCache<K, Snapshot<V>> cache;
     private final Snapshots<V> snapshots;
 
     CopyingCache(DefaultSyncCache<K, Snapshot<V>> cache, Snapshots<V> snapshots) {
         this.cache = cache;
         this.snapshots = snapshots;
+    }
+
+    @Override
+    public PinnedKey pin(Object key) {
+        return cache.pin(key);
     }
 
     @Override

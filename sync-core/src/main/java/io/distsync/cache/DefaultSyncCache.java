@@ -8,6 +8,8 @@ import io.distsync.cache.Levels.Ticket;
 import io.distsync.error.BackendUnavailableException;
 import io.distsync.error.SyncException;
 import io.distsync.internal.cache.CacheFormat;
+import io.distsync.internal.cache.DeferrableCache;
+import io.distsync.internal.cache.PinnedKey;
 import io.distsync.log.Text;
 import java.time.Duration;
 import java.util.Collection;
@@ -16,6 +18,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -27,7 +30,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Answers memory hits, validates all other calls, and passes them to {@link Levels} and {@link Loads}. */
-final class DefaultSyncCache<K, V> implements SyncCache<K, V> {
+final class DefaultSyncCache<K, V> implements SyncCache<K, V>, DeferrableCache<V> {
 
     /*
      * Threads. A blocking read runs its steps on the calling thread. A blocking write ignores interrupts, because the
@@ -235,6 +238,16 @@ final class DefaultSyncCache<K, V> implements SyncCache<K, V> {
     @Override
     public CompletableFuture<Void> evictAsync(K key) {
         return writeAsync(() -> startEviction(encode(key)));
+    }
+
+    @Override
+    public PinnedKey pin(Object key) {
+        return new DefaultPinnedKey(this, key);
+    }
+
+    @Override
+    public Optional<Copy<V>> copy(V value) {
+        return Optional.of(new Copy<>(value, () -> true));
     }
 
     CompletableFuture<Void> evictEncoded(CacheKey key) {

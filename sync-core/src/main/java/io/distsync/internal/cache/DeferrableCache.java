@@ -3,10 +3,23 @@ package io.distsync.internal.cache;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
 
-/** The part of a cache with {@code CacheOptions.copyValues()} that copies a value. */
+/**
+ * A cache that can capture a key and a value for a later write, such as one at the end of a transaction. Each cache of
+ * {@code SyncCaches} implements this interface.
+ */
 public interface DeferrableCache<V> {
 
-    /** Returns an independent copy, or nothing if the value cannot be copied. */
+    /**
+     * Captures the present state of a key.
+     *
+     * @throws IllegalArgumentException if the cache refuses the key
+     */
+    PinnedKey pin(Object key);
+
+    /**
+     * Returns an independent copy, or nothing if the value cannot be copied. A cache that does not copy its values
+     * returns the value itself.
+     */
     Optional<Copy<V>> copy(V value);
 
     /**

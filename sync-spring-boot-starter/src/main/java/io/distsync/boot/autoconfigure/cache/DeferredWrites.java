@@ -1,7 +1,8 @@
 package io.distsync.boot.autoconfigure.cache;
 
-import io.distsync.cache.InternalPinnedKey;
 import io.distsync.cache.SyncCache;
+import io.distsync.internal.cache.DeferrableCache;
+import io.distsync.internal.cache.PinnedKey;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -21,6 +22,7 @@ final class DeferredWrites {
     private static final int MAX_IN_FLIGHT = 256;
 
     private final SyncCache<Object, Object> cache;
+    private final DeferrableCache<?> deferrable;
     private final Map<String, Pending> byId = new LinkedHashMap<>();
     private final Map<String, Pending> onRollback = new LinkedHashMap<>();
     private boolean cleared;
@@ -30,7 +32,7 @@ final class DeferredWrites {
     private boolean ended;
 
     /** A write, and its key as it was at the call. The caller may modify the key before the commit. */
-    private record Pending(InternalPinnedKey key, CacheWrite.Keyed write) {
+    private record Pending(PinnedKey key, CacheWrite.Keyed write) {
 
         /**
          * Stores no value for a modified key, because memory would find that value by the modified object. Stores no
@@ -80,6 +82,7 @@ final class DeferredWrites {
 
     DeferredWrites(SyncCache<Object, Object> cache) {
         this.cache = cache;
+        this.deferrable = (DeferrableCache<?>) cache;
     }
 
     synchronized void add(CacheWrite write) {
@@ -87,7 +90,7 @@ final class DeferredWrites {
             clear();
             return;
         }
-        InternalPinnedKey key = InternalPinnedKey.of(cache, keyed.key());
+        PinnedKey key = deferrable.pin(keyed.key());
         if (write instanceof CacheWrite.Fill) {
             if (cleared || byId.containsKey(key.id()) || byId.size() >= MAX_FILLS) {
                 write.discard();
@@ -103,7 +106,7 @@ final class DeferredWrites {
     }
 
     synchronized void evictOnRollback(Object key) {
-        InternalPinnedKey pinned = InternalPinnedKey.of(cache, key);
+        PinnedKey pinned = deferrable.pin(key);
         onRollback.put(pinned.id(), new Pending(pinned, new CacheWrite.Evict(key)));
     }
 
@@ -117,12 +120,12 @@ final class DeferredWrites {
     synchronized boolean affects(Object key) {
         return cleared
                 || (!byId.isEmpty()
-                        && byId.containsKey(InternalPinnedKey.of(cache, key).id()));
+                        && byId.containsKey(deferrable.pin(key).id()));
     }
 
     /** Returns the value that the transaction has put. A loaded value does not count, because it misses evictions. */
     synchronized Cache.@Nullable ValueWrapper read(Object key) {
-        InternalPinnedKey wanted = InternalPinnedKey.of(cache, key);
+        PinnedKey wanted = deferrable.pin(key);
         Pending pending = byId.get(wanted.id());
         return pending != null && pending.write() instanceof CacheWrite.Put put && wanted.matches(pending.key())
                 ? new SimpleValueWrapper(put.value())

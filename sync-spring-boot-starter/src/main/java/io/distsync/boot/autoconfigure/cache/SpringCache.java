@@ -206,9 +206,7 @@ abstract sealed class SpringCache implements Cache permits SharedCache, Operatio
 
     @SuppressWarnings("unchecked") // The cache copies its own type of values.
     private Optional<Copy<Object>> copy(Object value) {
-        return cache instanceof DeferrableCache
-                ? ((DeferrableCache<Object>) cache).copy(value)
-                : Optional.of(new Copy<>(value, () -> true));
+        return ((DeferrableCache<Object>) cache).copy(value);
     }
 
     /** Replaces the object that stands for null in Spring's caches. */
