@@ -23,7 +23,6 @@ class PublicApiTest {
             "io.distsync.lease.EntryCommitter",
             "io.distsync.lease.Callbacks",
             "io.distsync.lease.CloseAwaiter",
-            "io.distsync.event.InternalEventWork",
             "io.distsync.InternalMapCalls",
             "io.distsync.InternalRawMap");
 

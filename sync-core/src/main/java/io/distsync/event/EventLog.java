@@ -48,7 +48,7 @@ final class EventLog<E> {
     private final long maxBytes;
     private final Callbacks threads = new Callbacks("distsync-events");
     private final Callbacks readThreads = new Callbacks(readPool());
-    private final InternalEventWork work = new InternalEventWork();
+    private final EventWork work = new EventWork();
     private final Appender appender;
     private final AppendWatch watch;
     private final StreamWatch streamWatch;
@@ -209,7 +209,7 @@ final class EventLog<E> {
         return readThreads::run;
     }
 
-    InternalEventWork work() {
+    EventWork work() {
         return work;
     }
 

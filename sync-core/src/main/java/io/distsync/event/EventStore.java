@@ -412,7 +412,8 @@ public final class EventStore<E> implements AutoCloseable {
         return log.maxBytes();
     }
 
-    InternalEventWork work() {
+    /** Returns the control with which a container suspends and resumes the projections and subscriptions. */
+    public EventProcessing processing() {
         return log.work();
     }
 

@@ -15,7 +15,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /** Delivers the events of a cursor to one subscriber. It reads only as many events as the subscriber has requested. */
-final class EventSubscription<E> implements Flow.Subscription, InternalEventWork.Worker {
+final class EventSubscription<E> implements Flow.Subscription, EventWork.Worker {
 
     /*
      * Threads. Any thread may request, cancel or wake. The wake-up that raises the count from zero starts a turn, and

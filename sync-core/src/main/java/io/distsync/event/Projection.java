@@ -192,7 +192,12 @@ public final class Projection implements AutoCloseable {
         return left;
     }
 
-    InternalEventWork work() {
+    /** Returns the {@linkplain EventStore#processing() processing} of this projection's event store. */
+    public EventProcessing processing() {
+        return work();
+    }
+
+    private EventWork work() {
         return definition.events().work();
     }
 
@@ -205,7 +210,7 @@ public final class Projection implements AutoCloseable {
         return new ServiceClosedException("projection " + definition + " is closed");
     }
 
-    private final class Runner implements InternalEventWork.Worker {
+    private final class Runner implements EventWork.Worker {
 
         private final ProjectionDefinition<?> effective;
         private final SyncElections elections;

@@ -258,7 +258,7 @@ class ProjectionRetryTest extends ProjectionTestBase {
 
         assertThat(running.sumAt(node.book("a", 2))).isEqualTo(3);
         var deletedAtStop = node.store
-                .work()
+                .processing()
                 .suspend()
                 .thenApply(stopped -> database.execute("SELECT COUNT(*) FROM booking WHERE generation = 1") == 0);
         deleting.release();

@@ -3,12 +3,13 @@ package io.distsync.boot.autoconfigure.event;
 import io.distsync.boot.autoconfigure.StoreResetListener;
 import io.distsync.election.SyncElections;
 import io.distsync.event.EventStore;
-import io.distsync.event.InternalEventWork;
+import io.distsync.event.EventProcessing;
 import io.distsync.event.Projection;
 import io.distsync.lease.CloseAwaiter;
 import io.distsync.log.Text;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
@@ -30,27 +31,35 @@ final class ProjectionLifecycle implements SmartLifecycle, DisposableBean, Store
 
     private final List<Projection> projections;
     private final ObjectProvider<SyncElections> elections;
-    private final List<InternalEventWork> work;
+    private final List<EventProcessing> work;
     private volatile boolean running;
 
     /** @param ownBeans the event stores and projections of this context. A parent context stops its own */
     ProjectionLifecycle(List<Projection> projections, ObjectProvider<SyncElections> elections, Stream<?> ownBeans) {
         this.projections = projections;
         this.elections = elections;
-        this.work = ownBeans.flatMap(bean -> InternalEventWork.of(bean).stream())
+        this.work = ownBeans.flatMap(bean -> processingOf(bean).stream())
                 .distinct()
                 .toList();
     }
 
+    /** Returns the processing of an {@link EventStore} or a {@link Projection}. A mock and any other bean have none. */
+    static Optional<EventProcessing> processingOf(Object bean) {
+        if (bean instanceof EventStore<?> store) {
+            return Optional.ofNullable(store.processing());
+        }
+        return bean instanceof Projection projection ? Optional.ofNullable(projection.processing()) : Optional.empty();
+    }
+
     @Override
     public void start() {
-        work.forEach(InternalEventWork::resume);
+        work.forEach(EventProcessing::resume);
         projections.forEach(projection -> projection.start(elections.getObject()));
         running = true;
     }
 
     void beginShutdown() {
-        work.forEach(InternalEventWork::beginShutdown);
+        work.forEach(EventProcessing::beginShutdown);
     }
 
     @Override
@@ -67,14 +76,14 @@ final class ProjectionLifecycle implements SmartLifecycle, DisposableBean, Store
     @Override
     public void destroy() {
         CompletableFuture<Void> stopped = suspend();
-        work.forEach(InternalEventWork::interrupt);
+        work.forEach(EventProcessing::interrupt);
         CloseAwaiter.await(stopped);
     }
 
     private CompletableFuture<Void> suspend() {
         running = false;
         return CompletableFuture.allOf(
-                work.stream().map(InternalEventWork::suspend).toArray(CompletableFuture[]::new));
+                work.stream().map(EventProcessing::suspend).toArray(CompletableFuture[]::new));
     }
 
     @Override

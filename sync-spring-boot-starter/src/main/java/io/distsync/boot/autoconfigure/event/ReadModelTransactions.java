@@ -1,7 +1,6 @@
 package io.distsync.boot.autoconfigure.event;
 
 import io.distsync.boot.internal.event.SpringSqlTransactions;
-import io.distsync.event.InternalEventWork;
 import io.distsync.event.SqlReadModel;
 import java.util.List;
 import java.util.stream.Stream;
@@ -27,7 +26,7 @@ final class ReadModelTransactions implements BeanPostProcessor {
 
     @Override
     public Object postProcessBeforeInitialization(Object bean, String name) {
-        InternalEventWork.of(bean)
+        ProjectionLifecycle.processingOf(bean)
                 .ifPresent(
                         work -> work.useTransactions(source -> SpringSqlTransactions.select(source, candidates())));
         return bean;

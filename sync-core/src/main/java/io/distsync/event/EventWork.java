@@ -3,7 +3,6 @@ package io.distsync.event;
 import io.distsync.backend.Subscription;
 import io.distsync.lease.CloseAwaiter;
 import java.util.HashSet;
-import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -11,11 +10,8 @@ import java.util.function.Function;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The projections and subscriptions of one event store, which a container stops and starts with the application.
- * Thread-safe. Internal: not for applications.
- */
-public final class InternalEventWork {
+/** The running projections and subscriptions of one event store. Thread-safe. */
+final class EventWork implements EventProcessing {
 
     /* Threads. The monitor guards the threads, so an interrupt never reaches a thread that has finished its work. */
 
@@ -34,41 +30,31 @@ public final class InternalEventWork {
     private volatile boolean shuttingDown;
     private volatile boolean suspended;
 
-    InternalEventWork() {}
-
-    /** Returns the work of an {@link EventStore}, or of the event store of a {@link Projection}. A mock has none. */
-    public static Optional<InternalEventWork> of(Object bean) {
-        if (bean instanceof EventStore<?> store) {
-            return Optional.ofNullable(store.work());
-        }
-        return bean instanceof Projection projection ? Optional.ofNullable(projection.work()) : Optional.empty();
-    }
-
-    /** Replaces the plain JDBC transactions of the projections that start later. */
+    @Override
     public void useTransactions(Function<DataSource, SqlReadModel.Transactions> source) {
         transactions = source;
     }
 
-    /** Announces a shutdown. The work continues, but failures no longer count against events. */
+    @Override
     public void beginShutdown() {
         shuttingDown = true;
     }
 
-    /** Stops all work after its current event. The future completes when no handler runs and all terms have ended. */
+    @Override
     public CompletableFuture<Void> suspend() {
         shuttingDown = true;
         suspended = true;
         return CompletableFuture.allOf(workers.stream().map(Worker::suspend).toArray(CompletableFuture[]::new));
     }
 
-    /** Continues the work, including projections and subscriptions that were started during the suspension. */
+    @Override
     public void resume() {
         suspended = false;
         shuttingDown = false;
         workers.forEach(Worker::resume);
     }
 
-    /** Interrupts the handlers that are still running. */
+    @Override
     public synchronized void interrupt() {
         threads.forEach(Thread::interrupt);
     }

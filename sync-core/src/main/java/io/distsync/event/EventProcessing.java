@@ -1,0 +1,28 @@
+package io.distsync.event;
+
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import javax.sql.DataSource;
+
+/**
+ * Controls the projections and subscriptions of one event store on this node. A container uses it to stop and start
+ * them with the application; the Spring Boot starter does so for all beans. The methods are thread-safe and do not
+ * block.
+ */
+public sealed interface EventProcessing permits EventWork {
+
+    /** Replaces the plain JDBC transactions of the projections that start later. */
+    void useTransactions(Function<DataSource, SqlReadModel.Transactions> source);
+
+    /** Announces a shutdown. The work continues, but failures no longer count against events. */
+    void beginShutdown();
+
+    /** Stops all work after its current event. The future completes when no handler runs and all terms have ended. */
+    CompletableFuture<Void> suspend();
+
+    /** Continues the work, including projections and subscriptions that were started during the suspension. */
+    void resume();
+
+    /** Interrupts the handlers that are still running. */
+    void interrupt();
+}
