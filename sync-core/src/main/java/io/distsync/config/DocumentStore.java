@@ -6,13 +6,14 @@ import io.distsync.MapListener;
 import io.distsync.SyncMap;
 import io.distsync.SyncService;
 import io.distsync.Topic;
+import io.distsync.TopicOwner;
+import io.distsync.TopicOwner.Trait;
 import io.distsync.Versioned;
 import io.distsync.backend.Scope;
 import io.distsync.backend.Selection;
 import io.distsync.backend.Subscription;
 import io.distsync.backend.TopicOptions;
 import io.distsync.version.Limits;
-import io.distsync.internal.text.TopicName;
 import io.distsync.version.Version;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -32,6 +33,8 @@ import org.jspecify.annotations.Nullable;
  */
 final class DocumentStore implements AutoCloseable {
 
+    private static final TopicOwner OWNER = TopicOwner.declare("config:", Trait.COORDINATES_BY_FOLLOWING);
+
     private static final String CURRENT = "current/";
 
     /** Keeps a reply small when documents are large. */
@@ -43,7 +46,7 @@ final class DocumentStore implements AutoCloseable {
     private volatile @Nullable State lastSeen;
 
     DocumentStore(SyncService service, String application) {
-        map = service.map(Topic.of(TopicName.of("config:", application), StoredDocument.class)
+        map = service.map(Topic.of(OWNER.topicName(application), StoredDocument.class)
                 .withRetention(TopicOptions.Retention.changes(Limits.MAX_MUTATIONS)));
     }
 

@@ -2,13 +2,15 @@ package io.distsync.counter;
 
 import io.distsync.SyncService;
 import io.distsync.Topic;
+import io.distsync.TopicOwner;
+import io.distsync.TopicOwner.Trait;
 import io.distsync.error.ServiceClosedException;
+import io.distsync.internal.text.TopicName;
 import io.distsync.lease.CloseAwaiter;
 import io.distsync.lease.LeaseKeeper;
 import io.distsync.log.Text;
 import io.distsync.time.Scheduler;
 import io.distsync.time.TimeSource;
-import io.distsync.internal.text.TopicName;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
@@ -25,6 +27,13 @@ public final class SyncCounters implements AutoCloseable {
 
     /** The part of a leased counter's topic name between the prefix and the counter name. */
     private static final String LEASED = "leased:";
+
+    private static final String DEFAULT_PREFIX = "counter:";
+
+    static {
+        // Only leased counters write in the background. The application makes each write to a plain counter.
+        TopicOwner.declare(DEFAULT_PREFIX + LEASED, Trait.UNTRACED);
+    }
 
     private final SyncService service;
     private final String prefix;
@@ -108,7 +117,7 @@ public final class SyncCounters implements AutoCloseable {
     public static final class Builder {
 
         private final SyncService service;
-        private String prefix = "counter:";
+        private String prefix = DEFAULT_PREFIX;
         private Duration lease = Duration.ofSeconds(15);
         private Duration interval = Duration.ofMillis(100);
         private TimeSource time = TimeSource.system();

@@ -3,7 +3,10 @@ package io.distsync.election;
 import io.distsync.SyncMap;
 import io.distsync.SyncService;
 import io.distsync.Topic;
+import io.distsync.TopicOwner;
+import io.distsync.TopicOwner.Trait;
 import io.distsync.error.ServiceClosedException;
+import io.distsync.internal.text.TopicName;
 import io.distsync.lease.Callbacks;
 import io.distsync.lease.CloseAwaiter;
 import io.distsync.lease.LeaseKeeper;
@@ -11,7 +14,6 @@ import io.distsync.log.LogEvent;
 import io.distsync.log.Text;
 import io.distsync.time.Scheduler;
 import io.distsync.time.TimeSource;
-import io.distsync.internal.text.TopicName;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -47,6 +49,9 @@ public final class SyncElections implements AutoCloseable {
      * Threads. The scheduler runs timers, and application code runs on callback threads. All other work runs on the
      * threads of callers and of the service.
      */
+
+    private static final TopicOwner OWNER =
+            TopicOwner.declare("election:", Trait.UNTRACED, Trait.KEPT_ON_RESET, Trait.COORDINATES_BY_WRITING);
 
     private static final Logger log = LoggerFactory.getLogger(SyncElections.class);
 
@@ -227,7 +232,7 @@ public final class SyncElections implements AutoCloseable {
     public static final class Builder {
 
         private final SyncService service;
-        private String prefix = "election:";
+        private String prefix = OWNER.prefix();
         private String owner = "";
         private CandidateOptions defaults = CandidateOptions.defaults();
         private TimeSource time = TimeSource.system();

@@ -4,12 +4,13 @@ import io.distsync.InternalRawMap;
 import io.distsync.SyncMap;
 import io.distsync.SyncService;
 import io.distsync.SyncTracing;
+import io.distsync.TopicOwner;
+import io.distsync.TopicOwner.Trait;
 import io.distsync.backend.TopicOptions;
 import io.distsync.error.ServiceClosedException;
 import io.distsync.lease.Callbacks;
 import io.distsync.lease.CloseAwaiter;
 import io.distsync.log.Text;
-import io.distsync.internal.text.TopicName;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -30,6 +31,9 @@ import org.jspecify.annotations.Nullable;
 
 /** The topic of one event store, with the parts that its appends, aggregates, subscriptions and projections share. Thread-safe. */
 final class EventLog<E> {
+
+    /** Appends are traced. The topic's listener only wakes readers, and would start a trace per commit. */
+    private static final TopicOwner OWNER = TopicOwner.declare("events:", Trait.UNTRACED_LISTENERS);
 
     /** The topic's log only wakes readers and recognises resent commits. The events do not depend on it. */
     private static final TopicOptions.Retention RETENTION = TopicOptions.Retention.changes(20_000);
@@ -67,7 +71,7 @@ final class EventLog<E> {
         this.name = name;
         this.types = types;
         this.callerMetadata = callerMetadata;
-        this.topic = new InternalRawMap(service, TopicName.of("events:", name), RETENTION);
+        this.topic = new InternalRawMap(service, OWNER.topicName(name), RETENTION);
         this.maxBytes = maxBytes == null ? defaultMaxBytes(topic.limits().name()) : maxBytes;
         this.appender = new Appender(name, topic, this.maxBytes, idempotencyWindow, threads::run);
         this.watch = new AppendWatch(topic);

@@ -6,6 +6,8 @@ import io.distsync.MapEntry;
 import io.distsync.MapPage;
 import io.distsync.SyncMap;
 import io.distsync.SyncService;
+import io.distsync.TopicOwner;
+import io.distsync.TopicOwner.Trait;
 import io.distsync.Versioned;
 import io.distsync.backend.PayloadFormat;
 import io.distsync.backend.Selection;
@@ -13,7 +15,6 @@ import io.distsync.backend.TopicOptions;
 import io.distsync.lease.FencingToken;
 import io.distsync.log.Text;
 import io.distsync.version.Limits;
-import io.distsync.internal.text.TopicName;
 import io.distsync.version.Version;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -37,6 +38,8 @@ import org.jspecify.annotations.Nullable;
  * @param <V> the type of a row
  */
 public final class MapReadModel<E, V> extends ReadModel<E> {
+
+    private static final TopicOwner OWNER = TopicOwner.declare("readmodel:", Trait.UNTRACED, Trait.KEPT_ON_RESET);
 
     private static final String FENCE = "owner";
     private static final String ACTIVE = "active";
@@ -69,9 +72,7 @@ public final class MapReadModel<E, V> extends ReadModel<E> {
         this.keys = Objects.requireNonNull(keys, "keys");
         this.update = Objects.requireNonNull(update, "update");
         this.topic = new InternalRawMap(
-                service,
-                TopicName.of("readmodel:", name),
-                TopicOptions.defaults().retention());
+                service, OWNER.topicName(name), TopicOptions.defaults().retention());
         this.format = topic.format(type);
     }
 

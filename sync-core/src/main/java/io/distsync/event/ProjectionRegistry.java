@@ -3,12 +3,13 @@ package io.distsync.event;
 import io.distsync.SyncMap;
 import io.distsync.SyncService;
 import io.distsync.Topic;
+import io.distsync.TopicOwner;
+import io.distsync.TopicOwner.Trait;
 import io.distsync.backend.TopicOptions;
 import io.distsync.error.RejectedException;
 import io.distsync.log.Text;
 import io.distsync.time.Scheduler;
 import io.distsync.version.Limits;
-import io.distsync.internal.text.TopicName;
 import io.distsync.version.Version;
 import java.util.List;
 import java.util.Map;
@@ -17,6 +18,8 @@ import java.util.concurrent.ConcurrentHashMap;
 
 /** The projections of one event store: their shared records, and the open projections of this node. Thread-safe. */
 final class ProjectionRegistry {
+
+    private static final TopicOwner OWNER = TopicOwner.declare("projection:", Trait.UNTRACED, Trait.KEPT_ON_RESET);
 
     private final SyncMap<ProjectionRecord> records;
     private final Scheduler scheduler;
@@ -28,7 +31,7 @@ final class ProjectionRegistry {
     }
 
     static SyncMap<ProjectionRecord> records(SyncService service, String store) {
-        return service.map(Topic.of(TopicName.of("projection:", store), ProjectionRecord.class)
+        return service.map(Topic.of(OWNER.topicName(store), ProjectionRecord.class)
                 .withInitial(() -> ProjectionRecord.INITIAL)
                 .withRetention(TopicOptions.Retention.changes(Limits.MAX_MUTATIONS)));
     }

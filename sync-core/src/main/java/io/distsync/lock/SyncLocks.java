@@ -1,6 +1,8 @@
 package io.distsync.lock;
 
 import io.distsync.SyncService;
+import io.distsync.TopicOwner;
+import io.distsync.TopicOwner.Trait;
 import io.distsync.error.NotAppliedException;
 import io.distsync.lease.HeldAction;
 import io.distsync.lease.HeldCall;
@@ -41,6 +43,9 @@ public final class SyncLocks implements AutoCloseable {
     /*
      * Threads. This class has no mutable state. LeaseQueues manages the requests and their threads.
      */
+
+    private static final TopicOwner OWNER =
+            TopicOwner.declare("lock:", Trait.UNTRACED, Trait.SHARED_METERS, Trait.COORDINATES_BY_WRITING);
 
     /**
      * The idle time after which the store may drop the topic of a free lock. It is short because an application may use
@@ -193,7 +198,7 @@ public final class SyncLocks implements AutoCloseable {
     public static final class Builder {
 
         private final SyncService service;
-        private String prefix = "lock:";
+        private String prefix = OWNER.prefix();
         private String owner = "";
         private LockOptions defaults = LockOptions.defaults();
         private TimeSource time = TimeSource.system();

@@ -5,9 +5,10 @@ import io.distsync.LeaseOptions;
 import io.distsync.SyncMap;
 import io.distsync.SyncService;
 import io.distsync.Topic;
+import io.distsync.TopicOwner;
+import io.distsync.TopicOwner.Trait;
 import io.distsync.Versioned;
 import io.distsync.time.TimeSource;
-import io.distsync.internal.text.TopicName;
 import io.distsync.version.Version;
 import java.time.Duration;
 import java.time.Instant;
@@ -23,10 +24,11 @@ import java.time.format.DateTimeParseException;
  */
 public final class MinimumHoldMarkers {
 
+    private static final TopicOwner OWNER = TopicOwner.declare("held:", Trait.UNTRACED, Trait.SHARED_METERS);
+
     /** In Raft mode, the clocks of two nodes may differ by this much without shortening a minimum hold. */
     private static final Duration CLOCK_TOLERANCE = Duration.ofSeconds(30);
 
-    private static final String PREFIX = "held:";
     private static final String KEY = "at-least-for";
 
     /** The same idle expiry as for lock topics, because the number of lock names is unbounded. */
@@ -76,7 +78,7 @@ public final class MinimumHoldMarkers {
 
     /** Returns the topic of the marker of a lock. */
     public static Topic<String> topic(String lock) {
-        return Topic.of(TopicName.of(PREFIX, lock), String.class).withIdleExpiry(IDLE_EXPIRY);
+        return Topic.of(OWNER.topicName(lock), String.class).withIdleExpiry(IDLE_EXPIRY);
     }
 
     private CommitOutcome<String> write(SyncMap<String> map, Version expected, Duration period) {

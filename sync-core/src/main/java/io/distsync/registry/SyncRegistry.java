@@ -4,9 +4,12 @@ import io.distsync.MapPage;
 import io.distsync.SyncMap;
 import io.distsync.SyncService;
 import io.distsync.Topic;
+import io.distsync.TopicOwner;
+import io.distsync.TopicOwner.Trait;
 import io.distsync.error.NotAppliedException;
 import io.distsync.error.OutcomeUnknownException;
 import io.distsync.error.ServiceClosedException;
+import io.distsync.internal.text.TopicName;
 import io.distsync.lease.Callbacks;
 import io.distsync.lease.CloseAwaiter;
 import io.distsync.lease.LeaseKeeper;
@@ -14,7 +17,6 @@ import io.distsync.log.Text;
 import io.distsync.time.Scheduler;
 import io.distsync.time.TimeSource;
 import io.distsync.version.Limits;
-import io.distsync.internal.text.TopicName;
 import java.net.URI;
 import java.time.Instant;
 import java.util.Collection;
@@ -53,6 +55,9 @@ public final class SyncRegistry implements AutoCloseable {
      * Threads. The scheduler runs timers. Callback threads run health checks and listeners, and complete futures. All
      * other work runs on the threads of callers and of the service.
      */
+
+    private static final TopicOwner OWNER =
+            TopicOwner.declare("registry:", Trait.UNTRACED, Trait.KEPT_ON_RESET, Trait.COORDINATES_BY_WRITING);
 
     /** The maximum total length of the keys and values of an instance's metadata, in characters. */
     public static final int MAX_METADATA = 65_536;
@@ -335,7 +340,7 @@ public final class SyncRegistry implements AutoCloseable {
     public static final class Builder {
 
         private final SyncService service;
-        private String prefix = "registry:";
+        private String prefix = OWNER.prefix();
         private RegistrationOptions defaults = RegistrationOptions.defaults();
         private TimeSource time = TimeSource.system();
         private @Nullable Scheduler scheduler;

@@ -2,6 +2,8 @@ package io.distsync.semaphore;
 
 import io.distsync.SyncMap;
 import io.distsync.SyncService;
+import io.distsync.TopicOwner;
+import io.distsync.TopicOwner.Trait;
 import io.distsync.lease.HoldMetrics;
 import io.distsync.lease.HoldStatus;
 import io.distsync.lease.LeaseKeeper;
@@ -32,6 +34,9 @@ public final class SyncSemaphores implements AutoCloseable {
     /*
      * Threads. The map of semaphores is concurrent. LeaseQueues manages the requests and their threads.
      */
+
+    private static final TopicOwner OWNER =
+            TopicOwner.declare("semaphore:", Trait.UNTRACED, Trait.SHARED_METERS, Trait.COORDINATES_BY_WRITING);
 
     /**
      * The maximum number of permits of a semaphore. The limit exists because each request reads the entries of all
@@ -108,7 +113,7 @@ public final class SyncSemaphores implements AutoCloseable {
     public static final class Builder {
 
         private final SyncService service;
-        private String prefix = "semaphore:";
+        private String prefix = OWNER.prefix();
         private String owner = "";
         private Duration lease = Duration.ofSeconds(30);
         private TimeSource time = TimeSource.system();

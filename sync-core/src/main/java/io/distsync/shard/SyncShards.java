@@ -3,14 +3,16 @@ package io.distsync.shard;
 import io.distsync.SyncMap;
 import io.distsync.SyncService;
 import io.distsync.Topic;
+import io.distsync.TopicOwner;
+import io.distsync.TopicOwner.Trait;
 import io.distsync.error.ServiceClosedException;
+import io.distsync.internal.text.TopicName;
+import io.distsync.internal.text.XxHash64;
 import io.distsync.lease.Callbacks;
 import io.distsync.lease.LeaseKeeper;
 import io.distsync.log.Text;
-import io.distsync.internal.text.XxHash64;
 import io.distsync.time.Scheduler;
 import io.distsync.time.TimeSource;
-import io.distsync.internal.text.TopicName;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
@@ -44,6 +46,9 @@ public final class SyncShards implements AutoCloseable {
      * Threads. The scheduler runs timers, and listeners run on callback threads. Both start with the first member. The
      * monitor orders the opening of groups with close().
      */
+
+    private static final TopicOwner OWNER =
+            TopicOwner.declare("shards:", Trait.UNTRACED, Trait.KEPT_ON_RESET, Trait.COORDINATES_BY_WRITING);
 
     /** The maximum number of shards in a group. */
     public static final int MAX_SHARDS = 10_000;
@@ -186,7 +191,7 @@ public final class SyncShards implements AutoCloseable {
     public static final class Builder {
 
         private final SyncService service;
-        private String prefix = "shards:";
+        private String prefix = OWNER.prefix();
         private Supplier<String> owner = () -> UUID.randomUUID().toString();
         private ShardOptions defaults = ShardOptions.defaults();
         private TimeSource time = TimeSource.system();

@@ -8,7 +8,8 @@ import io.distsync.RecipeNodes;
 import io.distsync.ServiceFixture;
 import io.distsync.SyncService;
 import io.distsync.Topic;
-import io.distsync.internal.text.TopicName;
+import io.distsync.TopicOwner;
+import io.distsync.TopicOwner.Trait;
 import org.junit.jupiter.api.Test;
 
 /** The example of "Adding a recipe" in CONTRIBUTING.md. */
@@ -23,12 +24,14 @@ class RecipeExampleTest extends RecipeConformance {
 
     record SyncIds(SyncService sync) {
 
+        private static final TopicOwner OWNER = TopicOwner.declare("ids:", Trait.SHARED_METERS);
+
         IdRange reserve(String name, int size) {
             if (size < 1) {
                 throw new IllegalArgumentException("size must be at least 1, but is " + size);
             }
             Topic<IdRange> topic =
-                    Topic.of(TopicName.of("ids:", name), IdRange.class).withInitial(() -> new IdRange(0, 0));
+                    Topic.of(OWNER.topicName(name), IdRange.class).withInitial(() -> new IdRange(0, 0));
             return sync.optimisticUpdate(topic, last -> last.next(size)).value();
         }
     }

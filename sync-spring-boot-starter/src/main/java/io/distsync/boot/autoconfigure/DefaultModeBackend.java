@@ -1,5 +1,6 @@
 package io.distsync.boot.autoconfigure;
 
+import io.distsync.TopicOwner.Trait;
 import io.distsync.backend.BackendInfo;
 import io.distsync.backend.CacheStore;
 import io.distsync.backend.ChangeListener;
@@ -31,10 +32,6 @@ final class DefaultModeBackend implements SyncBackend {
 
     private static final Logger log = LoggerFactory.getLogger(DefaultModeBackend.class);
 
-    private static final List<String> SHARED_TOPICS =
-            List.of("lock:", "semaphore:", "election:", "shards:", "registry:");
-    private static final String CONFIG_TOPICS = "config:";
-
     private final SyncBackend backend;
     private final AtomicBoolean warned = new AtomicBoolean();
 
@@ -44,7 +41,7 @@ final class DefaultModeBackend implements SyncBackend {
 
     @Override
     public CompletionStage<CommitResult> commit(Commit commit) {
-        if (!warned.get() && isShared(commit.topic())) {
+        if (!warned.get() && Trait.COORDINATES_BY_WRITING.appliesTo(commit.topic())) {
             warnOnce(commit.topic());
         }
         return backend.commit(commit);
@@ -63,15 +60,6 @@ final class DefaultModeBackend implements SyncBackend {
         }
     }
 
-    private static boolean isShared(String topic) {
-        for (String prefix : SHARED_TOPICS) {
-            if (topic.startsWith(prefix)) {
-                return true;
-            }
-        }
-        return false;
-    }
-
     @Override
     public CompletionStage<Page> read(String topic, Selection selection) {
         return backend.read(topic, selection);
@@ -84,7 +72,7 @@ final class DefaultModeBackend implements SyncBackend {
 
     @Override
     public Subscription follow(String topic, Version after, Scope scope, ChangeListener listener) {
-        if (topic.startsWith(CONFIG_TOPICS)) {
+        if (Trait.COORDINATES_BY_FOLLOWING.appliesTo(topic)) {
             warnOnce(topic);
         }
         return backend.follow(topic, after, scope, listener);

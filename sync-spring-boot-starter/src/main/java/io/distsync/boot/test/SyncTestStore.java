@@ -1,5 +1,6 @@
 package io.distsync.boot.test;
 
+import io.distsync.TopicOwner.Trait;
 import io.distsync.backend.local.LocalSyncBackend;
 import io.distsync.boot.SyncListenerRegistry;
 import io.distsync.boot.autoconfigure.StoreResetListener;
@@ -18,10 +19,6 @@ import org.springframework.test.context.event.BeforeTestMethodEvent;
  */
 public final class SyncTestStore implements ApplicationListener<BeforeTestMethodEvent> {
 
-    /** Clearing these topics would end the leadership, registration, shards and projections of the running application. */
-    private static final List<String> PRESERVED_PREFIXES =
-            List.of("election:", "registry:", "shards:", "projection:", "readmodel:");
-
     private final LocalSyncBackend backend;
     private final ObjectProvider<SyncListenerRegistry> listeners;
     private final Iterable<StoreResetListener> recipes;
@@ -37,8 +34,8 @@ public final class SyncTestStore implements ApplicationListener<BeforeTestMethod
 
     /**
      * Deletes all states, entries, fences, locks, permits, counters, cached values, configuration and events, but keeps
-     * elections, registrations and shards. Waits for listener calls in progress. After this method returns, listener
-     * methods receive no earlier change.
+     * elections, registrations, shards and other topics with {@link Trait#KEPT_ON_RESET}. Waits for listener calls in
+     * progress. After this method returns, listener methods receive no earlier change.
      */
     public void reset() {
         List<String> stopped = new ArrayList<>();
@@ -48,7 +45,7 @@ public final class SyncTestStore implements ApplicationListener<BeforeTestMethod
                     stopped.add(id);
                 }));
         recipes.forEach(StoreResetListener::beforeReset);
-        backend.clear(topic -> PRESERVED_PREFIXES.stream().noneMatch(topic::startsWith));
+        backend.clear(topic -> !Trait.KEPT_ON_RESET.appliesTo(topic));
         recipes.forEach(StoreResetListener::afterReset);
         listeners.ifAvailable(registry -> stopped.forEach(registry::start));
     }

@@ -7,6 +7,8 @@ import io.distsync.SyncService;
 import io.distsync.SyncStatus;
 import io.distsync.SyncTracing;
 import io.distsync.Topic;
+import io.distsync.TopicOwner;
+import io.distsync.TopicOwner.Trait;
 import io.distsync.backend.Scope;
 import io.distsync.backend.Selection;
 import io.distsync.backend.SyncBackend;
@@ -46,6 +48,9 @@ import org.springframework.boot.test.system.OutputCaptureExtension;
 @ExtendWith(OutputCaptureExtension.class)
 class RecipeTopicsTest {
 
+    /** Stands for a recipe outside this repository. */
+    private static final TopicOwner THIRD_PARTY = TopicOwner.declare("third-party:", Trait.values());
+
     private static final List<String> TOPICS = new ArrayList<>();
 
     private final ApplicationContextRunner runner =
@@ -56,7 +61,8 @@ class RecipeTopicsTest {
     static void useEachRecipe() {
         try (SyncService service = SyncService.local();
                 SyncLocks locks = SyncLocks.using(service);
-                SyncLocks renamed = SyncLocks.builder(service).prefix("renamed:").build();
+                SyncLocks renamed =
+                        SyncLocks.builder(service).prefix("renamed:").build();
                 SyncSemaphores semaphores = SyncSemaphores.using(service);
                 SyncCounters counters = SyncCounters.using(service);
                 SyncElections elections = SyncElections.using(service);
@@ -66,9 +72,11 @@ class RecipeTopicsTest {
                 EventStore<String> events = EventStore.open(
                         service, "a", EventTypes.of(String.class).with("note", String.class));
                 SyncMap<String> marker = service.map(MinimumHoldMarkers.topic("a"));
+                SyncMap<String> thirdParty = map(service, THIRD_PARTY.topicName("a"));
                 SyncMap<String> own = service.map(Topic.of("application", String.class))) {
             List<Object> inUse = List.of(
                     marker,
+                    thirdParty,
                     own,
                     locks.tryLock("a", Duration.ZERO),
                     renamed.tryLock("a", Duration.ZERO),
@@ -125,7 +133,7 @@ class RecipeTopicsTest {
                                     .meters())
                             .map(meter -> meter.getId().getTag("topic"))
                             .filteredOn(tag -> !TOPICS.contains(tag))
-                            .containsExactlyInAnyOrder("held:*", "lock:*", "semaphore:*");
+                            .containsExactlyInAnyOrder("held:*", "lock:*", "semaphore:*", "third-party:*");
                 });
     }
 
@@ -139,8 +147,15 @@ class RecipeTopicsTest {
                         context.getBean(SyncTestStore.class).reset();
 
                         assertThat(TOPICS)
-                                .filteredOn(topic -> map(otherNode, topic).get("key").isPresent())
-                                .containsExactly("election:a", "projection:a", "readmodel:a", "registry:a", "shards:a");
+                                .filteredOn(topic ->
+                                        map(otherNode, topic).get("key").isPresent())
+                                .containsExactly(
+                                        "election:a",
+                                        "projection:a",
+                                        "readmodel:a",
+                                        "registry:a",
+                                        "shards:a",
+                                        "third-party:a");
                     }
                 });
     }
@@ -148,13 +163,17 @@ class RecipeTopicsTest {
     @Test
     void writeThatCoordinatesNodesWarnsOfMissingMode(CapturedOutput output) {
         assertThat(topicsThatWarn(output, map -> map.put("key", "value")))
-                .containsExactly("election:a", "lock:a", "registry:a", "semaphore:a", "shards:a");
+                .containsExactly("election:a", "lock:a", "registry:a", "semaphore:a", "shards:a", "third-party:a");
     }
 
     @Test
     void followingTheConfigurationWarnsOfMissingMode(CapturedOutput output) {
-        assertThat(topicsThatWarn(output, map -> map.follow(Scope.log(), map.read(Selection.none()).head(), changes -> {}).close()))
-                .containsExactly("config:a");
+        assertThat(topicsThatWarn(
+                        output,
+                        map -> map.follow(
+                                        Scope.log(), map.read(Selection.none()).head(), changes -> {})
+                                .close()))
+                .containsExactly("config:a", "third-party:a");
     }
 
     /** Starts one application for each topic, because an application warns only once. */

@@ -2,26 +2,24 @@ package io.distsync.boot.autoconfigure.metrics;
 
 import io.distsync.SyncMetrics;
 import io.distsync.SyncService;
+import io.distsync.TopicOwner;
+import io.distsync.TopicOwner.Trait;
 import io.distsync.time.TimeSource;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.time.Duration;
-import java.util.List;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Records the {@code sync.*} meters that have a topic tag. To bound cardinality, only the first {@code maxTopics}
- * topics get their own tag value, and the rest share {@value #OTHER}. All lock topics share one value, as do all
- * semaphore topics, because they would quickly exhaust the limit.
+ * topics get their own tag value, and the rest share {@value #OTHER}. The topics of an owner with {@link
+ * Trait#SHARED_METERS}, such as all locks, share one value, because they would quickly exhaust the limit.
  */
 final class MicrometerSyncMetrics implements SyncMetrics {
 
     /** The tag value of all topics beyond the limit. */
     static final String OTHER = "other";
-
-    /** All topics with one of these prefixes share a tag value. */
-    private static final List<String> GROUPED_PREFIXES = List.of("lock:", "held:", "semaphore:");
 
     private final MeterRegistry registry;
     private final ServiceMeters services;
@@ -97,12 +95,10 @@ final class MicrometerSyncMetrics implements SyncMetrics {
 
     /** Returns the topic name, or {@code prefix*} for a grouped topic. Topic names cannot contain an asterisk. */
     private static String tagOf(String topic) {
-        for (String prefix : GROUPED_PREFIXES) {
-            if (topic.startsWith(prefix)) {
-                return prefix + '*';
-            }
-        }
-        return topic;
+        return TopicOwner.of(topic)
+                .filter(owner -> owner.has(Trait.SHARED_METERS))
+                .map(owner -> owner.prefix() + '*')
+                .orElse(topic);
     }
 
     private synchronized TopicMeters register(String topic) {

@@ -1,9 +1,9 @@
 package io.distsync.boot.autoconfigure.observation;
 
 import io.distsync.SyncTracing;
+import io.distsync.TopicOwner.Trait;
 import io.micrometer.observation.Observation;
 import io.micrometer.observation.ObservationRegistry;
-import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -11,26 +11,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Creates observations for calls, commits and listeners. Recipe topics are excluded, because renewals and hand-offs
- * write to them in the background. An exception from a handler affects only its observation.
+ * Creates observations for calls, commits and listeners, unless the owner of the topic excludes them with a {@link
+ * Trait}. An exception from a handler affects only its observation.
  */
 final class ObservationSyncTracing implements SyncTracing {
 
     private static final Logger log = LoggerFactory.getLogger(ObservationSyncTracing.class);
-
-    private static final List<String> RECIPE_PREFIXES = List.of(
-            "lock:",
-            "held:",
-            "semaphore:",
-            "counter:leased:",
-            "election:",
-            "registry:",
-            "shards:",
-            "projection:",
-            "readmodel:");
-
-    /** Appends are observed. The listener of an event store only wakes its readers, and would start a trace per commit. */
-    private static final String EVENTS_PREFIX = "events:";
 
     private final ObservationRegistry registry;
 
@@ -40,7 +26,7 @@ final class ObservationSyncTracing implements SyncTracing {
 
     @Override
     public Span call(String topic, String operation) {
-        if (isRecipeTopic(topic)) {
+        if (Trait.UNTRACED.appliesTo(topic)) {
             return Span.NONE;
         }
         UpdateContext context = new UpdateContext(topic, operation);
@@ -63,7 +49,7 @@ final class ObservationSyncTracing implements SyncTracing {
 
     @Override
     public void deliver(String topic, String listener, Map<String, String> headers, Call call) throws Exception {
-        if (isRecipeTopic(topic) || topic.startsWith(EVENTS_PREFIX)) {
+        if (Trait.UNTRACED.appliesTo(topic) || Trait.UNTRACED_LISTENERS.appliesTo(topic)) {
             call.run();
             return;
         }
@@ -74,15 +60,6 @@ final class ObservationSyncTracing implements SyncTracing {
         } finally {
             stop(observation);
         }
-    }
-
-    private static boolean isRecipeTopic(String topic) {
-        for (String prefix : RECIPE_PREFIXES) {
-            if (topic.startsWith(prefix)) {
-                return true;
-            }
-        }
-        return false;
     }
 
     private static Observation startOrNoop(Supplier<Observation> observation) {

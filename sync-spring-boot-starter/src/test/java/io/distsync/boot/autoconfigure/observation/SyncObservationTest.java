@@ -21,7 +21,12 @@ import io.distsync.event.EventStore;
 import io.distsync.event.EventTypes;
 import io.distsync.event.Expected;
 import io.distsync.event.MapReadModel;
+import io.distsync.event.Projection;
 import io.distsync.lock.SyncLocks;
+import io.distsync.shard.ShardGroup;
+import io.distsync.shard.ShardListener;
+import io.distsync.shard.ShardOptions;
+import io.distsync.shard.SyncShards;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.micrometer.observation.Observation;
@@ -211,8 +216,18 @@ class SyncObservationTest {
     void topicsOfShardsAndProjectionsAreNotObserved() {
         traced.run(context -> {
             SyncService service = context.getBean(SyncService.class);
-            for (String topic : List.of("shards:tenants", "projection:orders", "readmodel:totals")) {
-                service.map(Topic.of(topic, Long.class)).put("key", 1L);
+            try (SyncShards shards = SyncShards.using(service);
+                    EventStore<String> store = EventStore.open(
+                            service, "orders", EventTypes.of(String.class).with("note", String.class))) {
+                ShardGroup group = shards.join(
+                        "tenants", 1, ShardOptions.defaults().withSettleTime(Duration.ZERO), new ShardListener() {});
+                Projection projection = store.projection(
+                                "totals",
+                                MapReadModel.of(
+                                        service, "totals", Long.class, event -> Set.of(), (key, row, event) -> row))
+                        .start(context.getBean(SyncElections.class));
+                await().until(() ->
+                        !group.owned().isEmpty() && projection.status().active().number() > 0);
             }
 
             assertThat(spans.all).isEmpty();
