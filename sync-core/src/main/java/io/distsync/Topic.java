@@ -1,9 +1,9 @@
 package io.distsync;
 
 import io.distsync.backend.TopicOptions;
+import io.distsync.internal.text.TopicName;
 import io.distsync.log.Text;
 import io.distsync.version.Limits;
-import io.distsync.internal.text.TopicName;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Type;

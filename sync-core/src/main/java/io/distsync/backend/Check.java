@@ -1,7 +1,7 @@
 package io.distsync.backend;
 
-import io.distsync.version.Limits;
 import io.distsync.internal.text.TokenFormat;
+import io.distsync.version.Limits;
 import io.distsync.version.Version;
 
 /** A precondition of a commit. */

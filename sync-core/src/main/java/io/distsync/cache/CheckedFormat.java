@@ -1,9 +1,9 @@
 package io.distsync.cache;
 
 import io.distsync.backend.PayloadFormat;
+import io.distsync.error.UndecodableStateException;
 import io.distsync.internal.cache.CacheFormat;
 import io.distsync.internal.codec.ExactFormat;
-import io.distsync.error.UndecodableStateException;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.HashSet;

@@ -1,8 +1,8 @@
 package io.distsync.event;
 
 import io.distsync.InternalRawMap;
-import io.distsync.internal.codec.ExactFormat;
 import io.distsync.error.UndecodableStateException;
+import io.distsync.internal.codec.ExactFormat;
 import io.distsync.log.Text;
 import java.lang.reflect.Modifier;
 import java.time.Instant;
@@ -25,8 +25,7 @@ public final class EventTypes<E> {
     private record Decoder<T, E>(Class<T> stored, Function<? super T, ? extends E> upcaster) {
 
         E decode(InternalRawMap topic, byte[] data) {
-            ExactFormat.Inspection<T> decoded =
-                    topic.<T>exactFormat(stored).inspect(data);
+            ExactFormat.Inspection<T> decoded = topic.<T>exactFormat(stored).inspect(data);
             // Either difference alone is a compatible change. Both together are how a renamed property looks.
             if (!decoded.unknown().isEmpty() && !decoded.missing().isEmpty()) {
                 throw new UndecodableStateException("it has the unknown properties " + decoded.unknown() + " and lacks "

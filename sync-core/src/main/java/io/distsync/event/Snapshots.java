@@ -1,8 +1,8 @@
 package io.distsync.event;
 
 import io.distsync.InternalRawMap;
-import io.distsync.internal.codec.ExactFormat;
 import io.distsync.error.UndecodableStateException;
+import io.distsync.internal.codec.ExactFormat;
 import java.lang.reflect.Type;
 import java.util.Arrays;
 import java.util.List;

@@ -1,10 +1,10 @@
 package io.distsync.internal.codec;
 
 import io.distsync.backend.PayloadFormat;
-import io.distsync.internal.codec.JsonReader.Reading;
-import io.distsync.internal.codec.ValueComparison.Difference;
 import io.distsync.error.NotAppliedException;
 import io.distsync.error.UndecodableStateException;
+import io.distsync.internal.codec.JsonReader.Reading;
+import io.distsync.internal.codec.ValueComparison.Difference;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;

@@ -1,9 +1,9 @@
 package io.distsync.internal.codec;
 
+import io.distsync.error.NotAppliedException;
 import io.distsync.internal.codec.Outline.Part;
 import io.distsync.internal.codec.UnknownProperties.Owner;
 import io.distsync.internal.codec.UnknownProperties.Property;
-import io.distsync.error.NotAppliedException;
 import io.distsync.log.Text;
 import java.io.ByteArrayOutputStream;
 import java.util.ArrayDeque;

@@ -119,8 +119,7 @@ final class DeferredWrites {
     /** Returns whether the transaction must read the key from this object instead of the cache. */
     synchronized boolean affects(Object key) {
         return cleared
-                || (!byId.isEmpty()
-                        && byId.containsKey(deferrable.pin(key).id()));
+                || (!byId.isEmpty() && byId.containsKey(deferrable.pin(key).id()));
     }
 
     /** Returns the value that the transaction has put. A loaded value does not count, because it misses evictions. */

@@ -1,9 +1,9 @@
 package io.distsync.boot.autoconfigure.cache;
 
 import io.distsync.cache.CacheLookup;
+import io.distsync.cache.SyncCache;
 import io.distsync.internal.cache.DeferrableCache;
 import io.distsync.internal.cache.DeferrableCache.Copy;
-import io.distsync.cache.SyncCache;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;

@@ -2,8 +2,8 @@ package io.distsync.boot.autoconfigure.event;
 
 import io.distsync.boot.autoconfigure.StoreResetListener;
 import io.distsync.election.SyncElections;
-import io.distsync.event.EventStore;
 import io.distsync.event.EventProcessing;
+import io.distsync.event.EventStore;
 import io.distsync.event.Projection;
 import io.distsync.lease.CloseAwaiter;
 import io.distsync.log.Text;
@@ -38,9 +38,8 @@ final class ProjectionLifecycle implements SmartLifecycle, DisposableBean, Store
     ProjectionLifecycle(List<Projection> projections, ObjectProvider<SyncElections> elections, Stream<?> ownBeans) {
         this.projections = projections;
         this.elections = elections;
-        this.work = ownBeans.flatMap(bean -> processingOf(bean).stream())
-                .distinct()
-                .toList();
+        this.work =
+                ownBeans.flatMap(bean -> processingOf(bean).stream()).distinct().toList();
     }
 
     /** Returns the processing of an {@link EventStore} or a {@link Projection}. A mock and any other bean have none. */

@@ -27,8 +27,7 @@ final class ReadModelTransactions implements BeanPostProcessor {
     @Override
     public Object postProcessBeforeInitialization(Object bean, String name) {
         ProjectionLifecycle.processingOf(bean)
-                .ifPresent(
-                        work -> work.useTransactions(source -> SpringSqlTransactions.select(source, candidates())));
+                .ifPresent(work -> work.useTransactions(source -> SpringSqlTransactions.select(source, candidates())));
         return bean;
     }
 
