@@ -142,7 +142,7 @@ public final class RedisSyncBackend implements SyncBackend {
         };
         RedisURI address = DriverSettings.address(builder.uri, settings.connectTimeout());
         if (cluster != null) {
-            topology.complete(new Cluster(cluster, address, servers, onSlotMap, scheduler, builder.time));
+            topology.complete(new ClusterTopology(cluster, address, servers, onSlotMap, scheduler, builder.time));
         } else if (address.getSentinelMasterId() == null
                 || address.getSentinels().isEmpty()) {
             topology.complete(new Standalone(servers.apply(address)));

@@ -21,14 +21,14 @@ final class Footprint {
 
     private static final int HEADER_BYTES = 100;
 
-    private final EntryTable table;
+    private final StoredEntries table;
     private final ChangeLog log;
     private long bytes;
 
     /** The part of {@code bytes} that only the log holds: deletions and values that were replaced. */
     private long obsoleteBytes;
 
-    Footprint(EntryTable table, ChangeLog log) {
+    Footprint(StoredEntries table, ChangeLog log) {
         this.table = table;
         this.log = log;
         for (TopicImage.LoggedCommit commit : log.commits()) {

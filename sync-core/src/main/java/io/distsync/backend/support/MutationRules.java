@@ -21,7 +21,7 @@ final class MutationRules {
      * @param revision the revision before the commit
      * @throws RejectedException if an addition would fail
      */
-    static int countChanges(String topic, List<Mutation> mutations, EntryTable table, long revision) {
+    static int countChanges(String topic, List<Mutation> mutations, StoredEntries table, long revision) {
         if (!hasDeleteOrAdd(mutations)) {
             return mutations.size();
         }
@@ -57,7 +57,7 @@ final class MutationRules {
     }
 
     private static @Nullable Payload currentPayload(
-            EntryTable table, String key, Map<String, @Nullable Payload> written) {
+            StoredEntries table, String key, Map<String, @Nullable Payload> written) {
         return written.containsKey(key) ? written.get(key) : table.payload(key);
     }
 

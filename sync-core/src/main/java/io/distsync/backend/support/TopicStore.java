@@ -79,7 +79,7 @@ public final class TopicStore {
 
     private final String topic;
     private final Consumer<List<Change>> feed;
-    private final EntryTable table = new EntryTable();
+    private final StoredEntries table = new StoredEntries();
     private final ChangeLog log;
     private final RequestMemory requests = new RequestMemory();
 

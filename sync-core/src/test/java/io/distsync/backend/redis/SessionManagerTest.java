@@ -15,7 +15,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /**
- * Tests calls that precede the start. {@link Cluster} routes calls to a new server just before it starts the server.
+ * Tests calls that precede the start. {@link ClusterTopology} routes calls to a new server just before it starts the server.
  */
 @ServerTest
 class SessionManagerTest extends RedisTestCase {

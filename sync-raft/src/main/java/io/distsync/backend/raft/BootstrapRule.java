@@ -18,7 +18,7 @@ final class BootstrapRule {
 
     record Form(List<Peer> founders) implements Decision {}
 
-    record Adopt(Cluster cluster) implements Decision {}
+    record Adopt(FormedCluster cluster) implements Decision {}
 
     record Wait(String reason) implements Decision {}
 
@@ -36,7 +36,7 @@ final class BootstrapRule {
                         + other.self().name() + "' of cluster '" + other.clusterName() + "'");
             }
         }
-        List<Cluster> clusters = greetings.values().stream()
+        List<FormedCluster> clusters = greetings.values().stream()
                 .flatMap(greeting -> Stream.ofNullable(greeting.identity().cluster()))
                 .distinct()
                 .toList();

@@ -61,7 +61,7 @@ final class Discovery {
     }
 
     /** Takes the next step. Returns a cluster if the empty directory of this member must now join it. */
-    Optional<Cluster> poll(Identity own) {
+    Optional<FormedCluster> poll(Identity own) {
         if (isSettled()) {
             survey = null;
             admission = completedFuture(new Reply.Done());
@@ -87,20 +87,20 @@ final class Discovery {
 
     /** A configured voter outside of the membership may run a second cluster, so surveys continue in that case. */
     private boolean isSettled() {
-        Membership membership = router.group().map(Group::membership).orElse(Membership.NONE);
+        RaftMembership membership = router.group().map(RunningGroup::membership).orElse(RaftMembership.NONE);
         return liveness.isConnected()
                 && settings.voters().keySet().stream()
                         .allMatch(name -> membership.named(name).isPresent());
     }
 
-    private Optional<Cluster> bootstrap(Survey replies) {
+    private Optional<FormedCluster> bootstrap(Survey replies) {
         BootstrapRule.Decision decision = BootstrapRule.decide(router.greeting(), replies.greetings());
         if (decision instanceof BootstrapRule.Wait wait) {
             report(wait.reason() + (replies.failures().isEmpty() ? "" : " " + replies.failures()));
             return Optional.empty();
         }
-        Cluster cluster = decision instanceof BootstrapRule.Form form
-                ? new Cluster(UUID.randomUUID(), form.founders())
+        FormedCluster cluster = decision instanceof BootstrapRule.Form form
+                ? new FormedCluster(UUID.randomUUID(), form.founders())
                 : ((BootstrapRule.Adopt) decision).cluster();
         LogEvent.RAFT_CLUSTER_FORMED
                 .on(log)
@@ -115,7 +115,7 @@ final class Discovery {
 
     /** Returns why this node is not a member, if it is not. A removed node may not know of its removal, so it asks too. */
     private @Nullable String requestAdmission(Peer self, List<Peer> peers) {
-        boolean listed = router.group().filter(Group::isMember).isPresent();
+        boolean listed = router.group().filter(RunningGroup::isMember).isPresent();
         if (listed && liveness.outage() == null) {
             return null;
         }

@@ -49,7 +49,7 @@ final class DiskWatch {
         return problem;
     }
 
-    void poll(Group group) {
+    void poll(RunningGroup group) {
         // The question needs the lock of the log, which a writer holds while the queue of the disk is full.
         boolean waiting = pending.getNow(true);
         if (pending.isDone()) {
@@ -67,13 +67,13 @@ final class DiskWatch {
     }
 
     /** Applying a configuration writes to the disk too, and a leader serves nothing before that. */
-    private static boolean awaitsDisk(Group group) {
+    private static boolean awaitsDisk(RunningGroup group) {
         return group.isFlushing()
                 || (group.role() == RaftStatus.Role.LEADER && group.appliedIndex() < group.commitIndex());
     }
 
     @SuppressWarnings("FutureReturnValueIgnored") // the next stall repeats a failed attempt
-    private void onStall(Group group) {
+    private void onStall(RunningGroup group) {
         if (problem == null) {
             problem =
                     "the disk of " + settings.directory() + " has not finished a write for more than " + Text.of(limit);

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param cluster the cluster of the directory, or {@code null} while the directory is empty
  */
-record Identity(String clusterName, Peer self, @Nullable Cluster cluster) {
+record Identity(String clusterName, Peer self, @Nullable FormedCluster cluster) {
 
     static Identity create(Settings settings) {
         String id = settings.name() + "~"
@@ -45,7 +45,7 @@ record Identity(String clusterName, Peer self, @Nullable Cluster cluster) {
         return new Identity(clusterName, peer, cluster);
     }
 
-    Identity withCluster(Cluster joined) {
+    Identity withCluster(FormedCluster joined) {
         return new Identity(clusterName, self, joined);
     }
 
@@ -61,6 +61,6 @@ record Identity(String clusterName, Peer self, @Nullable Cluster cluster) {
     }
 
     static Identity read(Decoder in) {
-        return new Identity(in.text(), Peer.read(in), in.optional(() -> Cluster.read(in)));
+        return new Identity(in.text(), Peer.read(in), in.optional(() -> FormedCluster.read(in)));
     }
 }

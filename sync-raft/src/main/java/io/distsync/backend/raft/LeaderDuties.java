@@ -37,7 +37,7 @@ final class LeaderDuties {
     private static final long TRIM_INTERVAL_NANOS = Duration.ofSeconds(1).toNanos();
     private static final int REQUEST_TIMEOUTS_OF_SILENCE = 5;
 
-    private final Group group;
+    private final RunningGroup group;
     private final Leadership leadership;
     private final Transport transport;
     private final MembershipChanges changes;
@@ -52,7 +52,11 @@ final class LeaderDuties {
     private long trims;
 
     LeaderDuties(
-            Settings settings, Group group, Leadership leadership, Transport transport, MembershipChanges changes) {
+            Settings settings,
+            RunningGroup group,
+            Leadership leadership,
+            Transport transport,
+            MembershipChanges changes) {
         this.group = group;
         this.leadership = leadership;
         this.transport = transport;
@@ -109,7 +113,7 @@ final class LeaderDuties {
         }
     }
 
-    private CompletableFuture<?> upgradeIfSupported(Membership surveyed) {
+    private CompletableFuture<?> upgradeIfSupported(RaftMembership surveyed) {
         Set<String> missing = new ConcurrentSkipListSet<>();
         CompletableFuture<?>[] greetings = surveyed.without(group.self().name()).peers().stream()
                 .map(peer -> transport.greet(peer.address()).thenAccept(reply -> {
@@ -148,7 +152,7 @@ final class LeaderDuties {
     }
 
     /** Excludes membership changes, which could add a member of an earlier release after the survey. */
-    private CompletionStage<Reply> upgrade(Membership surveyed) {
+    private CompletionStage<Reply> upgrade(RaftMembership surveyed) {
         return changes.exclusively(
                         group,
                         () -> group.membership().equals(surveyed)

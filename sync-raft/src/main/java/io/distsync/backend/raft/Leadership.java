@@ -38,7 +38,7 @@ final class Leadership {
 
     private record Waiter(long index, CompletableFuture<Void> applied) {}
 
-    private final Group group;
+    private final RunningGroup group;
     private final long term;
     private final Transport transport;
     private final Executor appender;
@@ -49,7 +49,7 @@ final class Leadership {
     private final Semaphore pendingBytes = new Semaphore(Settings.MAX_PENDING_BYTES);
     private final Deque<Waiter> awaitingApply = new ArrayDeque<>();
 
-    Leadership(Group group, long term, Transport transport, Executor appender, Settings settings) {
+    Leadership(RunningGroup group, long term, Transport transport, Executor appender, Settings settings) {
         this.group = group;
         this.term = term;
         this.transport = transport;
@@ -124,7 +124,7 @@ final class Leadership {
      * denotes a bookkeeping entry, which other members apply only after the next heartbeat.
      */
     CompletionStage<Reply> readPoint(Request.ReadIndex request) {
-        Membership membership = group.membership();
+        RaftMembership membership = group.membership();
         if (membership.withId(request.sender()).isEmpty()) {
             return completedFuture(new Reply.Unavailable("this node is not a member of the cluster"));
         }
@@ -144,7 +144,7 @@ final class Leadership {
     }
 
     /** Checks that a majority has not entered a later term. No later leader can then have committed anything. */
-    private CompletionStage<Boolean> confirm(Membership membership, String sender) {
+    private CompletionStage<Boolean> confirm(RaftMembership membership, String sender) {
         Set<String> confirmed = ConcurrentHashMap.newKeySet();
         Collections.addAll(confirmed, group.self().id(), sender);
         if (membership.isMajority(confirmed)) {

@@ -121,7 +121,7 @@ final class MemberDirectory implements AutoCloseable {
     }
 
     /** Binds the directory to a cluster. The log directory comes first, so its later absence proves a loss. */
-    void join(Cluster cluster) throws IOException {
+    void join(FormedCluster cluster) throws IOException {
         FileUtils.deleteFully(path.resolve(RATIS));
         Files.createDirectories(cluster.storage(path).resolve(LOG));
         DurableFiles.forceAll(path.resolve(RATIS));
@@ -130,7 +130,7 @@ final class MemberDirectory implements AutoCloseable {
 
     /** Verifies that the log exists and the disk accepts writes. Ratis would recreate a lost log and vote without it. */
     void verify() throws IOException {
-        Cluster cluster = identity.cluster();
+        FormedCluster cluster = identity.cluster();
         if (cluster != null) {
             checkLogExists(cluster.storage(path));
             new SnapshotFiles(cluster.storage(path)).deleteIncomplete(); // they may fill the disk

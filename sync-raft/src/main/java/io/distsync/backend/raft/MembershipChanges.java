@@ -52,7 +52,7 @@ final class MembershipChanges {
         return invitations.keySet().stream();
     }
 
-    CompletionStage<Reply> handle(Group group, Request request) {
+    CompletionStage<Reply> handle(RunningGroup group, Request request) {
         if (settings.isStandalone()) {
             return rejected(
                     "this member accepts no calls from other nodes; restart it with its address in the members");
@@ -61,7 +61,7 @@ final class MembershipChanges {
     }
 
     /** Runs an action while the membership is committed and no other change runs. */
-    CompletionStage<Reply> exclusively(Group group, Supplier<CompletionStage<Reply>> action) {
+    CompletionStage<Reply> exclusively(RunningGroup group, Supplier<CompletionStage<Reply>> action) {
         if (!group.isMembershipCommitted() || !busy.compareAndSet(false, true)) {
             return unavailable("another membership change is in progress");
         }
@@ -71,8 +71,8 @@ final class MembershipChanges {
                 .whenComplete((reply, failure) -> busy.set(false));
     }
 
-    private CompletionStage<Reply> dispatch(Group group, Request request) {
-        Membership current = group.membership();
+    private CompletionStage<Reply> dispatch(RunningGroup group, Request request) {
+        RaftMembership current = group.membership();
         if (request instanceof Request.Add add) {
             invitations.put(
                     add.address(),
@@ -86,7 +86,7 @@ final class MembershipChanges {
     }
 
     /** Admits a node on its own request, unless that would change the number of voters. */
-    private CompletionStage<Reply> join(Group group, Membership current, Peer peer) {
+    private CompletionStage<Reply> join(RunningGroup group, RaftMembership current, Peer peer) {
         boolean replacesVoter = current.named(peer.name()).filter(Peer::voter).isPresent();
         return peer.voter() == replacesVoter
                 ? add(group, current, peer.name(), peer.address())
@@ -94,7 +94,7 @@ final class MembershipChanges {
                         + " of the cluster; add it as a member");
     }
 
-    private CompletionStage<Reply> add(Group group, Membership current, String name, String address) {
+    private CompletionStage<Reply> add(RunningGroup group, RaftMembership current, String name, String address) {
         return transport.greet(address).thenCompose(reply -> {
             if (!(reply instanceof Reply.Greeting greeting)) {
                 return unavailable("the node at " + address + " does not reply to the leader: " + reply.reason());
@@ -127,7 +127,7 @@ final class MembershipChanges {
         });
     }
 
-    private CompletionStage<Reply> admit(Group group, Membership current, Peer peer) {
+    private CompletionStage<Reply> admit(RunningGroup group, RaftMembership current, Peer peer) {
         return responsive(current.named(peer.name()).stream().toList(), settings.requestTimeout())
                 .thenComposeAsync(
                         predecessors -> {
@@ -149,11 +149,11 @@ final class MembershipChanges {
                         executor);
     }
 
-    private CompletionStage<Reply> remove(Group group, Membership current, String name) {
+    private CompletionStage<Reply> remove(RunningGroup group, RaftMembership current, String name) {
         if (current.named(name).isEmpty()) {
             return rejected("'" + name + "' is not among the members " + names(current.peers()));
         }
-        Membership remaining = current.without(name);
+        RaftMembership remaining = current.without(name);
         return responsive(remaining.voters(), settings.requestTimeout())
                 .thenComposeAsync(
                         voters -> {
@@ -169,7 +169,7 @@ final class MembershipChanges {
     }
 
     /** Ends this member's term. The most advanced voter that replies takes over, if there is one. */
-    CompletionStage<Reply> resign(Group group) {
+    CompletionStage<Reply> resign(RunningGroup group) {
         Map<String, Long> lags =
                 group.members().stream().collect(Collectors.toMap(RaftStatus.Member::name, RaftStatus.Member::lag));
         return responsive(group.membership().without(settings.name()).voters(), settings.electionTimeout())
@@ -183,7 +183,8 @@ final class MembershipChanges {
                         executor);
     }
 
-    private static CompletionStage<Reply> reconfigure(Group group, Membership current, Membership changed) {
+    private static CompletionStage<Reply> reconfigure(
+            RunningGroup group, RaftMembership current, RaftMembership changed) {
         return group.reconfigure(current, changed).whenComplete((reply, failure) -> {
             if (reply instanceof Reply.Done) {
                 LogEvent.RAFT_MEMBERS_CHANGED

@@ -33,7 +33,7 @@ final class OfflineReader {
     static Page read(Path directory, String topic) {
         try {
             Identity identity = MemberDirectory.readIdentity(directory);
-            Cluster cluster = identity == null ? null : identity.cluster();
+            FormedCluster cluster = identity == null ? null : identity.cluster();
             if (cluster != null) {
                 MemberDirectory.checkLogExists(cluster.storage(directory));
             }

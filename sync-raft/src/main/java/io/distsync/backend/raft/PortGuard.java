@@ -50,7 +50,7 @@ final class PortGuard implements ServerInterceptor {
     private final Settings settings;
     private final ByteString id;
     private final Supplier<Stream<String>> memberAddresses;
-    private final Supplier<Optional<Group>> runningGroup;
+    private final Supplier<Optional<RunningGroup>> runningGroup;
     private final AtomicLong rejections = new AtomicLong();
     private final ReadWriteLock deliveries = new ReentrantReadWriteLock();
     private volatile boolean draining;
@@ -59,7 +59,7 @@ final class PortGuard implements ServerInterceptor {
             Settings settings,
             String id,
             Supplier<Stream<String>> memberAddresses,
-            Supplier<Optional<Group>> runningGroup) {
+            Supplier<Optional<RunningGroup>> runningGroup) {
         this.settings = settings;
         this.id = ByteString.copyFromUtf8(id);
         this.memberAddresses = memberAddresses;
@@ -80,7 +80,7 @@ final class PortGuard implements ServerInterceptor {
         if (!raft) {
             return next.startCall(call, headers);
         }
-        Group group = runningGroup.get().orElse(null);
+        RunningGroup group = runningGroup.get().orElse(null);
         if (group == null) { // Without the flush index, this member could acknowledge an unwritten entry.
             call.close(Status.UNAVAILABLE.withDescription("this member has not opened its log"), new Metadata());
             return new ServerCall.Listener<>() {};
@@ -189,7 +189,7 @@ final class PortGuard implements ServerInterceptor {
                 : RaftRpcRequestProto.getDefaultInstance();
     }
 
-    private static <Q, R> ServerCall<Q, R> correctingReplies(ServerCall<Q, R> call, Group group) {
+    private static <Q, R> ServerCall<Q, R> correctingReplies(ServerCall<Q, R> call, RunningGroup group) {
         return new SimpleForwardingServerCall<>(call) {
             @Override
             @SuppressWarnings("unchecked") // the correction has the type of the message

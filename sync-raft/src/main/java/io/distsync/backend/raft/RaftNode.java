@@ -95,7 +95,7 @@ final class RaftNode implements AutoCloseable {
     RaftStatus status() {
         Liveness liveness = store.liveness();
         boolean ready = liveness.ready().isDone();
-        Group group = router.group().orElse(null);
+        RunningGroup group = router.group().orElse(null);
         if (group == null) {
             RaftStatus.Role role =
                     closed.get() || supervisor.hasFailed() ? RaftStatus.Role.DOWN : RaftStatus.Role.JOINING;

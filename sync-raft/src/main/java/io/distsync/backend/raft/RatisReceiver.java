@@ -21,14 +21,14 @@ final class RatisReceiver<Q> extends SimpleForwardingServerCallListener<Q> {
     private static final int CHUNKS_PER_FORCE = 32;
 
     private final ServerCall<Q, ?> call;
-    private final Group group;
+    private final RunningGroup group;
     private final SnapshotFiles files;
 
     private @Nullable String transfer;
     private boolean unnecessary;
     private boolean refused;
 
-    RatisReceiver(ServerCall<Q, ?> call, ServerCall.Listener<Q> ratis, Group group) {
+    RatisReceiver(ServerCall<Q, ?> call, ServerCall.Listener<Q> ratis, RunningGroup group) {
         super(ratis);
         this.call = call;
         this.group = group;

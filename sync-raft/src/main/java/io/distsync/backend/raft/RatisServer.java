@@ -24,7 +24,7 @@ import org.apache.ratis.util.IOUtils;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** One run of a Ratis server. It listens from the start, but has a {@link Group} only once its cluster is known. */
+/** One run of a Ratis server. It listens from the start, but has a {@link RunningGroup} only once its cluster is known. */
 final class RatisServer implements AutoCloseable {
 
     private static final Logger log = LoggerFactory.getLogger(RatisServer.class);
@@ -66,7 +66,7 @@ final class RatisServer implements AutoCloseable {
         if (tls != null) {
             GrpcConfigKeys.TLS.setConf(parameters, tls.toRatis());
         }
-        Cluster cluster = identity.cluster();
+        FormedCluster cluster = identity.cluster();
         RaftServer server = RaftServer.newBuilder()
                 .setServerId(RaftPeerId.valueOf(identity.self().id()))
                 .setGroup(cluster == null ? null : cluster.initialGroup(identity.self(), settings.directory()))
@@ -117,13 +117,13 @@ final class RatisServer implements AutoCloseable {
     }
 
     /** Returns the group of the cluster, and starts it if the server started without one. */
-    Group group(Cluster cluster, Settings settings) throws IOException {
+    RunningGroup group(FormedCluster cluster, Settings settings) throws IOException {
         RaftGroup group = cluster.initialGroup(self, settings.directory());
         if (!server.getGroupIds().iterator().hasNext()) {
             server.getServerRpc().addRaftPeers(cluster.loneFounderAt(settings.voters()));
             server.groupManagement(GroupManagementRequest.newAdd(ClientId.randomId(), server.getId(), 0, group, false));
         }
-        return new Group(server.getDivision(group.getGroupId()), self);
+        return new RunningGroup(server.getDivision(group.getGroupId()), self);
     }
 
     /** Stops receiving Raft messages. */

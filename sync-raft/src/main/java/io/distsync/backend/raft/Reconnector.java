@@ -34,7 +34,7 @@ final class Reconnector {
         this.probedNanos = nowNanos;
     }
 
-    void poll(Group group, long nowNanos) {
+    void poll(RunningGroup group, long nowNanos) {
         if (!group.self().voter() || nowNanos - probedNanos < INTERVAL_NANOS) {
             return;
         }
@@ -54,7 +54,7 @@ final class Reconnector {
         }
     }
 
-    private void onReply(Group group, Peer peer, Reply reply) {
+    private void onReply(RunningGroup group, Peer peer, Reply reply) {
         if (!(reply instanceof Reply.Term term)) {
             absent.add(peer);
             return;

@@ -49,7 +49,7 @@ final class ReplicatedStore implements Store, TopicStateMachine.Observer, AutoCl
         this.settings = settings;
         this.router = router;
         proposer = new Proposer(router, loop);
-        barrier = new ReadBarrier(router, () -> router.group().map(Group::local), loop);
+        barrier = new ReadBarrier(router, () -> router.group().map(RunningGroup::local), loop);
         liveness = new Liveness(settings, barrier, clock, () -> feeds.forEach(this::reportConnection));
         freeCalls = new Semaphore(settings.maxPending());
     }

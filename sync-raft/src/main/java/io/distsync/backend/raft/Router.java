@@ -20,7 +20,7 @@ final class Router implements LeaderLink {
     private final Transport transport;
     private final Executor appender;
     private final MembershipChanges changes;
-    private volatile @Nullable Group group;
+    private volatile @Nullable RunningGroup group;
     private volatile @Nullable Leadership leadership;
     private @Nullable LeaderDuties duties;
     private volatile boolean hasMajority;
@@ -34,11 +34,11 @@ final class Router implements LeaderLink {
     }
 
     /** Returns the group, unless the member has no cluster yet or its server is down. */
-    Optional<Group> group() {
+    Optional<RunningGroup> group() {
         return Optional.ofNullable(group);
     }
 
-    synchronized void setGroup(@Nullable Group started) {
+    synchronized void setGroup(@Nullable RunningGroup started) {
         group = started;
         leadership = null;
         duties = null;
@@ -46,7 +46,7 @@ final class Router implements LeaderLink {
 
     /** Returns the leadership of this member, if it leads. */
     synchronized Optional<Leadership> leadership() {
-        Group current = group;
+        RunningGroup current = group;
         long term = term();
         if (current == null || !current.leads(term)) {
             return Optional.empty();
@@ -82,7 +82,7 @@ final class Router implements LeaderLink {
 
     @Override
     public long term() {
-        return group().map(Group::term).orElse(0L);
+        return group().map(RunningGroup::term).orElse(0L);
     }
 
     String id() {
@@ -92,7 +92,7 @@ final class Router implements LeaderLink {
     @Override
     public CompletionStage<Reply> send(Request request) {
         Optional<Peer> leader = group().filter(current -> current.isMember() && !current.awaitsListenerRole())
-                .flatMap(Group::leader);
+                .flatMap(RunningGroup::leader);
         if (leader.isEmpty()) {
             return completedFuture(Leadership.NOT_LEADER);
         }
@@ -106,7 +106,7 @@ final class Router implements LeaderLink {
         if (request instanceof Request.Hello) {
             return completedFuture(greeting());
         }
-        Group current = group;
+        RunningGroup current = group;
         if (current == null || !envelope.addressee().equals(current.self().id())) {
             return completedFuture(new Reply.Unavailable("member " + envelope.addressee() + " is not running"));
         }
@@ -119,7 +119,7 @@ final class Router implements LeaderLink {
     }
 
     private CompletionStage<Reply> serveAsLeader(Request request) {
-        Group current = group;
+        RunningGroup current = group;
         Optional<Leadership> active = servingLeadership();
         if (current == null || active.isEmpty()) {
             return completedFuture(Leadership.NOT_LEADER);
@@ -138,14 +138,16 @@ final class Router implements LeaderLink {
                 settings.voters().keySet().stream().sorted().toList(),
                 Format.CURRENT,
                 hasMajority,
-                group().map(Group::lineage).orElse(Lineage.UNKNOWN));
+                group().map(RunningGroup::lineage).orElse(Lineage.UNKNOWN));
     }
 
     /** Returns the addresses of the configured, the current and the invited members. */
     Stream<String> memberAddresses() {
         Stream<String> configured = settings.voters().values().stream().map(Address::toString);
-        Stream<String> current =
-                group().map(Group::membership).orElse(Membership.NONE).all().map(Peer::address);
+        Stream<String> current = group().map(RunningGroup::membership)
+                .orElse(RaftMembership.NONE)
+                .all()
+                .map(Peer::address);
         return Stream.concat(Stream.concat(configured, current), changes.invited());
     }
 

@@ -37,7 +37,7 @@ final class StateWatch {
         return names.isEmpty() ? sizeProblem : "the state of this member differs from the state of " + names;
     }
 
-    void poll(Group group) {
+    void poll(RunningGroup group) {
         differences.retainAll(group.membership().peers());
         long bytes = group.topics().bytes();
         long quota = settings.quotaBytes();

@@ -139,8 +139,8 @@ final class Supervisor implements AutoCloseable {
     private void keepIdIfAlone() throws IOException {
         Identity identity = directory.identity();
         List<Peer> members = router.group()
-                .map(Group::membership)
-                .orElse(Membership.NONE)
+                .map(RunningGroup::membership)
+                .orElse(RaftMembership.NONE)
                 .all()
                 .toList();
         boolean alone = members.size() == 1 && identity.sharesDirectoryWith(members.get(0));
@@ -166,7 +166,7 @@ final class Supervisor implements AutoCloseable {
         }
         try {
             transport.discardFailedChannels();
-            Optional<Group> group = router.group();
+            Optional<RunningGroup> group = router.group();
             if (damage != null && !setAsideIfReplaceable(damage)) {
                 return;
             }
@@ -201,7 +201,7 @@ final class Supervisor implements AutoCloseable {
         return true;
     }
 
-    private void inspect(Group group) throws IOException {
+    private void inspect(RunningGroup group) throws IOException {
         Throwable cause = group.machine().failure();
         if (cause != null) {
             throw new IOException(cause);
@@ -224,7 +224,7 @@ final class Supervisor implements AutoCloseable {
         }
     }
 
-    private void reportLeader(Group group) {
+    private void reportLeader(RunningGroup group) {
         long term = group.term();
         Optional<Peer> leader = group.leader();
         if (term != reportedTerm && leader.isPresent()) {
@@ -236,7 +236,7 @@ final class Supervisor implements AutoCloseable {
     }
 
     private void discover() throws IOException {
-        Optional<Cluster> cluster = discovery.poll(directory.identity());
+        Optional<FormedCluster> cluster = discovery.poll(directory.identity());
         if (cluster.isPresent()) {
             directory.join(cluster.get());
             router.setGroup(requireNonNull(server).group(cluster.get(), settings));
@@ -263,7 +263,7 @@ final class Supervisor implements AutoCloseable {
     private void startServer() throws IOException {
         directory.verify();
         Identity identity = directory.identity();
-        Cluster cluster = identity.cluster();
+        FormedCluster cluster = identity.cluster();
         if (cluster != null) {
             Recovery.run(directory, cluster.storage(settings.directory()), settings);
         }

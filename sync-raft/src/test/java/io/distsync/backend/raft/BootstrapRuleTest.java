@@ -16,7 +16,7 @@ class BootstrapRuleTest {
 
     private static final List<String> VOTERS = List.of("a", "b", "c");
 
-    private final Cluster existing = new Cluster(new UUID(1, 1), List.of(peer("a"), peer("b"), peer("c")));
+    private final FormedCluster existing = new FormedCluster(new UUID(1, 1), List.of(peer("a"), peer("b"), peer("c")));
 
     @Test
     void onlyTheFirstVoterFormsTheCluster() {
@@ -37,7 +37,8 @@ class BootstrapRuleTest {
     @Test
     void contradictoryRepliesPreventAnyStart() {
         assertWaits(
-                decide("a", in(existing, "b"), in(new Cluster(new UUID(2, 2), List.of()), "c")), "different clusters");
+                decide("a", in(existing, "b"), in(new FormedCluster(new UUID(2, 2), List.of()), "c")),
+                "different clusters");
         assertWaits(
                 decide(
                         "a",
@@ -83,7 +84,7 @@ class BootstrapRuleTest {
         return in(null, name);
     }
 
-    private static Reply.Greeting in(@Nullable Cluster cluster, String name) {
+    private static Reply.Greeting in(@Nullable FormedCluster cluster, String name) {
         return new Reply.Greeting(
                 new Identity("cluster", peer(name), cluster), VOTERS, Format.CURRENT, false, Lineage.EMPTY);
     }

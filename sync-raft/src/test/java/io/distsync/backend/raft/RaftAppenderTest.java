@@ -73,7 +73,7 @@ class RaftAppenderTest {
     @DisplayName("A6: a member replaces its predecessor although its appender fails")
     void replacementJoinsAfterItsAppenderFailed() {
         put(cluster.member(leader), "key", "1");
-        Membership before = cluster.group(leader).membership();
+        RaftMembership before = cluster.group(leader).membership();
         cluster.stop(follower);
         cluster.erase(follower);
         keepWriting();

@@ -143,7 +143,7 @@ class RaftConfigurationTest {
     @Test
     void memberRestartsIfRatisDoesNotLoadAnInstalledSnapshot() throws IOException {
         put(cluster.start("a"), "key", "1");
-        Group stuck = cluster.group("a");
+        RunningGroup stuck = cluster.group("a");
         Files.createDirectories(
                 stuck.machine().getStateMachineStorage().getTmpDir().toPath());
 

@@ -240,7 +240,7 @@ final class TestCluster implements AutoCloseable {
         return awaitCurrent();
     }
 
-    Group group(String name) {
+    RunningGroup group(String name) {
         return eventually()
                 .until(() -> member(name).node().router().group(), Optional::isPresent)
                 .orElseThrow();

@@ -30,14 +30,14 @@ import org.slf4j.LoggerFactory;
  * The topology of a Redis Cluster, with one {@link Server} for each primary. It reads the slot map every 30 seconds,
  * and soon after a redirection or a connection failure.
  */
-final class Cluster implements Topology {
+final class ClusterTopology implements Topology {
 
     /*
      * Threads. The driver reads the slot map. The scheduler thread applies it, and only that thread adds and removes
      * servers. It replaces `slots` as a whole, so callers read the array without a lock.
      */
 
-    private static final Logger log = LoggerFactory.getLogger(Cluster.class);
+    private static final Logger log = LoggerFactory.getLogger(ClusterTopology.class);
 
     private static final Duration REFRESH_INTERVAL = Duration.ofSeconds(30);
     private static final Duration REFRESH_DELAY = Duration.ofMillis(100);
@@ -63,7 +63,7 @@ final class Cluster implements Topology {
      * @param template the connection settings for all servers
      * @param onSlotMap runs after each slot map is applied
      */
-    Cluster(
+    ClusterTopology(
             RedisClusterClient client,
             RedisURI template,
             Function<RedisURI, Server> serverFactory,

@@ -14,7 +14,7 @@ import org.apache.ratis.protocol.RaftPeer;
  * @param id a random id, which distinguishes clusters with the same name
  * @param founders the first Raft configuration
  */
-record Cluster(UUID id, List<Peer> founders) {
+record FormedCluster(UUID id, List<Peer> founders) {
 
     /** Returns the directory in which Ratis keeps the log and the snapshots. */
     Path storage(Path memberDirectory) {
@@ -48,7 +48,7 @@ record Cluster(UUID id, List<Peer> founders) {
         out.text(id.toString()).list(founders, founder -> founder.write(out));
     }
 
-    static Cluster read(Decoder in) {
-        return new Cluster(UUID.fromString(in.text()), in.list(() -> Peer.read(in)));
+    static FormedCluster read(Decoder in) {
+        return new FormedCluster(UUID.fromString(in.text()), in.list(() -> Peer.read(in)));
     }
 }

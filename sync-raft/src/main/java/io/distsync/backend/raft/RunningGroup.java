@@ -37,7 +37,7 @@ import org.apache.ratis.util.function.CheckedSupplier;
 import org.jspecify.annotations.Nullable;
 
 /** This member's part of the Raft group, during one run of the server. Thread-safe. Its futures never fail. */
-final class Group {
+final class RunningGroup {
 
     private final RaftServer.Division division;
     private final DivisionInfo info;
@@ -48,9 +48,9 @@ final class Group {
     private final AtomicLong calls = new AtomicLong();
     private volatile @Nullable Converted converted;
 
-    private record Converted(RaftConfiguration source, Membership membership) {}
+    private record Converted(RaftConfiguration source, RaftMembership membership) {}
 
-    Group(RaftServer.Division division, Peer self) {
+    RunningGroup(RaftServer.Division division, Peer self) {
         this.division = division;
         this.info = division.getInfo();
         this.machine = (TopicStateMachine) division.getStateMachine();
@@ -129,7 +129,7 @@ final class Group {
         return configuration;
     }
 
-    Membership membership() {
+    RaftMembership membership() {
         RaftConfiguration current = division.getRaftConf();
         Converted known = converted;
         if (known == null || known.source() != current) {
@@ -138,7 +138,7 @@ final class Group {
                     peers(current.getCurrentPeers(RaftPeerRole.LISTENER), RaftPeerRole.LISTENER));
             known = new Converted(
                     current,
-                    new Membership(
+                    new RaftMembership(
                             peers.toList(),
                             peers(current.getPreviousPeers(), RaftPeerRole.FOLLOWER)
                                     .toList()));
@@ -213,7 +213,7 @@ final class Group {
     }
 
     /** Changes the membership if it still has the expected value. */
-    CompletionStage<Reply> reconfigure(Membership expected, Membership changed) {
+    CompletionStage<Reply> reconfigure(RaftMembership expected, RaftMembership changed) {
         var arguments = SetConfigurationRequest.Arguments.newBuilder()
                 .setMode(SetConfigurationRequest.Mode.COMPARE_AND_SET)
                 .setServersInCurrentConf(select(expected, Peer::voter))
@@ -226,7 +226,7 @@ final class Group {
         return submit(() -> division.getRaftServer().setConfigurationAsync(request));
     }
 
-    private static List<RaftPeer> select(Membership membership, Predicate<Peer> filter) {
+    private static List<RaftPeer> select(RaftMembership membership, Predicate<Peer> filter) {
         return membership.peers().stream().filter(filter).map(Peer::toRatis).toList();
     }
 
@@ -258,7 +258,7 @@ final class Group {
     private static CompletionStage<Reply> submit(
             CheckedSupplier<CompletableFuture<RaftClientReply>, IOException> call) {
         try {
-            return call.get().thenApply(Group::toReply).exceptionally(Transport::unknown);
+            return call.get().thenApply(RunningGroup::toReply).exceptionally(Transport::unknown);
         } catch (IOException | RuntimeException e) {
             return completedFuture(Transport.unknown(e));
         }

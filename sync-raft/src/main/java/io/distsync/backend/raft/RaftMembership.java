@@ -11,9 +11,9 @@ import java.util.stream.Stream;
  * @param peers the voters and listeners
  * @param previousVoters the voters before a change that is in progress (joint consensus), otherwise empty
  */
-record Membership(List<Peer> peers, List<Peer> previousVoters) {
+record RaftMembership(List<Peer> peers, List<Peer> previousVoters) {
 
-    static final Membership NONE = new Membership(List.of(), List.of());
+    static final RaftMembership NONE = new RaftMembership(List.of(), List.of());
 
     List<Peer> voters() {
         return peers.stream().filter(Peer::voter).toList();
@@ -32,14 +32,14 @@ record Membership(List<Peer> peers, List<Peer> previousVoters) {
         return peers.stream().filter(peer -> peer.name().equals(name)).findFirst();
     }
 
-    Membership without(String name) {
-        return new Membership(
+    RaftMembership without(String name) {
+        return new RaftMembership(
                 peers.stream().filter(peer -> !peer.name().equals(name)).toList(), List.of());
     }
 
     /** Adds the peer in place of any member with its name. */
-    Membership with(Peer peer) {
-        return new Membership(
+    RaftMembership with(Peer peer) {
+        return new RaftMembership(
                 Stream.concat(without(peer.name()).peers.stream(), Stream.of(peer))
                         .toList(),
                 List.of());

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The entries of a topic, ordered by key. Most topics only ever have one entry, which needs no map. Not thread-safe.
  */
-final class EntryTable {
+final class StoredEntries {
 
     /** The only entry or, once the map exists, the most recently used entry. */
     private @Nullable StoredEntry recent;
