@@ -7,7 +7,7 @@ import io.distsync.backend.LeaseRule;
 import io.distsync.backend.Mutation;
 import io.distsync.backend.Selection;
 import io.distsync.backend.support.KeyEncoding;
-import io.distsync.backend.support.VersionEncoding;
+import io.distsync.internal.backend.VersionEncoding;
 import io.distsync.version.Version;
 import java.io.ByteArrayOutputStream;
 import java.util.ArrayList;

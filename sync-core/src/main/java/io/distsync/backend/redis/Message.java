@@ -2,7 +2,7 @@ package io.distsync.backend.redis;
 
 import io.distsync.backend.Change;
 import io.distsync.backend.support.MalformedDataException;
-import io.distsync.backend.support.VersionEncoding;
+import io.distsync.internal.backend.VersionEncoding;
 import io.distsync.version.Version;
 import java.nio.ByteBuffer;
 import java.util.List;

@@ -15,7 +15,7 @@ import io.distsync.backend.Page;
 import io.distsync.backend.Selection;
 import io.distsync.backend.support.KeyEncoding;
 import io.distsync.backend.support.MalformedDataException;
-import io.distsync.backend.support.VersionEncoding;
+import io.distsync.internal.backend.VersionEncoding;
 import io.distsync.version.Version;
 import java.util.ArrayList;
 import java.util.Arrays;

@@ -3,7 +3,7 @@ package io.distsync.backend.redis;
 import io.distsync.backend.redis.Scripts.Kind;
 import io.distsync.backend.support.KeyEncoding;
 import io.distsync.backend.support.MalformedDataException;
-import io.distsync.backend.support.VersionEncoding;
+import io.distsync.internal.backend.VersionEncoding;
 import io.distsync.log.LogEvent;
 import io.distsync.time.Scheduler;
 import io.distsync.version.Limits;

@@ -10,7 +10,7 @@ import io.distsync.backend.CommitResult;
 import io.distsync.backend.CommitResult.Committed;
 import io.distsync.backend.Mutation;
 import io.distsync.backend.Page;
-import io.distsync.backend.support.VersionEncoding;
+import io.distsync.internal.backend.VersionEncoding;
 import io.distsync.version.Version;
 import java.util.Arrays;
 import java.util.List;

@@ -1,7 +1,7 @@
 package io.distsync.backend.redis;
 
 import io.distsync.backend.RequestId;
-import io.distsync.backend.support.VersionEncoding;
+import io.distsync.internal.backend.VersionEncoding;
 import io.distsync.version.Version;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;

@@ -1,8 +1,9 @@
-package io.distsync.backend.support;
+package io.distsync.backend.redis;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
+import io.distsync.backend.support.MalformedDataException;
 import io.distsync.testsupport.random.RandomTrials;
 import io.distsync.testsupport.random.RandomValues;
 import io.distsync.version.Limits;

@@ -1,6 +1,7 @@
-package io.distsync.backend.support;
+package io.distsync.internal.backend;
 
 import io.distsync.backend.RequestId;
+import io.distsync.backend.support.MalformedDataException;
 import io.distsync.version.Version;
 import java.nio.charset.StandardCharsets;
 

@@ -1,5 +1,6 @@
-package io.distsync.backend.support;
+package io.distsync.backend.redis;
 
+import io.distsync.backend.support.MalformedDataException;
 import io.distsync.version.Limits;
 import java.net.URLDecoder;
 import java.net.URLEncoder;
@@ -14,12 +15,12 @@ import java.util.stream.Collectors;
  * Encodes the headers of changes for storage. The headers of one change form a URL query ({@code
  * name=value&name=value}), and commas separate the changes.
  */
-public final class HeaderEncoding {
+final class HeaderEncoding {
 
     private HeaderEncoding() {}
 
     /** Encodes the headers of each change as ASCII text. */
-    public static byte[] bytes(List<Map<String, String>> headers) {
+    static byte[] bytes(List<Map<String, String>> headers) {
         return headers.stream()
                 .map(HeaderEncoding::query)
                 .collect(Collectors.joining(","))
@@ -41,7 +42,7 @@ public final class HeaderEncoding {
      *
      * @throws MalformedDataException if the text is malformed, has a different number of changes, or exceeds a limit
      */
-    public static List<Map<String, String>> parse(byte[] bytes, int changes) {
+    static List<Map<String, String>> parse(byte[] bytes, int changes) {
         String[] queries = new String(bytes, StandardCharsets.US_ASCII).split(",", -1);
         if (queries.length != changes) {
             throw new MalformedDataException(

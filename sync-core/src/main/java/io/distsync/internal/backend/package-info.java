@@ -1,0 +1,5 @@
+/** Formats that several of the library's backends store or send. This package is not part of the public API. */
+@NullMarked
+package io.distsync.internal.backend;
+
+import org.jspecify.annotations.NullMarked;
