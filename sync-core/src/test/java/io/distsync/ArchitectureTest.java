@@ -79,7 +79,7 @@ class ArchitectureTest {
     @ArchTest
     static final ArchRule backendsKnowNeitherServiceNorRecipes = noClasses()
             .that()
-            .resideInAPackage("io.distsync.backend..")
+            .resideInAnyPackage("io.distsync.backend..", "io.distsync.internal.backend..")
             .should()
             .dependOnClassesThat(resideInAPackage(ROOT).or(resideInAnyPackage(RECIPES)))
             .allowEmptyShould(true)

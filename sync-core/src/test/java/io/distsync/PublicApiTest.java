@@ -1,7 +1,5 @@
 package io.distsync;
 
-import io.distsync.backend.support.Follower;
-import io.distsync.backend.support.TopicStore;
 import io.distsync.log.LogEvent;
 import io.distsync.testsupport.api.ApiFile;
 import io.distsync.testsupport.api.PublicApi;
@@ -13,7 +11,7 @@ class PublicApiTest {
 
     /** Public for other packages of the library only. */
     private static final Set<String> INTERNAL_PACKAGES =
-            Set.of("io.distsync.concurrent", "io.distsync.queue", "io.distsync.log", "io.distsync.backend.support");
+            Set.of("io.distsync.concurrent", "io.distsync.queue", "io.distsync.log", "io.distsync.internal.backend");
 
     /** Likewise; by name, because they may go away. */
     private static final Set<String> INTERNAL_TYPES = Set.of(
@@ -25,9 +23,6 @@ class PublicApiTest {
             "io.distsync.lease.CloseAwaiter",
             "io.distsync.InternalMapCalls",
             "io.distsync.InternalRawMap");
-
-    /** The types of an internal package that authors of backends use. */
-    private static final Set<Class<?>> FOR_BACKENDS = Set.of(Follower.class, TopicStore.class);
 
     @Test
     void everythingRecordedIsStillThere() {
@@ -42,8 +37,6 @@ class PublicApiTest {
         while (outermost.getEnclosingClass() != null) {
             outermost = outermost.getEnclosingClass();
         }
-        return FOR_BACKENDS.contains(outermost)
-                || (!INTERNAL_PACKAGES.contains(outermost.getPackageName())
-                        && !INTERNAL_TYPES.contains(outermost.getName()));
+        return !INTERNAL_PACKAGES.contains(outermost.getPackageName()) && !INTERNAL_TYPES.contains(outermost.getName());
     }
 }

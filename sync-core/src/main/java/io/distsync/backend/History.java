@@ -24,4 +24,9 @@ public sealed interface History {
      * @param head the head of the topic
      */
     record Gone(Version oldest, Version head) implements History {}
+
+    /** Returns the history after a position in a topic that was never written or has been dropped. */
+    static History ofAbsentTopic(Version after) {
+        return after.isAbsent() ? new Changes(List.of(), Version.ABSENT) : new Gone(Version.ABSENT, Version.ABSENT);
+    }
 }

@@ -11,7 +11,7 @@ import java.util.List;
  */
 public record Page(Version head, List<Entry> entries, boolean more) {
 
-    /** The page that a commit without a selection returns. It has no entries, and its head is absent. */
+    /** The page without entries and with an absent head. A commit without a selection and a read of an absent topic return it. */
     public static final Page NOTHING = new Page(Version.ABSENT, List.of(), false);
 
     public Page {

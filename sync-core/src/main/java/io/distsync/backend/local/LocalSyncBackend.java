@@ -1,22 +1,24 @@
 package io.distsync.backend.local;
 
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
 import io.distsync.backend.BackendInfo;
-import io.distsync.backend.ChangeListener;
+import io.distsync.backend.Change;
 import io.distsync.backend.Commit;
 import io.distsync.backend.CommitResult;
 import io.distsync.backend.History;
 import io.distsync.backend.Lease;
+import io.distsync.backend.LeaseRule;
 import io.distsync.backend.Mutation;
 import io.distsync.backend.Page;
-import io.distsync.backend.Payload;
 import io.distsync.backend.Scope;
 import io.distsync.backend.Selection;
-import io.distsync.backend.Subscription;
-import io.distsync.backend.SyncBackend;
+import io.distsync.backend.support.AbstractSyncBackend;
+import io.distsync.backend.support.Epochs;
 import io.distsync.backend.support.Follower;
+import io.distsync.backend.support.SubscriberIndex;
 import io.distsync.backend.support.TopicStore;
-import io.distsync.error.ServiceClosedException;
-import io.distsync.error.SyncException;
+import io.distsync.backend.support.TopicStores;
 import io.distsync.log.Text;
 import io.distsync.time.Scheduler;
 import io.distsync.time.TimeSource;
@@ -24,19 +26,14 @@ import io.distsync.version.Limits;
 import io.distsync.version.Version;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 import java.util.function.Predicate;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -45,34 +42,35 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Several services may share one backend. They then behave like nodes on one store.
  */
-public final class LocalSyncBackend implements SyncBackend {
+public final class LocalSyncBackend extends AbstractSyncBackend {
 
     /*
-     * Threads. Each operation runs on the calling thread, under the monitor of its LocalTopic. The scheduler sweeps
-     * `timedTopics`, the topics with leases, a retention age or an idle time, as long as any exist. No thread holds two
-     * topic monitors at once.
+     * Threads. Each operation runs on the calling thread, under the monitor of its TopicStore. That monitor also guards the
+     * topic's entry in `subscribers`. Followers receive changes under it, so they see commits in order and before the commit
+     * is acknowledged. No thread holds two topic monitors at once. The scheduler sweeps as long as timed topics exist.
+     *
+     * The clock is read only if the topic depends on time, because reading it costs up to a third of a commit.
      */
 
     private final TimeSource time;
     private final Scheduler scheduler;
     private final Duration sweepInterval;
-    private final BackendInfo info;
-    private final ConcurrentHashMap<String, LocalTopic> topics = new ConcurrentHashMap<>();
-    private final Map<String, LocalTopic> timedTopics = new ConcurrentHashMap<>();
-    private final Set<Follower> followers = ConcurrentHashMap.newKeySet();
+    private final Map<String, SubscriberIndex> subscribers = new ConcurrentHashMap<>();
+    private final TopicStores topics = new TopicStores(Epochs.NONE, this::deliver);
     private final AtomicBoolean sweeping = new AtomicBoolean();
 
-    /** The highest epoch of any dropped topic, or 0. A recreated topic needs a higher epoch. */
-    private final AtomicLong droppedEpoch = new AtomicLong();
-
-    private volatile boolean closed;
-
-    private LocalSyncBackend(Builder builder) {
-        time = builder.time;
-        scheduler = Scheduler.givenOrThreaded(builder.scheduler, "distsync-local-sweeper");
-        sweepInterval = builder.sweepInterval;
-        info = new BackendInfo(
-                "local", false, builder.maxPayloadBytes, null, Map.of("durability", "none: memory of this process"));
+    private LocalSyncBackend(Builder builder, Scheduler scheduler) {
+        super(
+                new BackendInfo(
+                        "local",
+                        false,
+                        builder.maxPayloadBytes,
+                        null,
+                        Map.of("durability", "none: memory of this process")),
+                scheduler);
+        this.time = builder.time;
+        this.scheduler = scheduler;
+        this.sweepInterval = builder.sweepInterval;
     }
 
     /** Creates a backend with the default settings. */
@@ -80,26 +78,40 @@ public final class LocalSyncBackend implements SyncBackend {
         return builder().build();
     }
 
+    /** Returns a builder with the default settings. */
     public static Builder builder() {
         return new Builder();
     }
 
     @Override
-    public CompletionStage<Page> read(String topic, Selection selection) {
-        return callIfOpen(() -> existing(topic, new Page(Version.ABSENT, List.of(), false), it -> it.read(selection)));
+    protected CompletionStage<Page> doRead(String topic, Selection selection) {
+        return completedFuture(inExisting(topic, Page.NOTHING, store -> store.read(selection, now(store))));
     }
 
     @Override
-    public CompletionStage<CommitResult> commit(Commit commit) {
-        checkPayloadSize(commit);
-        if (closed) {
-            return closed();
+    protected CompletionStage<CommitResult> doCommit(Commit commit) {
+        while (true) {
+            TopicStore store = open(commit.topic());
+            boolean startsSweeps;
+            CommitResult result;
+            synchronized (store) {
+                if (!topics.holds(store)) {
+                    continue;
+                }
+                result = store.commit(commit, dependsOnTime(commit) ? time.epochMillis() : now(store));
+                // Only a sweep removes a timed topic. Otherwise, each use of a lock would add and remove its topic.
+                startsSweeps = store.dependsOnTime() && topics.track(store);
+            }
+            if (startsSweeps) {
+                scheduleSweep();
+            }
+            return completedFuture(result);
         }
-        try {
-            return CompletableFuture.completedFuture(apply(commit));
-        } catch (SyncException e) {
-            return CompletableFuture.failedFuture(e);
-        }
+    }
+
+    @Override
+    protected boolean isKnownTopic(String topic) {
+        return topics.find(topic) != null;
     }
 
     @Override
@@ -110,57 +122,20 @@ public final class LocalSyncBackend implements SyncBackend {
     }
 
     @Override
-    public CompletionStage<History> history(String topic, Version after, int limit) {
-        if (limit < 1) {
-            throw new IllegalArgumentException("limit of a history page must be positive, but is " + limit);
-        }
-        return callIfOpen(() -> existing(topic, historyOfAbsentTopic(after), it -> it.history(after, limit)));
+    protected CompletionStage<History> doHistory(String topic, Version after, int limit) {
+        return completedFuture(inExisting(topic, History.ofAbsentTopic(after), store -> store.history(after, limit)));
     }
 
     @Override
-    public Subscription follow(String topic, Version after, Scope scope, ChangeListener listener) {
-        if (closed) {
-            throw new ServiceClosedException("the backend is closed; topic '" + topic + "' cannot be followed");
-        }
-        Follower follower = new Follower(
-                topic,
-                after,
-                scope,
-                listener,
-                selection -> read(topic, selection),
-                (position, limit) -> history(topic, position, limit),
-                scheduler);
-        inTopic(topic, it -> {
-            it.add(follower, scope);
-            return it;
-        });
-        followers.add(follower);
-        if (closed) {
-            follower.close(); // a concurrent close() may have missed this follower
-        }
-        follower.start();
-        follower.connected();
-        return () -> {
-            followers.remove(follower);
-            existing(topic, false, it -> {
-                it.remove(follower, scope);
-                return it.dropIfUnused() && topics.remove(topic, it);
-            });
-            follower.close();
-        };
-    }
-
-    @Override
-    public CompletionStage<List<Lease>> keepAlive(Collection<Lease> leases) {
-        return callIfOpen(() -> {
-            List<Lease> gone = new ArrayList<>();
-            for (Lease lease : leases) {
-                if (!existing(lease.topic(), false, it -> it.keepAlive(lease.key(), lease.id()))) {
-                    gone.add(lease);
-                }
+    protected CompletionStage<List<Lease>> doKeepAlive(List<Lease> leases) {
+        List<Lease> gone = new ArrayList<>();
+        for (Lease lease : leases) {
+            if (!inExisting(
+                    lease.topic(), false, store -> store.keepAlive(lease.key(), lease.id(), time.epochMillis()))) {
+                gone.add(lease);
             }
-            return gone;
-        });
+        }
+        return completedFuture(gone);
     }
 
     /**
@@ -168,155 +143,123 @@ public final class LocalSyncBackend implements SyncBackend {
      * and versions keep increasing. Tests can use this method to empty the store without creating a new service.
      */
     public void clear(Predicate<String> names) {
-        topics.forEach((name, topic) -> {
-            if (names.test(name)) {
-                synchronized (topic) {
-                    topic.clear();
+        for (TopicStore store : topics.all()) {
+            if (names.test(store.topic())) {
+                synchronized (store) {
+                    if (topics.holds(store)) {
+                        store.clear(now(store));
+                    }
                 }
             }
-        });
+        }
     }
 
     @Override
-    public BackendInfo info() {
-        return info;
-    }
-
-    @Override
-    public void close() {
-        closed = true;
+    protected void doClose() {
         scheduler.close();
-        followers.forEach(Follower::close);
-        followers.clear();
     }
 
     // --- topics -----------------------------------------------------------------------------------------------------
 
-    private CommitResult apply(Commit commit) {
-        while (true) {
-            LocalTopic topic = topic(commit.topic());
-            boolean needsSweeps;
-            CommitResult result;
-            synchronized (topic) {
-                if (topic.isDropped()) {
-                    continue;
-                }
-                result = topic.commit(commit);
-                needsSweeps = topic.dependsOnTime() && topic.setRegisteredForSweeps(true);
-            }
-            if (needsSweeps) {
-                startSweeping(commit.topic(), topic);
-            }
-            return result;
-        }
-    }
-
-    /** Applies the function under the topic's monitor. Creates the topic if necessary. */
-    private <R> R inTopic(String name, Function<LocalTopic, R> work) {
-        while (true) {
-            LocalTopic topic = topic(name);
-            synchronized (topic) {
-                if (!topic.isDropped()) {
-                    return work.apply(topic);
-                }
-            }
-        }
+    private TopicStore open(String topic) {
+        TopicStore store = topics.find(topic);
+        return store != null ? store : topics.open(topic, time.epochMillis());
     }
 
     /** Applies the function under the topic's monitor, or returns the fallback if the topic does not exist. */
-    private <R> R existing(String name, R fallback, Function<LocalTopic, R> work) {
-        LocalTopic topic = topics.get(name);
-        if (topic == null) {
-            Limits.checkTopic(name);
+    private <R> R inExisting(String topic, R fallback, Function<TopicStore, R> work) {
+        TopicStore store = topics.find(topic);
+        if (store == null) {
             return fallback;
         }
-        synchronized (topic) {
-            return topic.isDropped() ? fallback : work.apply(topic);
+        synchronized (store) {
+            return topics.holds(store) ? work.apply(store) : fallback;
         }
     }
 
-    private LocalTopic topic(String name) {
-        LocalTopic existing = topics.get(name);
-        if (existing != null) {
-            return existing;
-        }
-        Limits.checkTopic(name);
-        return topics.computeIfAbsent(name, absent -> {
-            long dropped = droppedEpoch.get();
-            long epoch = Math.max(time.epochMillis(), dropped + 1);
-            return new LocalTopic(absent, epoch, dropped == 0 ? Version.ABSENT : new Version(epoch, 0, 0), time);
-        });
+    private long now(TopicStore store) {
+        return store.dependsOnTime() ? time.epochMillis() : 0;
     }
 
-    private static History historyOfAbsentTopic(Version after) {
-        return after.isAbsent()
-                ? new History.Changes(List.of(), Version.ABSENT)
-                : new History.Gone(Version.ABSENT, Version.ABSENT);
-    }
-
-    private void checkPayloadSize(Commit commit) {
+    private static boolean dependsOnTime(Commit commit) {
         List<Mutation> mutations = commit.mutations();
-        long knownBytes = 0;
         for (int i = 0; i < mutations.size(); i++) {
-            Payload payload = mutations.get(i).payload();
-            knownBytes += payload == null ? 0 : Math.max(0, payload.knownSize());
+            if (mutations.get(i).lease() instanceof LeaseRule.Set) {
+                return true;
+            }
         }
-        if (knownBytes > info.maxPayloadBytes()) {
-            throw new IllegalArgumentException("payloads of a commit may have at most " + info.maxPayloadBytes()
-                    + " bytes, but this one for topic '" + commit.topic() + "' has " + knownBytes);
+        return commit.options().isTimed();
+    }
+
+    // --- subscriptions ----------------------------------------------------------------------------------------------
+
+    @Override
+    protected Runnable attach(String topic, Scope scope, Follower follower) {
+        TopicStore store = addSubscriber(topic, scope, follower);
+        follower.start();
+        follower.connected();
+        return () -> removeSubscriber(store, scope, follower);
+    }
+
+    /** Returns the topic, which is not dropped while it has a subscriber. */
+    private TopicStore addSubscriber(String topic, Scope scope, Follower follower) {
+        while (true) {
+            TopicStore store = open(topic);
+            synchronized (store) {
+                if (topics.holds(store)) {
+                    subscribers
+                            .computeIfAbsent(topic, absent -> new SubscriberIndex())
+                            .add(follower, scope);
+                    return store;
+                }
+            }
         }
     }
 
-    private <R> CompletionStage<R> callIfOpen(Supplier<R> work) {
-        if (closed) {
-            return closed();
-        }
-        try {
-            return CompletableFuture.completedFuture(work.get());
-        } catch (SyncException e) {
-            return CompletableFuture.failedFuture(e);
+    private void removeSubscriber(TopicStore store, Scope scope, Follower follower) {
+        synchronized (store) {
+            SubscriberIndex index = Objects.requireNonNull(subscribers.get(store.topic()));
+            index.remove(follower, scope);
+            if (index.isEmpty()) {
+                subscribers.remove(store.topic());
+                topics.dropIfUnused(store);
+            }
         }
     }
 
-    private static <R> CompletionStage<R> closed() {
-        return CompletableFuture.failedFuture(new ServiceClosedException("the backend is closed"));
+    private void deliver(String topic, List<Change> changes) {
+        SubscriberIndex index = subscribers.get(topic);
+        if (index != null) {
+            index.deliver(changes);
+        }
     }
 
     // --- sweeping ---------------------------------------------------------------------------------------------------
 
-    private void startSweeping(String name, LocalTopic topic) {
-        timedTopics.put(name, topic);
-        scheduleSweep();
-    }
-
     private void scheduleSweep() {
-        if (!closed && !timedTopics.isEmpty() && sweeping.compareAndSet(false, true)) {
+        if (!isClosed() && !topics.timed().isEmpty() && sweeping.compareAndSet(false, true)) {
             scheduler.schedule(this::sweep, sweepInterval);
         }
     }
 
     private void sweep() {
-        timedTopics.forEach(this::sweep);
+        topics.timed().forEach(this::sweep);
         sweeping.set(false);
         scheduleSweep();
     }
 
     /** Sweeps a topic in bounded steps and releases the monitor between them, so that other operations can proceed. */
-    private void sweep(String name, LocalTopic topic) {
+    private void sweep(TopicStore store) {
         boolean more = true;
-        while (more && !closed) {
-            synchronized (topic) {
-                more = topic.sweep();
+        while (more && !isClosed()) {
+            synchronized (store) {
+                more = store.sweep(time.epochMillis(), TopicStore.MAX_SWEEP) == TopicStore.MAX_SWEEP;
             }
         }
-        synchronized (topic) {
-            if (topic.dropIfIdle()) {
-                droppedEpoch.accumulateAndGet(topic.head().epoch(), Math::max);
-                topics.remove(name, topic);
-            }
-            if (topic.isDropped() || !topic.dependsOnTime()) {
-                topic.setRegisteredForSweeps(false);
-                timedTopics.remove(name, topic);
+        synchronized (store) {
+            topics.track(store);
+            if (!subscribers.containsKey(store.topic())) {
+                topics.dropIfIdle(store, time.epochMillis());
             }
         }
     }
@@ -364,8 +307,9 @@ public final class LocalSyncBackend implements SyncBackend {
             return this;
         }
 
+        /** Creates an empty backend, which the caller must close. */
         public LocalSyncBackend build() {
-            return new LocalSyncBackend(this);
+            return new LocalSyncBackend(this, Scheduler.givenOrThreaded(scheduler, "distsync-local-sweeper"));
         }
     }
 }

@@ -96,14 +96,9 @@ final class Feeds implements Server.Listener {
         }
     }
 
-    /** Closes every follower. */
-    void close() {
-        List<Follower> all = new ArrayList<>();
-        synchronized (this) {
-            feeds.values().forEach(feed -> feed.forEachFollower(all::add));
-            feeds.clear();
-        }
-        all.forEach(Follower::close);
+    /** Forgets all feeds. The backend has already closed their followers. */
+    synchronized void close() {
+        feeds.clear();
     }
 
     int topics() {

@@ -5,7 +5,6 @@ import static java.util.stream.Collectors.toList;
 
 import io.distsync.backend.Lease;
 import io.distsync.backend.redis.Scripts.Kind;
-import io.distsync.version.Limits;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashMap;
@@ -33,7 +32,7 @@ final class LeaseRenewals {
 
     /** Renews the leases and returns the lost ones. */
     CompletionStage<List<Lease>> renew(Collection<Lease> leases) {
-        return renewGroups(leases, lease -> names.slot(Limits.checkTopic(lease.topic())), this::renewInSlot);
+        return renewGroups(leases, lease -> names.slot(lease.topic()), this::renewInSlot);
     }
 
     private CompletionStage<List<Lease>> renewInSlot(List<Lease> leases) {

@@ -2,7 +2,6 @@ package io.distsync.backend.redis;
 
 import io.distsync.backend.BackendInfo;
 import io.distsync.backend.CacheStore;
-import io.distsync.backend.ChangeListener;
 import io.distsync.backend.Commit;
 import io.distsync.backend.CommitResult;
 import io.distsync.backend.History;
@@ -10,10 +9,8 @@ import io.distsync.backend.Lease;
 import io.distsync.backend.Page;
 import io.distsync.backend.Scope;
 import io.distsync.backend.Selection;
-import io.distsync.backend.Subscription;
-import io.distsync.backend.SyncBackend;
+import io.distsync.backend.support.AbstractSyncBackend;
 import io.distsync.backend.support.Follower;
-import io.distsync.error.ServiceClosedException;
 import io.distsync.log.Text;
 import io.distsync.time.Scheduler;
 import io.distsync.time.TimeSource;
@@ -24,8 +21,8 @@ import io.lettuce.core.RedisClient;
 import io.lettuce.core.RedisURI;
 import io.lettuce.core.cluster.RedisClusterClient;
 import java.time.Duration;
-import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
@@ -58,9 +55,9 @@ import org.slf4j.LoggerFactory;
  * <p>With Redis Sentinel, the backend also keeps one connection to each sentinel. It sends no requests from the
  * announcement of a failover until the sentinels confirm a primary.
  *
- * <p>This class only validates and delegates. It exceeds 400 lines because it contains its public {@link Builder}.
+ * <p>This class only delegates. It exceeds 400 lines because it contains its public {@link Builder}.
  */
-public final class RedisSyncBackend implements SyncBackend {
+public final class RedisSyncBackend extends AbstractSyncBackend {
 
     /*
      * Threads. Callers encode and send requests. Driver threads decode replies, complete stages and pass channel
@@ -89,12 +86,12 @@ public final class RedisSyncBackend implements SyncBackend {
     private final Runnable closeClient;
     private final Supplier<CacheStore> cacheStoreFactory;
     private final Set<CacheStore> cacheStores = ConcurrentHashMap.newKeySet();
-    private volatile boolean closed;
 
-    private RedisSyncBackend(Builder builder) {
+    private RedisSyncBackend(Builder builder, Scheduler scheduler) {
+        super(new BackendInfo("redis", true, builder.maxPayloadBytes, null, Map.of()), scheduler);
+        this.scheduler = scheduler;
         names = new Names(
                 builder.prefix, builder.cluster != null, builder.uri.getDatabase(), builder.broadcaster != null);
-        scheduler = Scheduler.givenOrThreaded(builder.scheduler, "distsync-redis");
         maxPayloadBytes = builder.maxPayloadBytes;
         RedisClient driver = DriverSettings.suitableClient(builder.client, builder.connectTimeout);
         closeClient = builder.closeClient;
@@ -103,7 +100,7 @@ public final class RedisSyncBackend implements SyncBackend {
         topology = topology(builder, driver, settings, scheduler, feeds, feeds::resubscribe);
         cacheStoreFactory = builder.cacheStores(topology, settings, scheduler, cacheStores::remove);
         feeds.setTopology(topology);
-        TopicRouter router = new TopicRouter(topology, names, () -> closed);
+        TopicRouter router = new TopicRouter(topology, names, this::isClosed);
         scripts = new TopicScripts(router, names);
         renewals = new LeaseRenewals(router, names);
         outbox =
@@ -207,19 +204,12 @@ public final class RedisSyncBackend implements SyncBackend {
     }
 
     @Override
-    public CompletionStage<Page> read(String topic, Selection selection) {
-        Limits.checkTopic(topic);
+    protected CompletionStage<Page> doRead(String topic, Selection selection) {
         return scripts.read(topic, selection);
     }
 
     @Override
-    public CompletionStage<CommitResult> commit(Commit commit) {
-        Limits.checkTopic(commit.topic());
-        long bytes = commit.payloadBytes();
-        if (bytes > maxPayloadBytes) {
-            throw new IllegalArgumentException("payloads of a commit may have at most " + maxPayloadBytes
-                    + " bytes, but this one for topic '" + commit.topic() + "' has " + bytes);
-        }
+    protected CompletionStage<CommitResult> doCommit(Commit commit) {
         int slot = names.slot(commit.topic());
         if (outbox != null) {
             var unused = dueSlots.announce(slot); // makes other nodes poll the outbox of this slot
@@ -260,40 +250,23 @@ public final class RedisSyncBackend implements SyncBackend {
     }
 
     @Override
-    public CompletionStage<History> history(String topic, Version after, int limit) {
-        if (limit < 1) {
-            throw new IllegalArgumentException("limit of a history page must be positive, but is " + limit);
-        }
-        Limits.checkTopic(topic);
+    protected CompletionStage<History> doHistory(String topic, Version after, int limit) {
         return scripts.history(topic, after, limit);
     }
 
     @Override
-    public Subscription follow(String topic, Version after, Scope scope, ChangeListener listener) {
-        Limits.checkTopic(topic);
-        if (closed) {
-            throw new ServiceClosedException("the backend is closed; topic '" + topic + "' is not followed");
-        }
-        Follower follower = new Follower(
-                topic,
-                after,
-                scope,
-                listener,
-                selection -> followerReads.submit(() -> read(topic, selection)),
-                (position, limit) -> followerReads.submit(() -> history(topic, position, limit)),
-                scheduler);
+    protected Runnable attach(String topic, Scope scope, Follower follower) {
         feeds.add(topic, scope, follower);
-        if (closed) {
-            follower.close(); // a concurrent close() may have missed this follower
-        }
-        return () -> {
-            feeds.remove(topic, scope, follower);
-            follower.close();
-        };
+        return () -> feeds.remove(topic, scope, follower);
     }
 
     @Override
-    public CompletionStage<List<Lease>> keepAlive(Collection<Lease> leases) {
+    protected <R> CompletionStage<R> readForFollower(Supplier<CompletionStage<R>> read) {
+        return followerReads.submit(read);
+    }
+
+    @Override
+    protected CompletionStage<List<Lease>> doKeepAlive(List<Lease> leases) {
         return renewals.renew(leases);
     }
 
@@ -302,7 +275,7 @@ public final class RedisSyncBackend implements SyncBackend {
     public Optional<CacheStore> openCacheStore() {
         CacheStore store = cacheStoreFactory.get();
         cacheStores.add(store);
-        if (closed) {
+        if (isClosed()) {
             throw Failures.backendClosed();
         }
         return Optional.of(store);
@@ -314,11 +287,7 @@ public final class RedisSyncBackend implements SyncBackend {
     }
 
     @Override
-    public void close() {
-        if (closed) {
-            return;
-        }
-        closed = true;
+    protected void doClose() {
         cacheStores.forEach(CacheStore::close);
         feeds.close();
         CompletableFuture<Void> closing = topology.close();
@@ -487,7 +456,7 @@ public final class RedisSyncBackend implements SyncBackend {
                 throw new IllegalArgumentException("replica timeout must be at most the heartbeat of "
                         + Text.of(heartbeat) + ", but is " + Text.of(replicaTimeout));
             }
-            return new RedisSyncBackend(this);
+            return new RedisSyncBackend(this, Scheduler.givenOrThreaded(scheduler, "distsync-redis"));
         }
 
         /**

@@ -14,12 +14,12 @@ import org.jspecify.annotations.Nullable;
  * memory than their changes. The log therefore keeps a digest without the payloads, and payloads are compared with the
  * logged changes.
  */
-final class CommitFingerprint {
+public final class CommitFingerprint {
 
     private CommitFingerprint() {}
 
-    /** Returns a hash of the checks and mutations, without the payloads. Snapshots store it, so it must not change. */
-    static long digest(Commit commit) {
+    /** Returns a hash of the checks and mutations, without the payloads. It is the same in every release. */
+    public static long digest(Commit commit) {
         long digest = 1;
         List<Check> checks = commit.checks();
         for (int i = 0; i < checks.size(); i++) {
@@ -68,8 +68,14 @@ final class CommitFingerprint {
         return lease instanceof LeaseRule.Keep ? 1 : 2;
     }
 
-    /** Returns whether the commit matches the digest and the outcomes of the original. */
-    static boolean matches(Commit commit, long digest, List<@Nullable Change> outcomes) {
+    /**
+     * Returns whether a commit equals the original commit with its request id.
+     *
+     * @param digest the logged {@linkplain #digest(Commit) digest} of the original
+     * @param outcomes the logged change of each mutation of the original, or {@code null} for a mutation without effect. If
+     *     a change has no payload, the payload of its mutation is not compared
+     */
+    public static boolean matches(Commit commit, long digest, List<@Nullable Change> outcomes) {
         List<Mutation> mutations = commit.mutations();
         if (digest(commit) != digest || mutations.size() != outcomes.size()) {
             return false;

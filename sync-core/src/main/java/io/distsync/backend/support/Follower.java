@@ -26,20 +26,15 @@ import org.jspecify.annotations.Nullable;
  * ChangeListener} as its contract requires, for every scope and start position. It reads the snapshot, drops duplicates,
  * fills gaps from the log, and resets the listener if the log was trimmed or rewound.
  *
- * <p>A backend implements {@link io.distsync.backend.SyncBackend#follow} as follows:
+ * <p>{@link AbstractSyncBackend} creates and closes the followers. A backend attaches each one to its feed:
  *
  * <pre>{@code
- * Follower follower = new Follower(topic, after, scope, listener,
- *         selection -> read(topic, selection),
- *         (position, limit) -> history(topic, position, limit),
- *         scheduler);
- * subscribers.add(follower, scope); // the SubscriberIndex of the topic
- * follower.connected();             // or later, once the feed is attached
- * follower.start();
- * return () -> {
- *     subscribers.remove(follower, scope);
- *     follower.close();
- * };
+ * protected Runnable attach(String topic, Scope scope, Follower follower) {
+ *     subscribers.add(follower, scope); // the SubscriberIndex of the topic
+ *     follower.connected();             // or later, once the feed is attached
+ *     follower.start();
+ *     return () -> subscribers.remove(follower, scope);
+ * }
  * }</pre>
  *
  * <p>From then on, the backend reports these events:
@@ -79,12 +74,16 @@ public final class Follower implements Subscription {
     /** Reads a page of the topic's state, like {@link io.distsync.backend.SyncBackend#read}. */
     @FunctionalInterface
     public interface StateReader {
+
+        /** Starts one attempt to read the selected entries. */
         CompletionStage<Page> read(Selection selection);
     }
 
     /** Reads a page of the topic's log, like {@link io.distsync.backend.SyncBackend#history}. */
     @FunctionalInterface
     public interface LogReader {
+
+        /** Starts one attempt to read the changes after a position. */
         CompletionStage<History> history(Version after, int limit);
     }
 

@@ -12,7 +12,7 @@ import io.distsync.version.Version;
  * Lea, Flood: Fast Splittable Pseudorandom Number Generators, OOPSLA 2014). The finalizer is a bijection, so links
  * collide only if the sums collide.
  */
-final class HashChain {
+public final class HashChain {
 
     // The constants are odd and random in all bits, so small multiples of them do not add up to zero.
     private static final long PREVIOUS = 0x9E3779B97F4A7C15L;
@@ -23,8 +23,13 @@ final class HashChain {
 
     private HashChain() {}
 
-    /** Returns the link of the next change. It is never 0, which marks the start of a history. */
-    static long next(long previous, long epoch, long revision, RequestId request) {
+    /**
+     * Returns the link of a change. It is never 0, and it is the same in every release.
+     *
+     * @param previous the link of the preceding change in the topic, or 0 at the start of a history
+     * @param request the request id of the commit, or {@link RequestId#NONE} for an expiry
+     */
+    public static long next(long previous, long epoch, long revision, RequestId request) {
         long link = mix(previous * PREVIOUS
                 + epoch * EPOCH
                 + revision * REVISION

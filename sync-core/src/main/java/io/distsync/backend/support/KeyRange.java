@@ -6,15 +6,15 @@ import java.util.List;
 import java.util.NavigableMap;
 import org.jspecify.annotations.Nullable;
 
-/** Applies the prefix, the start key and the order of a {@link Selection.Range} to a sorted map. */
-final class KeyRange {
+/** Translates a {@link Selection.Range} for a store that sorts its keys by UTF-16 code units, like {@link String}. */
+public final class KeyRange {
 
     private KeyRange() {}
 
     /** Returns a view of the values in the range, in the order of the range. The caller applies the limit. */
-    static <V> Collection<V> select(NavigableMap<String, V> map, Selection.Range range) {
+    public static <V> Collection<V> select(NavigableMap<String, V> map, Selection.Range range) {
         String prefix = range.prefix();
-        String end = successor(prefix);
+        String end = upperBound(prefix);
         NavigableMap<String, V> matching =
                 end == null ? map.tailMap(prefix, true) : map.subMap(prefix, true, end, false);
         boolean ascending = range.order() == Selection.Order.ASCENDING;
@@ -30,8 +30,11 @@ final class KeyRange {
         return startsBeforePrefix ? ordered.values() : List.of();
     }
 
-    /** Returns the smallest string above all strings with the prefix, or {@code null} if there is none. */
-    private static @Nullable String successor(String prefix) {
+    /**
+     * Returns the smallest string above all strings with the prefix, or {@code null} if there is none. The keys with the
+     * prefix satisfy {@code prefix <= key < upperBound(prefix)}.
+     */
+    public static @Nullable String upperBound(String prefix) {
         for (int i = prefix.length() - 1; i >= 0; i--) {
             if (prefix.charAt(i) != Character.MAX_VALUE) {
                 return prefix.substring(0, i) + (char) (prefix.charAt(i) + 1);

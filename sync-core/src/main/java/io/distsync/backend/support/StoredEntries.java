@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The entries of a topic, ordered by key. Most topics only ever have one entry, which needs no map. Not thread-safe.
  */
-final class StoredEntries {
+final class StoredEntries implements MutationRules.Payloads {
 
     /** The only entry or, once the map exists, the most recently used entry. */
     private @Nullable StoredEntry recent;
@@ -31,8 +31,8 @@ final class StoredEntries {
         return found;
     }
 
-    @Nullable
-    Payload payload(String key) {
+    @Override
+    public @Nullable Payload payload(String key) {
         StoredEntry entry = get(key);
         return entry == null ? null : entry.payload();
     }

@@ -8,6 +8,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -17,8 +19,8 @@ import org.jspecify.annotations.Nullable;
  * <p>A backend keeps one index for each topic with subscriptions and passes every commit of the feed to it, whole and
  * one at a time. A feed that preserves order and reports each loss as a reconnect always calls {@link #deliver}. Any
  * other feed compares the {@link Change#previousLink()} of the first change with the link of the newest change that it
- * has passed on, and calls {@link #deliverAfterGap} if they differ. The backend reports heads and connection changes to
- * each follower directly.
+ * has passed on, and calls {@link #deliverAfterGap} if they differ. The backend reports heads and connection changes with
+ * {@link #forEach}.
  *
  * <p>This class is thread-safe. Delivery runs on the calling thread and holds no lock, so a callback may add and remove
  * followers.
@@ -30,6 +32,9 @@ public final class SubscriberIndex {
     // The arrays are copied on write.
     private volatile Follower[] topicFollowers = NONE;
     private volatile @Nullable Map<String, Follower[]> keyFollowers;
+
+    /** Creates an empty index. */
+    public SubscriberIndex() {}
 
     /** Adds a follower with the scope for which it was created. The follower receives all later commits. */
     public synchronized void add(Follower follower, Scope scope) {
@@ -62,6 +67,12 @@ public final class SubscriberIndex {
         return topicFollowers.length == 0 && (byKey == null || byKey.isEmpty());
     }
 
+    /** Passes each follower to the action once, whatever its scope. */
+    public void forEach(Consumer<Follower> action) {
+        Arrays.stream(topicFollowers).forEach(action);
+        followersOfKeys().forEach(action);
+    }
+
     /** Passes the next commit of the topic to each follower whose scope it affects. */
     public void deliver(List<Change> commit) {
         for (Follower follower : topicFollowers) {
@@ -92,13 +103,14 @@ public final class SubscriberIndex {
         for (Follower follower : topicFollowers) {
             follower.live(commit);
         }
+        followersOfKeys().forEach(follower -> follower.liveAfterGap(commit));
+    }
+
+    private Stream<Follower> followersOfKeys() {
         Map<String, Follower[]> byKey = keyFollowers;
-        if (byKey != null) {
-            byKey.values().stream()
-                    .flatMap(Arrays::stream)
-                    .distinct()
-                    .forEach(follower -> follower.liveAfterGap(commit));
-        }
+        return byKey == null
+                ? Stream.empty()
+                : byKey.values().stream().flatMap(Arrays::stream).distinct();
     }
 
     private static Follower[] concat(Follower[] followers, Follower[] others) {

@@ -32,25 +32,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The in-memory state machine of one topic: entries, log, leases, fences and request ids. It is the reference
- * implementation of the commit rules. A backend with its own storage performs the same steps in one transaction, with
- * the commits of a topic serialised:
- *
- * <ol>
- * <li>If the log contains the request id, return the original outcomes with a fresh selection. Reject the commit if its
- * checks or mutations differ from the original.
- * <li>If the log was trimmed or lost beyond {@link Commit#known()}, return {@link TooOld}.
- * <li>Adopt the options of the commit. Expire the due entries that the commit names. Each expiry is a commit of its
- * own, with {@link RequestId#NONE}.
- * <li>Evaluate all checks. If any check fails, return a {@link Conflict} with all failed checks and the selection.
- * <li>Reject the commit if an addition would fail. Otherwise raise each checked fence to its token.
- * <li>Apply the mutations in order. Each causes one change with the next revision, except for the deletion of an absent
- * key. The link of a change is a non-zero hash of the previous link, the epoch, the revision and the request id.
- * Followers only compare links, so a backend may choose its own hash function.
- * <li>If there are changes, append them to the log, record the request id, trim whole commits beyond the retention, and
- * publish the changes to the feed. Omit the payloads from the feed and from {@link #history} if the topic logs keys
- * only.
- * <li>Evaluate the selection and return {@link Committed}.
- * </ol>
+ * implementation of the commit rules that the {@linkplain io.distsync.backend contract} lists. {@link TopicStores} creates
+ * and drops the instances of a backend.
  *
  * <p>No operation returns or renews an entry whose lease is due; it expires the entry instead. For entries that no
  * operation touches, the backend calls {@link #sweep} periodically.
@@ -60,7 +43,7 @@ import org.jspecify.annotations.Nullable;
  * order produce the same results, so a replicated log can drive one instance on each node. {@link #image} and
  * {@link #restore} provide the snapshots of such a log, and {@link #peek} reads outside of it.
  *
- * <p>The class exceeds 400 lines because these steps share one state and their order is part of the contract.
+ * <p>The class exceeds 400 lines because the steps of a commit share one state and their order is part of the contract.
  */
 public final class TopicStore {
 
@@ -102,6 +85,10 @@ public final class TopicStore {
     private TopicOptions options = TopicOptions.defaults();
     private long nowMillis;
     private long lastUsedMillis;
+
+    // TopicStores owns these flags. They save it a lookup for each commit.
+    boolean tracked;
+    boolean dropped;
 
     /**
      * Creates an empty store.
@@ -183,6 +170,11 @@ public final class TopicStore {
             link = HashChain.next(link, head.epoch(), revision, commit.request());
         }
         return new Version(head.epoch(), revision, link);
+    }
+
+    /** Returns the name of the topic. */
+    public String topic() {
+        return topic;
     }
 
     /** Returns the version of the last change, or the start of the epoch. */
@@ -276,8 +268,13 @@ public final class TopicStore {
         return options.isTimed();
     }
 
+    /** Returns whether the topic needs sweeps, because it has a lease or its options depend on time. */
+    public boolean dependsOnTime() {
+        return nextDueMillis() != Long.MAX_VALUE || isTimed();
+    }
+
     /**
-     * Applies a commit atomically, in the steps that the class comment lists.
+     * Applies a commit atomically, in the steps that the {@linkplain io.distsync.backend contract} lists.
      *
      * @throws RejectedException if the request id belongs to a different commit or an addition fails; the commit is not
      *     applied
@@ -301,13 +298,13 @@ public final class TopicStore {
         }
         lastUsedMillis = nowMillis;
         if (isDue()) {
-            expireTouched(commit);
+            MutationRules.forEachKey(commit, this::findUnexpired);
         }
         List<FailedCheck> failed = failures(commit.checks());
         if (!failed.isEmpty()) {
             return new Conflict(head(), failed, select(commit.selection()));
         }
-        int effective = MutationRules.countChanges(topic, commit.mutations(), table, revision);
+        int effective = MutationRules.countChanges(commit, table, revision);
         raiseFences(commit.checks());
         return apply(commit, effective, request);
     }
@@ -581,25 +578,6 @@ public final class TopicStore {
     private void expire(StoredEntry entry) {
         Change change = remove(entry, Cause.EXPIRED, RequestId.NONE, 0, 1, Map.of());
         append(List.of(change), 0);
-    }
-
-    private void expireTouched(Commit commit) {
-        for (Check check : commit.checks()) {
-            if (check instanceof Check.VersionIs versionIs) {
-                findUnexpired(versionIs.key());
-            } else if (check instanceof Check.Exists exists) {
-                findUnexpired(exists.key());
-            }
-        }
-        for (Mutation mutation : commit.mutations()) {
-            if (mutation instanceof Mutation.Put put) {
-                findUnexpired(put.key());
-            } else if (mutation instanceof Mutation.Delete delete) {
-                findUnexpired(delete.key());
-            } else if (mutation instanceof Mutation.Add add) {
-                findUnexpired(add.key());
-            }
-        }
     }
 
     /** Returns the entry of a key, or {@code null} if it is absent. Expires the entry first if it is due. */

@@ -2,28 +2,21 @@ package io.distsync.backend.raft;
 
 import io.distsync.backend.Change;
 import io.distsync.backend.Scope;
-import io.distsync.backend.Subscription;
 import io.distsync.backend.support.Follower;
 import io.distsync.backend.support.SubscriberIndex;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 
 /** Routes the feed of a {@link Store} to the followers of one client. */
 final class Subscriptions implements Store.Feed {
 
-    /* Threads. Any thread may add and close subscriptions. Only the event loop accesses `topics` and `connection`. */
-
-    private record Followed(SubscriberIndex index, Set<Follower> followers) {}
+    /* Threads. Any thread may add and remove followers. Only the event loop accesses `topics` and `connection`. */
 
     private final Executor loop;
-    private final Set<Follower> open = ConcurrentHashMap.newKeySet();
-    private final Map<String, Followed> topics = new HashMap<>();
+    private final Map<String, SubscriberIndex> topics = new HashMap<>();
 
     /** Reports the connection state to a follower. */
     private Consumer<Follower> connection = follower -> {};
@@ -32,29 +25,20 @@ final class Subscriptions implements Store.Feed {
         this.loop = loop;
     }
 
-    Subscription add(String topic, Scope scope, Follower follower) {
-        open.add(follower);
+    /** Adds and starts a follower. Returns the action that removes it. */
+    Runnable add(String topic, Scope scope, Follower follower) {
         loop.execute(() -> {
-            Followed followed =
-                    topics.computeIfAbsent(topic, absent -> new Followed(new SubscriberIndex(), new HashSet<>()));
-            followed.index().add(follower, scope);
-            followed.followers().add(follower);
+            topics.computeIfAbsent(topic, absent -> new SubscriberIndex()).add(follower, scope);
             connection.accept(follower);
             follower.start();
         });
-        return () -> {
-            if (open.remove(follower)) {
-                loop.execute(() -> remove(topic, scope, follower));
-            }
-            follower.close();
-        };
+        return () -> loop.execute(() -> remove(topic, scope, follower));
     }
 
     private void remove(String topic, Scope scope, Follower follower) {
-        topics.computeIfPresent(topic, (name, followed) -> {
-            followed.index().remove(follower, scope);
-            followed.followers().remove(follower);
-            return followed.followers().isEmpty() ? null : followed;
+        topics.computeIfPresent(topic, (name, index) -> {
+            index.remove(follower, scope);
+            return index.isEmpty() ? null : index;
         });
     }
 
@@ -70,31 +54,27 @@ final class Subscriptions implements Store.Feed {
 
     private void report(Consumer<Follower> state) {
         connection = state;
-        topics.values().forEach(followed -> followed.followers().forEach(state));
+        topics.values().forEach(index -> index.forEach(state));
     }
 
     @Override
     public void onChanges(String topic, List<Change> changes) {
-        Followed followed = topics.get(topic);
-        if (followed != null) {
-            followed.index().deliver(Detached.changes(changes));
+        SubscriberIndex index = topics.get(topic);
+        if (index != null) {
+            index.deliver(Detached.changes(changes));
         }
     }
 
     @Override
     public void onDropped(String topic) {
-        Followed followed = topics.get(topic);
-        if (followed != null) {
-            followed.followers().forEach(Follower::connected); // each follower verifies its position and resets
+        SubscriberIndex index = topics.get(topic);
+        if (index != null) {
+            index.forEach(Follower::connected); // each follower verifies its position and resets
         }
     }
 
     @Override
     public boolean follows(String topic) {
         return topics.containsKey(topic);
-    }
-
-    void close() {
-        open.forEach(Follower::close);
     }
 }

@@ -12,9 +12,11 @@ import io.distsync.backend.LeaseRule;
 import io.distsync.backend.Page;
 import io.distsync.backend.RequestId;
 import io.distsync.backend.Selection;
+import io.distsync.backend.support.Epochs;
 import io.distsync.backend.support.MalformedDataException;
 import io.distsync.backend.support.TopicImage;
 import io.distsync.backend.support.TopicStore;
+import io.distsync.backend.support.TopicStores;
 import io.distsync.error.OutcomeUnknownException;
 import io.distsync.error.RejectedException;
 import io.distsync.log.LogEvent;
@@ -25,8 +27,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
@@ -39,8 +39,6 @@ import org.slf4j.LoggerFactory;
  * <p>Subscriptions are not in the log, so dropping an idle topic takes two sweeps. The first marks the topic. A member
  * that follows it then reads it through the log, which removes the mark. The second sweep drops a topic that has been
  * marked for {@link #IDLE_GRACE}.
- *
- * <p>The class exceeds 400 lines because all commands and queries share one state and its monitor.
  */
 final class Topics {
 
@@ -55,7 +53,6 @@ final class Topics {
     static final Duration TRIM_GRACE = Duration.ofSeconds(10);
 
     private static final Logger log = LoggerFactory.getLogger(Topics.class);
-    private static final Page ABSENT = new Page(Version.ABSENT, List.of(), false);
     private static final int MAX_TOPICS_PER_SWEEP = 1_000;
 
     /** The estimated memory of a topic without entries. */
@@ -80,20 +77,10 @@ final class Topics {
         }
     }
 
-    private final Map<String, TopicStore> stores = new ConcurrentHashMap<>();
-
-    /** The topics with a lease or with options that depend on time. */
-    private final Map<String, TopicStore> timed = new HashMap<>();
-
+    private final TopicStores stores;
     private final Map<String, Long> idleSince;
     private volatile long index;
     private volatile long logMillis;
-
-    /** The highest epoch of any dropped topic, or 0. */
-    private long droppedEpoch;
-
-    /** The lowest epoch of any later change, or 0 before the first {@link Command.OpenEpoch}. */
-    private long epoch;
 
     /** The entries that opened an epoch, oldest first. The list is immutable. */
     private volatile List<Lineage> epochs;
@@ -109,15 +96,12 @@ final class Topics {
     Topics(Snapshot snapshot) {
         index = snapshot.index();
         logMillis = snapshot.logMillis();
-        droppedEpoch = snapshot.droppedEpoch();
         epochs = snapshot.epochs();
-        epoch = epochs.isEmpty() ? 0 : epochs.get(epochs.size() - 1).epoch();
         idleSince = new HashMap<>(snapshot.idleSince());
+        long opened = epochs.isEmpty() ? 0 : epochs.get(epochs.size() - 1).epoch();
+        stores = new TopicStores(new Epochs(opened, snapshot.droppedEpoch()), this::publish);
         for (TopicImage image : snapshot.topics()) {
-            TopicStore store = TopicStore.restore(image, feed(image.topic()));
-            store.raiseEpoch(epoch);
-            stores.put(image.topic(), store);
-            account(image.topic(), store, -TOPIC_BYTES);
+            account(stores.restore(image), -TOPIC_BYTES);
         }
     }
 
@@ -159,19 +143,19 @@ final class Topics {
     // --- commands ---------------------------------------------------------------------------------------------------
 
     CommitResult commit(Commit commit) {
-        TopicStore existing = stores.get(commit.topic());
-        TopicStore store = existing != null ? existing : create(commit.topic());
+        TopicStore existing = stores.find(commit.topic());
+        TopicStore store = existing != null ? existing : stores.open(commit.topic(), wallMillis);
         long before = existing != null ? store.estimateBytes() : -TOPIC_BYTES;
         idleSince.remove(commit.topic());
         try {
             return store.commit(commit, logMillis);
         } finally {
-            account(commit.topic(), store, before);
+            account(store, before);
         }
     }
 
     Page read(String topic, Selection selection) {
-        return use(topic, ABSENT, store -> store.read(selection, logMillis));
+        return use(topic, Page.NOTHING, store -> store.read(selection, logMillis));
     }
 
     List<Lease> renew(List<Lease> leases) {
@@ -187,13 +171,13 @@ final class Topics {
     boolean sweep(List<String> names) {
         boolean more = names.size() >= MAX_TOPICS_PER_SWEEP;
         for (String name : names) {
-            TopicStore store = stores.get(name);
+            TopicStore store = stores.find(name);
             if (store != null) {
                 long before = store.estimateBytes();
                 store.sweep(logMillis, TopicStore.MAX_SWEEP);
                 more |= store.nextDueMillis() <= logMillis;
-                account(name, store, before);
-                if (needsIdleSweep(name, store, logMillis)) {
+                account(store, before);
+                if (needsIdleSweep(store, logMillis)) {
                     markOrDrop(name, store);
                 }
             }
@@ -203,12 +187,7 @@ final class Topics {
 
     /** Returns an epoch above all stored ones. The wall clock also raises it above those of a lost history. */
     long openEpoch() {
-        long stored = stores.values().stream()
-                .mapToLong(store -> store.head().epoch())
-                .max()
-                .orElse(0);
-        epoch = Math.max(wallMillis, Math.max(stored, Math.max(epoch, droppedEpoch)) + 1);
-        stores.values().forEach(store -> store.raiseEpoch(epoch));
+        long epoch = stores.openEpoch(wallMillis);
         List<Lineage> earlier = epochs;
         epochs = Stream.concat(earlier.stream(), Stream.of(new Lineage(applyingIndex, epoch)))
                 .toList();
@@ -218,11 +197,11 @@ final class Topics {
     long trim(List<String> names) {
         long total = bytes;
         for (String name : names) {
-            TopicStore store = stores.get(name);
+            TopicStore store = stores.find(name);
             if (store != null) {
                 long before = store.estimateBytes();
                 store.trimBefore(logMillis - TRIM_GRACE.toMillis());
-                account(name, store, before);
+                account(store, before);
             }
         }
         return total - bytes;
@@ -233,53 +212,39 @@ final class Topics {
             idleSince.put(name, logMillis);
             return;
         }
-        droppedEpoch = Math.max(droppedEpoch, store.head().epoch());
         bytes -= TOPIC_BYTES + store.estimateBytes();
-        stores.remove(name);
-        timed.remove(name);
+        stores.dropIfIdle(store, logMillis);
         effects.dropped().add(name);
     }
 
-    private boolean needsIdleSweep(String name, TopicStore store, long now) {
+    private boolean needsIdleSweep(TopicStore store, long now) {
         if (!store.isIdle(now)) {
             return false;
         }
-        Long marked = idleSince.get(name);
+        Long marked = idleSince.get(store.topic());
         return marked == null || now - marked >= IDLE_GRACE.toMillis();
     }
 
     private <R> R use(String topic, R ifAbsent, Function<TopicStore, R> operation) {
-        TopicStore store = stores.get(topic);
+        TopicStore store = stores.find(topic);
         if (store == null) {
             return ifAbsent;
         }
         long before = store.estimateBytes();
         R result = operation.apply(store);
         idleSince.remove(topic);
-        account(topic, store, before);
+        account(store, before);
         return result;
     }
 
-    private TopicStore create(String topic) {
-        long first = Math.max(wallMillis, Math.max(epoch, droppedEpoch + 1));
-        TopicStore store = new TopicStore(
-                topic, first, droppedEpoch == 0 ? Version.ABSENT : new Version(first, 0, 0), feed(topic));
-        stores.put(topic, store);
-        return store;
-    }
-
-    private Consumer<List<Change>> feed(String topic) {
-        return changes -> effects.published().add(new Published(topic, changes));
+    private void publish(String topic, List<Change> changes) {
+        effects.published().add(new Published(topic, changes));
     }
 
     /** Updates the size and the index of timed topics after an operation on a store. */
-    private void account(String topic, TopicStore store, long bytesBefore) {
+    private void account(TopicStore store, long bytesBefore) {
         bytes += store.estimateBytes() - bytesBefore;
-        if (store.isTimed() || store.nextDueMillis() != Long.MAX_VALUE) {
-            timed.put(topic, store);
-        } else {
-            timed.remove(topic);
-        }
+        stores.track(store);
     }
 
     // --- queries ----------------------------------------------------------------------------------------------------
@@ -294,7 +259,7 @@ final class Topics {
     }
 
     synchronized Lineage lineage() {
-        return new Lineage(index, epoch);
+        return new Lineage(index, stores.epochs().opened());
     }
 
     /** Returns whether this state had another epoch at the index of the lineage. */
@@ -319,22 +284,22 @@ final class Topics {
     /** Returns the bytes that trimming can free, for each topic that has any. */
     synchronized Map<String, Long> trimmableBytes() {
         Map<String, Long> trimmable = new HashMap<>();
-        stores.forEach((name, store) -> {
+        for (TopicStore store : stores.all()) {
             if (store.estimateTrimmableBytes() > 0) {
-                trimmable.put(name, store.estimateTrimmableBytes());
+                trimmable.put(store.topic(), store.estimateTrimmableBytes());
             }
-        });
+        }
         return trimmable;
     }
 
     /** Evaluates a function that does not change the store. An absent topic is an empty store. */
     synchronized <R> R inspect(String topic, Function<TopicStore, R> function) {
-        TopicStore store = stores.get(topic);
+        TopicStore store = stores.find(topic);
         return function.apply(store != null ? store : new TopicStore(topic, 1, Version.ABSENT, changes -> {}));
     }
 
     int size() {
-        return stores.size();
+        return stores.all().size();
     }
 
     /** Reads a topic at a log time. Returns nothing if a lease is due or the topic is marked, which requires a {@link Command.Read}. */
@@ -342,25 +307,20 @@ final class Topics {
         if (idleSince.containsKey(topic)) {
             return Optional.empty();
         }
-        TopicStore store = stores.get(topic);
-        return Optional.ofNullable(store == null ? ABSENT : store.peek(selection, Math.max(now, logMillis)));
+        TopicStore store = stores.find(topic);
+        return Optional.ofNullable(store == null ? Page.NOTHING : store.peek(selection, Math.max(now, logMillis)));
     }
 
     synchronized History history(String topic, Version after, int limit) {
-        TopicStore store = stores.get(topic);
-        if (store != null) {
-            return store.history(after, limit);
-        }
-        return after.isAbsent()
-                ? new History.Changes(List.of(), Version.ABSENT)
-                : new History.Gone(Version.ABSENT, Version.ABSENT);
+        TopicStore store = stores.find(topic);
+        return store == null ? History.ofAbsentTopic(after) : store.history(after, limit);
     }
 
     /** Returns all entries of a topic that are not overdue at the last logged time. */
     synchronized Page entries(String topic) {
-        TopicStore store = stores.get(topic);
+        TopicStore store = stores.find(topic);
         if (store == null) {
-            return ABSENT;
+            return Page.NOTHING;
         }
         List<Entry> entries = store.image().entries().stream()
                 .filter(item -> item.deadlineMillis() > logMillis)
@@ -380,17 +340,17 @@ final class Topics {
     synchronized Optional<Command.Sweep> dueSweep(long now) {
         List<String> due = new ArrayList<>();
         boolean leases = false;
-        for (Map.Entry<String, TopicStore> topic : timed.entrySet()) {
-            long deadline = topic.getValue().nextDueMillis();
+        for (TopicStore store : stores.timed()) {
+            long deadline = store.nextDueMillis();
             leases |= deadline != Long.MAX_VALUE;
-            if (deadline <= now || needsIdleSweep(topic.getKey(), topic.getValue(), now)) {
-                due.add(topic.getKey());
+            if (deadline <= now || needsIdleSweep(store, now)) {
+                due.add(store.topic());
             }
             if (due.size() == MAX_TOPICS_PER_SWEEP) {
                 break;
             }
         }
-        boolean tick = !timed.isEmpty() && now - logMillis >= (leases ? LEASE_TICK_MILLIS : IDLE_TICK_MILLIS);
+        boolean tick = !stores.timed().isEmpty() && now - logMillis >= (leases ? LEASE_TICK_MILLIS : IDLE_TICK_MILLIS);
         return tick || !due.isEmpty() ? Optional.of(new Command.Sweep(due)) : Optional.empty();
     }
 
@@ -400,8 +360,7 @@ final class Topics {
     }
 
     synchronized Snapshot snapshot() {
-        List<TopicImage> images =
-                stores.values().stream().map(TopicStore::image).toList();
-        return new Snapshot(index, logMillis, droppedEpoch, epochs, new HashMap<>(idleSince), images);
+        List<TopicImage> images = stores.all().stream().map(TopicStore::image).toList();
+        return new Snapshot(index, logMillis, stores.epochs().dropped(), epochs, new HashMap<>(idleSince), images);
     }
 }

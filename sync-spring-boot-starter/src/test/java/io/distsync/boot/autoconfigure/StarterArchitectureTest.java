@@ -196,6 +196,6 @@ class StarterArchitectureTest {
     static final ArchRule coreInternalsAreNotUsed = noClasses()
             .should()
             .dependOnClassesThat()
-            .resideInAPackage("io.distsync.backend.support..")
+            .resideInAnyPackage("io.distsync.backend.support..", "io.distsync.internal.backend..")
             .because("the starter must use only the public API and the backend builders");
 }
