@@ -39,18 +39,22 @@ public sealed interface Check {
         }
     }
 
+    /** Returns a check that the entry has exactly this version. */
     static Check versionIs(String key, Version version) {
         return new VersionIs(key, version);
     }
 
+    /** Returns a check that the entry does not exist. */
     static Check absent(String key) {
         return new VersionIs(key, Version.ABSENT);
     }
 
+    /** Returns a check that the entry exists. */
     static Check exists(String key) {
         return new Exists(key);
     }
 
+    /** Returns a check that the topic has recorded no newer token under this name. */
     static Check fence(String name, Version token) {
         return new Fence(name, token);
     }

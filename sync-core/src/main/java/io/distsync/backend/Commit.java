@@ -18,7 +18,7 @@ import java.util.Map;
  * id. The store does not remember conflicts or commits without effect. If its request memory does not reach back to
  * {@code known}, the store cannot rule out an earlier attempt and replies with {@link CommitResult.TooOld}.
  *
- * @param topic the topic name; the backend validates it with {@link Limits#checkTopic} on first use
+ * @param topic the topic name, which the backend validates with {@link Limits#checkTopic}
  * @param request the unique id of this commit; every retry uses the same id
  * @param known the newest version of the topic that the sender knew before the first attempt
  * @param checks the preconditions, at most {@link Limits#MAX_MUTATIONS}

@@ -37,14 +37,17 @@ public sealed interface LeaseRule {
         }
     }
 
+    /** Returns the rule that keeps the current lease. */
     static LeaseRule keep() {
         return Keep.INSTANCE;
     }
 
+    /** Returns the rule that removes the current lease. */
     static LeaseRule none() {
         return None.INSTANCE;
     }
 
+    /** Returns the rule that grants a lease. The time to live must be from 1 ms to 365 days. */
     static LeaseRule set(String id, Duration ttl) {
         return new Set(id, Limits.checkLease(ttl));
     }

@@ -63,26 +63,32 @@ public sealed interface Mutation {
         }
     }
 
+    /** Returns a {@link Put} that removes any lease of the entry. */
     static Mutation put(String key, Payload payload) {
         return new Put(key, payload, LeaseRule.none());
     }
 
+    /** Returns a {@link Put} with the given effect on the lease. */
     static Mutation put(String key, Payload payload, LeaseRule lease) {
         return new Put(key, payload, lease);
     }
 
+    /** Returns a {@link PutSequential} with the given lease. */
     static Mutation putSequential(String prefix, Payload payload, LeaseRule lease) {
         return new PutSequential(prefix, payload, lease);
     }
 
+    /** Returns a {@link Delete} of the key. */
     static Mutation delete(String key) {
         return new Delete(key);
     }
 
+    /** Returns an {@link Add} that keeps any lease of the entry. */
     static Mutation add(String key, long delta) {
         return new Add(key, delta, LeaseRule.keep());
     }
 
+    /** Returns an {@link Add} with the given effect on the lease. */
     static Mutation add(String key, long delta, LeaseRule lease) {
         return new Add(key, delta, lease);
     }

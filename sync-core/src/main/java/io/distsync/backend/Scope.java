@@ -28,14 +28,17 @@ public sealed interface Scope {
         }
     }
 
+    /** Returns the scope with a snapshot of all entries and every later change. */
     static Scope entries() {
         return Entries.INSTANCE;
     }
 
+    /** Returns the scope with every change and no snapshot. */
     static Scope log() {
         return Log.INSTANCE;
     }
 
+    /** Returns the scope with a snapshot and the changes of 1 to {@value Limits#MAX_PAGE} keys. */
     static Scope keys(Set<String> keys) {
         return new Keys(keys);
     }

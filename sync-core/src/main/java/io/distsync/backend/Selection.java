@@ -47,10 +47,12 @@ public sealed interface Selection {
         return Keys.NONE;
     }
 
+    /** Selects the existing entries with these keys, in the given order. */
     static Selection keys(String... keys) {
         return new Keys(List.of(keys));
     }
 
+    /** Selects the existing entries with these keys, in the order of the list. */
     static Selection keys(List<String> keys) {
         return new Keys(keys);
     }

@@ -15,13 +15,12 @@ import org.jspecify.annotations.Nullable;
  * calling thread, as it always does in the local backend, or on a thread of the client library. Dependent actions must
  * therefore be short and must not block.
  *
- * <p><b>Failures.</b> A stage fails with {@link io.distsync.error.NotAppliedException} if the attempt certainly had no
- * effect, and with {@link io.distsync.error.OutcomeUnknownException} if it may have had an effect. A backend makes one
- * attempt per call and never retries. The caller can safely resend the same {@link Commit}, because the store remembers
- * the outcome of each request id. Malformed arguments cause an {@link IllegalArgumentException} before any I/O.
+ * <p>A commit is atomic with its broadcast: every committed change eventually reaches the subscriptions, even after a
+ * crash. A backend makes one attempt per call. A stage fails with {@link io.distsync.error.NotAppliedException} if the
+ * attempt certainly had no effect, and with {@link io.distsync.error.OutcomeUnknownException} otherwise.
  *
- * <p><b>Order.</b> The commits and reads of one topic are linearizable. A commit is atomic with its broadcast: every
- * committed change eventually reaches the subscriptions, even after a crash. There is no order between topics.
+ * <p>The {@linkplain io.distsync.backend package documentation} defines the values, the steps of a commit and the failures.
+ * To implement this interface, extend {@code io.distsync.backend.support.AbstractSyncBackend}.
  */
 public interface SyncBackend extends AutoCloseable {
 
@@ -40,7 +39,8 @@ public interface SyncBackend extends AutoCloseable {
     /**
      * Returns the changes after a position, oldest first, as {@link History.Changes}. Returns {@link History.Gone} if
      * the position was trimmed, lies ahead of the log or is not on the current chain of links. A page holds whole
-     * commits only. It exceeds {@code limit} changes only if a single commit does.
+     * commits only. It exceeds {@code limit} changes only if a single commit does. If the position lies inside a commit,
+     * the page starts with the rest of that commit.
      *
      * @param after the position, or {@link Version#ABSENT} for the beginning of the topic
      */

@@ -69,14 +69,17 @@ public record TopicOptions(Retention retention, boolean logPayloads, long idleMi
             }
         }
 
+        /** Retains the given number of changes, at least {@value Limits#MAX_MUTATIONS}. */
         public static Retention changes(long changes) {
             return new Retention(changes, 0);
         }
 
+        /** Retains each change for the given time, and the last {@value Limits#MAX_MUTATIONS} changes at any age. */
         public static Retention age(Duration age) {
             return new Retention(Limits.MAX_MUTATIONS, age.toMillis());
         }
 
+        /** Retains all changes, so the log is never trimmed. */
         public static Retention everything() {
             return new Retention(Long.MAX_VALUE, 0);
         }

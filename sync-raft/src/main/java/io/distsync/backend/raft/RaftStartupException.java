@@ -33,6 +33,7 @@ public final class RaftStartupException extends IllegalStateException {
         this.reason = reason;
     }
 
+    /** Returns why the member could not start. */
     public Reason reason() {
         return reason;
     }
