@@ -52,8 +52,10 @@ class DatabaseToolkitTest {
 
     @Test
     void deletingAnAbsentKeyCausesNoChange() {
-        assertThat(MutationRules.countChanges(commit, key -> one, head.revision())).isEqualTo(4);
-        assertThat(MutationRules.countChanges(commit, key -> null, head.revision())).isEqualTo(3);
+        assertThat(MutationRules.countChanges(commit, key -> one, head.revision()))
+                .isEqualTo(4);
+        assertThat(MutationRules.countChanges(commit, key -> null, head.revision()))
+                .isEqualTo(3);
     }
 
     @Test

@@ -6,6 +6,7 @@ import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BiConsumer;
@@ -55,7 +56,7 @@ public final class TopicStores {
     }
 
     private TopicStore create(String topic, long wallMillis) {
-        Epochs current = epochs.get();
+        Epochs current = epochs();
         long epoch = current.forNewTopic(wallMillis);
         return new TopicStore(topic, epoch, current.horizon(epoch), feedOf(topic));
     }
@@ -63,7 +64,7 @@ public final class TopicStores {
     /** Adds a topic from a snapshot and returns it. */
     public TopicStore restore(TopicImage image) {
         TopicStore store = TopicStore.restore(image, feedOf(image.topic()));
-        store.raiseEpoch(epochs.get().opened());
+        store.raiseEpoch(epochs().opened());
         stores.put(store.topic(), store);
         track(store);
         return store;
@@ -142,6 +143,6 @@ public final class TopicStores {
 
     /** Returns the state that a snapshot must hold in addition to the {@linkplain TopicStore#image images} of the topics. */
     public Epochs epochs() {
-        return epochs.get();
+        return Objects.requireNonNull(epochs.get());
     }
 }
