@@ -67,15 +67,6 @@ final class CommitAttempt<T> {
         this.startedNanos = startedNanos;
     }
 
-    /** Takes over a commit that {@link UncontendedUpdate} has already sent. */
-    void adopt(Draft<T> sentDraft, Commit sentCommit, CompletableFuture<CommitResult> reply) {
-        markAllSent();
-        state = CommitState.IN_FLIGHT;
-        draft = sentDraft;
-        commit = sentCommit;
-        step = reply;
-    }
-
     /** Proceeds as far as possible without waiting. Returns the step to wait for, or {@code null} if the attempt has ended. */
     @Nullable
     CompletableFuture<?> advance() {

@@ -20,10 +20,7 @@ import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 
-/**
- * Turns each call into an {@link Operation}. The blocking and asynchronous forms share a factory method, except that a
- * blocking update uses the pipeline's fast path.
- */
+/** Turns each call into an {@link Operation}. The blocking and asynchronous forms share a factory method. */
 final class DefaultSyncMap<V> implements SyncMap<V> {
 
     private final TopicRuntime<V> runtime;
@@ -47,7 +44,7 @@ final class DefaultSyncMap<V> implements SyncMap<V> {
 
     @Override
     public Versioned<V> update(String key, UnaryOperator<V> update) {
-        return updateBlocking(key, update, LeaseRule.keep());
+        return updateOperation(key, update, LeaseRule.keep()).run();
     }
 
     @Override
@@ -57,17 +54,12 @@ final class DefaultSyncMap<V> implements SyncMap<V> {
 
     @Override
     public Versioned<V> update(String key, UnaryOperator<V> update, LeaseOptions lease) {
-        return updateBlocking(key, update, lease.rule());
+        return updateOperation(key, update, lease.rule()).run();
     }
 
     @Override
     public CompletableFuture<Versioned<V>> updateAsync(String key, UnaryOperator<V> update, LeaseOptions lease) {
         return updateOperation(key, update, lease.rule()).start();
-    }
-
-    private Versioned<V> updateBlocking(String key, UnaryOperator<V> update, LeaseRule lease) {
-        requireOpen();
-        return pipeline.update(Limits.checkKey(key), update, lease);
     }
 
     private Operation<V, Versioned<V>> updateOperation(String key, UnaryOperator<V> update, LeaseRule lease) {

@@ -58,19 +58,6 @@ final class Operations {
             return null;
         }
 
-        /** Returns the draft for a function call that {@link UncontendedUpdate} has already made. */
-        Draft<T> draftOf(@Nullable T after, @Nullable Payload payload, @Nullable Throwable failure) {
-            Draft<T> draft = new Draft<>(pipeline().planner(), 1);
-            DraftEntry entry = draft.entry(key());
-            draft.check(entry);
-            if (payload != null) {
-                draft.put(entry, payload, lease);
-            }
-            value = after;
-            recordApplied(entry, failure);
-            return draft;
-        }
-
         @Override
         void onCommitted(Committed committed) {
             succeed(versioned(storedValue(Objects.requireNonNull(value)), committed));

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  */
 public interface SyncTracing {
 
-    /** Traces nothing, which allows the service to use its fast paths. */
+    /** Traces nothing, which allows the service to skip creating spans. */
     SyncTracing NONE = new SyncTracing() {
         @Override
         public boolean isEnabled() {

@@ -56,7 +56,7 @@ final class TopicRuntime<T> {
     // --- the single state -------------------------------------------------------------------------------------------
 
     Versioned<T> update(UnaryOperator<T> update) {
-        return pipeline.update(STATE_KEY, update, LeaseRule.keep());
+        return new Operations.Update<>(pipeline, STATE_KEY, update, LeaseRule.keep()).run();
     }
 
     CompletableFuture<Versioned<T>> updateAsync(UnaryOperator<T> update) {

@@ -2,7 +2,6 @@ package io.distsync;
 
 import io.distsync.backend.Commit;
 import io.distsync.backend.CommitResult;
-import io.distsync.backend.LeaseRule;
 import io.distsync.concurrent.CombiningLock;
 import io.distsync.error.NotAppliedException;
 import io.distsync.error.OutcomeUnknownException;
@@ -12,10 +11,8 @@ import io.distsync.version.Limits;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.locks.LockSupport;
-import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -91,18 +88,6 @@ final class UpdatePipeline<T> {
         }
     }
 
-    /** Updates an entry and waits for the outcome. Takes the fast path if the lock is free and tracing is off. */
-    Versioned<T> update(String key, UnaryOperator<T> function, LeaseRule lease) {
-        if (tracingEnabled) {
-            return new Operations.Update<>(this, key, function, lease).run();
-        }
-        Objects.requireNonNull(function, "update");
-        requireWritable();
-        return tryLockForBlockingCall()
-                ? UncontendedUpdate.run(this, key, function, lease)
-                : enqueueAndAwait(new Operations.Update<>(this, key, function, lease));
-    }
-
     private boolean tryLockForBlockingCall() {
         return remote ? lock.tryLock() : lock.tryLockSpinning();
     }
@@ -122,12 +107,6 @@ final class UpdatePipeline<T> {
         } else {
             lock.wakeLater(operation);
         }
-    }
-
-    private <R> R enqueueAndAwait(WriteOperation<T, R> operation) {
-        operation.markBlocking();
-        enqueue(operation);
-        return operation.await();
     }
 
     private void enqueue(WriteOperation<T, ?> operation) {
