@@ -7,7 +7,7 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** A write to one key that can share a commit with other writes. {@link Operations} holds the implementations. */
-abstract non-sealed class BatchableOperation<T, R> extends WriteOperation<T, R> {
+abstract class BatchableOperation<T, R> extends WriteOperation<T, R> {
 
     /*
      * Threads. Only the combiner accesses the mutable fields. They describe the latest draft, because a retry applies the
@@ -19,8 +19,8 @@ abstract non-sealed class BatchableOperation<T, R> extends WriteOperation<T, R> 
     private int mutationIndex;
     private @Nullable Throwable deferredFailure;
 
-    BatchableOperation(UpdatePipeline<T> pipeline, String key) {
-        super(pipeline);
+    BatchableOperation(TopicClient<T> client, String key) {
+        super(client);
         this.key = key;
     }
 
@@ -38,11 +38,12 @@ abstract non-sealed class BatchableOperation<T, R> extends WriteOperation<T, R> 
         return key;
     }
 
-    /** Records the effect of {@link #apply}, before later operations change the entry. */
-    final void recordApplied(DraftEntry target, @Nullable Throwable failure) {
+    /** Applies the operation and records the effect, before later operations change the entry. */
+    final void addTo(Draft<T> draft) {
+        DraftEntry target = draft.beginOperation(key, headers());
+        deferredFailure = apply(draft, target);
         entry = target;
         mutationIndex = target.mutationIndex;
-        deferredFailure = failure;
     }
 
     @Override
@@ -73,10 +74,8 @@ abstract non-sealed class BatchableOperation<T, R> extends WriteOperation<T, R> 
 
     /** Returns the operation's own value or, if the topic is conflated, the last value of the batch. */
     final T storedValue(T ownValue) {
-        return pipeline().topic().conflated()
-                ? pipeline()
-                        .format()
-                        .startingValue(key, Objects.requireNonNull(entry).payload())
+        return format().topic().conflated()
+                ? format().startingValue(key, Objects.requireNonNull(entry).payload())
                 : ownValue;
     }
 }

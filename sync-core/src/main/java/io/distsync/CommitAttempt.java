@@ -7,13 +7,17 @@ import io.distsync.backend.CommitResult.Conflict;
 import io.distsync.backend.Page;
 import io.distsync.backend.Selection;
 import io.distsync.concurrent.Backoff;
+import io.distsync.concurrent.CombiningLock;
 import io.distsync.error.OutcomeUnknownException;
+import io.distsync.log.LogEvent;
 import io.distsync.version.Version;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Commits one batch of operations: reads missing entries, sends the commit, retries, and completes the operations. {@link
@@ -30,6 +34,8 @@ final class CommitAttempt<T> {
      * Loops on the path of a successful commit use an index, to avoid allocating an iterator.
      */
 
+    private static final Logger log = LoggerFactory.getLogger(CommitAttempt.class);
+
     private static final Backoff OUTAGE_BACKOFF = new Backoff(Duration.ofMillis(1), Duration.ofMillis(250));
 
     /** The delays are short, because a delay only has to give a few competing nodes time for one commit each. */
@@ -37,7 +43,11 @@ final class CommitAttempt<T> {
 
     private static final int IMMEDIATE_CONFLICT_RETRIES = 3;
 
-    private final UpdatePipeline<T> pipeline;
+    private final TopicClient<T> client;
+    private final CommitPlanner<T> planner;
+    private final CombiningLock<WriteOperation<T, ?>> lock;
+
+    /** The start time for the metrics, or 0 if they are disabled. */
     private final long startedNanos;
 
     private List<WriteOperation<T, ?>> batch;
@@ -58,13 +68,20 @@ final class CommitAttempt<T> {
     /**
      * Creates an attempt that has sent nothing yet.
      *
+     * @param lock the lock that the combiner holds, whose queue takes back the operations that do not fit into the commit
      * @param batch either one {@link CommitOperation} or any number of {@link BatchableOperation}s
-     * @param startedNanos see {@link ServiceContext#startNanos}
      */
-    CommitAttempt(UpdatePipeline<T> pipeline, List<WriteOperation<T, ?>> batch, long startedNanos) {
-        this.pipeline = pipeline;
+    CommitAttempt(
+            TopicClient<T> client,
+            CommitPlanner<T> planner,
+            CombiningLock<WriteOperation<T, ?>> lock,
+            List<WriteOperation<T, ?>> batch) {
+        this.client = client;
+        this.planner = planner;
+        this.lock = lock;
         this.batch = batch;
-        this.startedNanos = startedNanos;
+        ServiceContext context = client.context();
+        this.startedNanos = context.metrics().isEnabled() ? context.time().nanos() : 0;
     }
 
     /** Proceeds as far as possible without waiting. Returns the step to wait for, or {@code null} if the attempt has ended. */
@@ -91,16 +108,16 @@ final class CommitAttempt<T> {
     // --- starting a step --------------------------------------------------------------------------------------------
 
     private void startStep() {
-        if (pipeline.isAborted()) {
+        if (client.isAborted()) {
             abort();
             state = CommitState.ABANDONED;
         } else if (retries > 0 && allDone()) {
-            pipeline.cache().invalidateAll();
+            planner.cache().invalidateAll();
             state = CommitState.ABANDONED;
         } else if (commit != null) {
-            step = pipeline.send(commit, batch);
+            step = send(commit);
         } else {
-            Set<String> missing = pipeline.planner().missingKeys(batch);
+            Set<String> missing = planner.missingKeys(batch);
             if (missing.isEmpty()) {
                 planAndSend();
             } else {
@@ -111,9 +128,7 @@ final class CommitAttempt<T> {
 
     private CompletableFuture<ReadReply> read(Set<String> keys) {
         try {
-            return pipeline.context()
-                    .backend()
-                    .read(pipeline.topic().name(), Selection.keys(List.copyOf(keys)))
+            return client.read(Selection.keys(List.copyOf(keys)))
                     .thenApply(page -> new ReadReply(keys, page))
                     .toCompletableFuture();
         } catch (RuntimeException e) {
@@ -129,15 +144,14 @@ final class CommitAttempt<T> {
             return;
         }
         Commit planned = plan();
-        if (!pipeline.isAborted() && markAllSent()) {
+        if (!client.isAborted() && markAllSent()) {
             state = CommitState.IN_FLIGHT;
             commit = planned;
-            step = pipeline.send(planned, batch);
+            step = send(planned);
         }
     }
 
     private Commit plan() {
-        CommitPlanner<T> planner = pipeline.planner();
         CommitOperation<T> explicit = explicitCommit();
         if (explicit != null) {
             return planner.commitOf(explicit);
@@ -145,11 +159,25 @@ final class CommitAttempt<T> {
         Draft<T> planned = planner.draft(batch);
         int fitting = planned.operationCount();
         if (fitting < batch.size()) {
-            pipeline.lock().requeue(batch.subList(fitting, batch.size()));
+            lock.requeue(batch.subList(fitting, batch.size()));
             batch = List.copyOf(batch.subList(0, fitting));
         }
         draft = planned;
-        return planner.commitOf(planned.checks(), planned.mutations(), planned.headers());
+        return planner.commitOf(planned);
+    }
+
+    /** Sends the commit once, within a span if tracing is on. */
+    private CompletableFuture<CommitResult> send(Commit planned) {
+        lock.recordProgress();
+        if (!client.isTraced()) {
+            return client.commit(planned);
+        }
+        SyncTracing.Span span = client.context()
+                .tracing()
+                .commit(client.givenName(), batch.get(0).span(), batch.size());
+        CompletableFuture<CommitResult> reply = client.commit(planned);
+        var unused = reply.whenComplete((result, failure) -> span.end(SpanOutcomes.ofCommit(result), failure));
+        return reply;
     }
 
     // --- finishing a step -------------------------------------------------------------------------------------------
@@ -165,12 +193,12 @@ final class CommitAttempt<T> {
         if (result instanceof CommitResult reply) {
             onReply(reply);
         } else if (result instanceof ReadReply read) {
-            pipeline.cache().recordRead(read.keys(), read.page());
+            planner.cache().recordRead(read.keys(), read.page());
         }
     }
 
     private void onReply(CommitResult reply) {
-        pipeline.outage().end();
+        client.recordReply();
         state = state.afterReply(reply);
         if (reply instanceof Committed committed) {
             onCommitted(committed);
@@ -183,34 +211,36 @@ final class CommitAttempt<T> {
 
     private void onCommitted(Committed committed) {
         if (draft == null) {
-            pipeline.cache().invalidateChanged(committed);
+            planner.cache().invalidateChanged(committed);
         } else {
             draft.updateCache(committed);
         }
-        pipeline.planner().acknowledge(committed);
+        planner.acknowledge(committed);
         for (int i = 0; i < batch.size(); i++) {
             batch.get(i).complete(committed);
         }
-        if (pipeline.context().metrics().isEnabled()) {
+        ServiceContext context = client.context();
+        if (context.metrics().isEnabled()) {
             long succeeded = batch.stream()
                     .filter(operation -> operation.failure() == null)
                     .count();
-            pipeline.context().recordCommit(pipeline.topic(), (int) succeeded, startedNanos);
+            Duration elapsed = Duration.ofNanos(context.time().nanos() - startedNanos);
+            context.metrics().committed(client.givenName(), (int) succeeded, elapsed);
         }
     }
 
     private void onConflict(Conflict conflict) {
-        pipeline.cache().recordHead(conflict.head());
+        planner.cache().recordHead(conflict.head());
         CommitOperation<T> explicit = explicitCommit();
         if (state == CommitState.ABANDONED) {
-            failAll(new OutcomeUnknownException("an earlier attempt to commit to topic '" + topicName()
+            failAll(new OutcomeUnknownException("an earlier attempt to commit to topic '" + client.givenName()
                     + "' got no reply; it may still arrive and pass its checks"));
         } else if (explicit != null) {
             state = CommitState.REJECTED;
             explicit.complete(conflict);
         } else {
-            pipeline.cache().recordConflict(conflict);
-            pipeline.context().metrics().conflict(topicName());
+            planner.cache().recordConflict(conflict);
+            client.context().metrics().conflict(client.givenName());
             prepareRetry();
             batch.forEach(operation -> operation.countConflict(conflict.head()));
             backOff(conflictDelay(retries));
@@ -228,10 +258,10 @@ final class CommitAttempt<T> {
 
     /** The store has trimmed the request ids that would show whether it has seen the commit. */
     private void onTooOld(Version head) {
-        pipeline.cache().invalidateAll();
-        pipeline.cache().recordHead(head);
+        planner.cache().invalidateAll();
+        planner.cache().recordHead(head);
         if (state == CommitState.ABANDONED) {
-            failAll(new OutcomeUnknownException("topic '" + topicName() + "' has advanced to " + head
+            failAll(new OutcomeUnknownException("topic '" + client.givenName() + "' has advanced to " + head
                     + ", and the store no longer knows whether it applied the commit"));
         } else {
             prepareRetry();
@@ -242,7 +272,7 @@ final class CommitAttempt<T> {
         CommitState before = state;
         state = before.afterFailure(failure);
         if (!state.isFinal()) {
-            pipeline.outage().recordFailure(failure);
+            client.recordFailure(failure);
             prepareRetry();
             backOff(OUTAGE_BACKOFF.delay(retries));
         } else if (state == CommitState.REJECTED) {
@@ -255,14 +285,19 @@ final class CommitAttempt<T> {
         }
     }
 
+    /** Handles an unexpected exception, for example from a codec or a meter. The cache may be half updated and is dropped. */
     private void onInternalError(Throwable error) {
         state = CommitState.ABANDONED;
-        pipeline.onInternalError(error);
+        LogEvent.PIPELINE_FAILED
+                .on(log)
+                .setCause(error)
+                .log("Unexpected error during an update of topic '{}'; the topic remains usable", client.givenName());
         failAll(
                 commit == null
                         ? error
                         : new OutcomeUnknownException(
-                                "unexpected error while a commit to topic '" + topicName() + "' was in flight", error));
+                                "unexpected error while a commit to topic '" + client.givenName() + "' was in flight",
+                                error));
     }
 
     private void prepareRetry() {
@@ -274,9 +309,9 @@ final class CommitAttempt<T> {
     }
 
     private void backOff(Duration delay) {
-        if (!delay.isZero() && !allDone() && !pipeline.isAborted()) {
+        if (!delay.isZero() && !allDone() && !client.isAborted()) {
             CompletableFuture<Void> elapsed = new CompletableFuture<>();
-            pipeline.context().timer().schedule(() -> elapsed.complete(null), delay);
+            client.context().timer().schedule(() -> elapsed.complete(null), delay);
             step = elapsed;
         }
     }
@@ -303,7 +338,7 @@ final class CommitAttempt<T> {
                 return;
             }
         }
-        pipeline.context().dispatcher().execute(continuation);
+        client.context().dispatcher().execute(continuation);
     }
 
     @SuppressWarnings("unchecked") // all operations of a pipeline have the value type of its topic
@@ -338,11 +373,7 @@ final class CommitAttempt<T> {
 
     /** Fails the operations that have no outcome yet, and drops the cached state on which they were planned. */
     private void failAll(Throwable failure) {
-        pipeline.cache().invalidateAll();
+        planner.cache().invalidateAll();
         batch.stream().filter(operation -> !operation.isDone()).forEach(operation -> operation.fail(failure));
-    }
-
-    private String topicName() {
-        return pipeline.topic().givenName();
     }
 }

@@ -9,7 +9,6 @@ import io.distsync.version.Version;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Collects the checks and mutations of a commit. Checks see the state before the first mutation, and mutations apply in
@@ -57,12 +56,6 @@ public final class CommitBuilder<V> {
     /** Writes a new entry whose key is the prefix followed by the zero-padded revision of this change. */
     public CommitBuilder<V> putSequential(String prefix, V value, LeaseOptions lease) {
         return mutate(Mutation.putSequential(prefix, payload(value), lease.rule()));
-    }
-
-    /** Writes a value that was computed from the previous payload. The entry keeps its lease. */
-    CommitBuilder<V> update(String key, V value, @Nullable Payload previous) {
-        return mutate(Mutation.put(
-                key, format.payload(value, previous), LeaseOptions.keep().rule()));
     }
 
     public CommitBuilder<V> delete(String key) {

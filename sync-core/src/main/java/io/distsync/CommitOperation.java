@@ -20,7 +20,7 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An explicit commit from a {@link CommitBuilder}. It never shares a batch, and it returns a conflict to its caller
+ * A commit whose checks and mutations the caller has chosen. It never shares a batch, and it returns a conflict to its caller
  * instead of retrying.
  */
 final class CommitOperation<V> extends WriteOperation<V, CommitOutcome<V>> {
@@ -30,16 +30,16 @@ final class CommitOperation<V> extends WriteOperation<V, CommitOutcome<V>> {
     private final Selection selection;
     private @Nullable Page selected; // published with the outcome
 
-    CommitOperation(UpdatePipeline<V> pipeline, CommitBuilder<V> builder) {
-        super(pipeline);
-        this.checks = List.copyOf(builder.checks());
-        this.mutations = List.copyOf(builder.mutations());
-        this.selection = builder.selection();
-        pipeline.format().requireWithinSizeLimit(mutations);
+    CommitOperation(TopicClient<V> client, List<Check> checks, List<Mutation> mutations, Selection selection) {
+        super(client);
+        this.checks = List.copyOf(checks);
+        this.mutations = List.copyOf(mutations);
+        this.selection = selection;
+        client.format().requireWithinSizeLimit(this.mutations);
     }
 
     Commit toCommit(RequestId request, Version known) {
-        Topic<V> topic = pipeline().topic();
+        Topic<V> topic = format().topic();
         List<Map<String, String>> headers =
                 headers().isEmpty() ? List.of() : Collections.nCopies(mutations.size(), headers());
         return new Commit(topic.name(), request, known, checks, mutations, selection, topic.options(), headers);
@@ -83,9 +83,9 @@ final class CommitOperation<V> extends WriteOperation<V, CommitOutcome<V>> {
     private CommitOutcome.Written<V> written(Mutation mutation, @Nullable Change change) {
         if (change == null) {
             String key = ((Mutation.Delete) mutation).key();
-            return new CommitOutcome.Written<>(key, pipeline().format().absent(Version.ABSENT), false);
+            return new CommitOutcome.Written<>(key, format().absent(Version.ABSENT), false);
         }
-        Versioned<V> versioned = pipeline().format().versioned(change);
+        Versioned<V> versioned = format().versioned(change);
         return new CommitOutcome.Written<>(change.key(), versioned, true);
     }
 
@@ -93,13 +93,12 @@ final class CommitOperation<V> extends WriteOperation<V, CommitOutcome<V>> {
         if (failed.fence() != null) {
             return new CommitOutcome.Failed<>(failed.check(), null, failed.fence());
         }
-        Versioned<V> current = failed.entry() == null
-                ? pipeline().format().absent(Version.ABSENT)
-                : pipeline().format().versioned(failed.entry());
+        Versioned<V> current =
+                failed.entry() == null ? format().absent(Version.ABSENT) : format().versioned(failed.entry());
         return new CommitOutcome.Failed<>(failed.check(), current, null);
     }
 
     private MapPage<V> page(Page page) {
-        return pipeline().format().page(page);
+        return format().page(page);
     }
 }

@@ -1,17 +1,13 @@
 package io.distsync;
 
-import io.distsync.backend.Check;
 import io.distsync.backend.Commit;
 import io.distsync.backend.CommitResult.Committed;
-import io.distsync.backend.Mutation;
 import io.distsync.backend.RequestId;
 import io.distsync.backend.Selection;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ThreadLocalRandom;
-import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -21,27 +17,16 @@ import org.jspecify.annotations.Nullable;
  */
 final class CommitPlanner<T> {
 
-    /*
-     * Threads. Any thread may call attach() and requireOutsideFunction(). Only the combiner plans and acknowledges commits.
-     */
-
-    private static final long NO_THREAD = -1;
+    /* Threads. Any thread may call attach(). Only the combiner plans and acknowledges commits. */
 
     private final TopicFormat<T> format;
     private final EntryCache cache = new EntryCache();
     private final long senderId = ThreadLocalRandom.current().nextLong();
     private long sequence;
-    private volatile @Nullable Replica<T> replica;
-
-    /** The thread inside an update function. A thread only compares this with its own id, so a stale read is harmless. */
-    private long functionThreadId = NO_THREAD;
+    private volatile @Nullable LocalView replica;
 
     CommitPlanner(TopicFormat<T> format) {
         this.format = format;
-    }
-
-    TopicFormat<T> format() {
-        return format;
     }
 
     EntryCache cache() {
@@ -49,14 +34,14 @@ final class CommitPlanner<T> {
     }
 
     /** Sets the replica that receives this node's commits and supplies the changes of other nodes. */
-    void attach(@Nullable Replica<T> view) {
+    void attach(@Nullable LocalView view) {
         replica = view;
     }
 
     /** Copies a newer state from the replica into the cache, which avoids a predictable conflict. */
-    void refreshFromReplica() {
-        Replica<T> view = replica;
-        if (view != null && cache.isBehind(view.current().version())) {
+    private void refreshFromReplica() {
+        LocalView view = replica;
+        if (view != null && cache.isBehind(view.version())) {
             cache.putIfNewer(view.known());
         }
     }
@@ -64,7 +49,7 @@ final class CommitPlanner<T> {
     /** Records the new head and updates the replica. Runs before the callers are notified, so they read their own writes. */
     void acknowledge(Committed committed) {
         cache.recordHead(committed.head());
-        Replica<T> view = replica;
+        LocalView view = replica;
         if (view != null) {
             view.acknowledged(committed.outcomes());
         }
@@ -86,9 +71,9 @@ final class CommitPlanner<T> {
 
     /** Applies as many {@link BatchableOperation}s as fit into one commit, in order, and always the first. */
     Draft<T> draft(List<WriteOperation<T, ?>> batch) {
-        Draft<T> draft = new Draft<>(this, batch.size());
+        Draft<T> draft = new Draft<>(format, cache, batch.size());
         for (int i = 0; i < batch.size() && (i == 0 || !draft.isFull()); i++) {
-            draft.add((BatchableOperation<T, ?>) batch.get(i));
+            ((BatchableOperation<T, ?>) batch.get(i)).addTo(draft);
             if (i > 0 && draft.isTooLarge()) {
                 return draft(batch.subList(0, i)); // a draft cannot undo an operation
             }
@@ -100,43 +85,20 @@ final class CommitPlanner<T> {
         return operation.toCommit(nextRequestId(), cache.head());
     }
 
-    Commit commitOf(List<Check> checks, List<Mutation> mutations, List<Map<String, String>> headers) {
+    Commit commitOf(Draft<T> draft) {
         Topic<T> topic = format.topic();
         return new Commit(
                 topic.name(),
                 nextRequestId(),
                 cache.head(),
-                checks,
-                mutations,
+                draft.checks(),
+                draft.mutations(),
                 Selection.none(),
                 topic.options(),
-                headers);
+                draft.headers());
     }
 
     private RequestId nextRequestId() {
         return new RequestId(senderId, ++sequence);
-    }
-
-    /** Calls an application's update function. */
-    T callFunction(UnaryOperator<T> function, T before) {
-        functionThreadId = Thread.currentThread().getId();
-        try {
-            T after = function.apply(before);
-            if (after == null) {
-                throw new NullPointerException("the update function of topic '"
-                        + format.topic().givenName() + "' returned null; return the state unchanged, or delete it");
-            }
-            return after;
-        } finally {
-            functionThreadId = NO_THREAD;
-        }
-    }
-
-    /** Rejects a write from inside an update function of the same topic, because the write would wait for the function. */
-    void requireOutsideFunction() {
-        if (functionThreadId == Thread.currentThread().getId()) {
-            throw new IllegalStateException("an update function of topic '"
-                    + format.topic().givenName() + "' must not update its own topic: return the new state instead");
-        }
     }
 }

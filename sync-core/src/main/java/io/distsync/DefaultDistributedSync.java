@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 /** A handle on the single state of a {@link Replica}. It owns the listeners that were added through it. */
 final class DefaultDistributedSync<T> implements DistributedSync<T>, ListenerHolder {
 
-    private final Topic<T> topic;
+    private final TopicFormat<T> format;
     private final Replica<T> replica;
     private final ViewContents<T> contents;
     private final ServiceContext context;
@@ -26,8 +26,8 @@ final class DefaultDistributedSync<T> implements DistributedSync<T>, ListenerHol
     private volatile @Nullable Instant closedAt;
 
     DefaultDistributedSync(
-            Topic<T> topic, Replica<T> replica, ServiceContext context, Consumer<AutoCloseable> onClose) {
-        this.topic = topic;
+            TopicFormat<T> format, Replica<T> replica, ServiceContext context, Consumer<AutoCloseable> onClose) {
+        this.format = format;
         this.replica = replica;
         this.contents = replica.contents();
         this.context = context;
@@ -37,7 +37,7 @@ final class DefaultDistributedSync<T> implements DistributedSync<T>, ListenerHol
 
     @Override
     public Topic<T> topic() {
-        return topic;
+        return format.topic();
     }
 
     @Override
@@ -79,11 +79,11 @@ final class DefaultDistributedSync<T> implements DistributedSync<T>, ListenerHol
         if (delivery == Delivery.EVERY) {
             return register(replica.listeners()
                     .addReader(start -> new EveryListener<>(
-                            replica.listeners(), start, callbacks, topic.givenName(), name, context)));
+                            replica.listeners(), start, callbacks, format.givenName(), name, context)));
         }
         return register(replica.listeners()
                 .addWatcher(seen ->
-                        new LatestListener<>(replica.listeners(), seen, callbacks, topic.givenName(), name, context)));
+                        new LatestListener<>(replica.listeners(), seen, callbacks, format.givenName(), name, context)));
     }
 
     @Override
@@ -130,7 +130,7 @@ final class DefaultDistributedSync<T> implements DistributedSync<T>, ListenerHol
 
     private void requireOpen() {
         if (closedAt != null) {
-            throw new ServiceClosedException("the handle on topic '" + topic.givenName() + "' is closed");
+            throw new ServiceClosedException("the handle on topic '" + format.givenName() + "' is closed");
         }
     }
 

@@ -2,7 +2,6 @@ package io.distsync;
 
 import io.distsync.backend.Lease;
 import io.distsync.backend.LeaseRule;
-import io.distsync.backend.Page;
 import io.distsync.backend.Scope;
 import io.distsync.backend.Selection;
 import io.distsync.backend.Subscription;
@@ -19,22 +18,20 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
 
-/** Turns each call into an {@link Operation}. The blocking and asynchronous forms share a factory method. */
-final class DefaultSyncMap<V> implements SyncMap<V> {
+/**
+ * Checks each call of a map and passes it to the topic's runtime. This class belongs to the root package because it reads
+ * the package-private contents of {@link CommitBuilder} and {@link LeaseOptions}.
+ */
+final class DefaultSyncMap<V> implements RecipeMap<V> {
 
     private final TopicRuntime<V> runtime;
-    private final UpdatePipeline<V> pipeline;
     private final Set<AutoCloseable> openHandles = ConcurrentHashMap.newKeySet();
     private volatile boolean closed;
 
     DefaultSyncMap(TopicRuntime<V> runtime) {
         this.runtime = runtime;
-        this.pipeline = runtime.pipeline();
-    }
-
-    ServiceContext context() {
-        return runtime.context();
     }
 
     @Override
@@ -43,202 +40,179 @@ final class DefaultSyncMap<V> implements SyncMap<V> {
     }
 
     @Override
+    public ServiceContext context() {
+        return runtime.context();
+    }
+
+    @Override
     public Versioned<V> update(String key, UnaryOperator<V> update) {
-        return updateOperation(key, update, LeaseRule.keep()).run();
+        return calls().update(Limits.checkKey(key), update, LeaseRule.keep());
     }
 
     @Override
     public CompletableFuture<Versioned<V>> updateAsync(String key, UnaryOperator<V> update) {
-        return updateOperation(key, update, LeaseRule.keep()).start();
+        return calls().updateAsync(Limits.checkKey(key), update, LeaseRule.keep());
     }
 
     @Override
     public Versioned<V> update(String key, UnaryOperator<V> update, LeaseOptions lease) {
-        return updateOperation(key, update, lease.rule()).run();
+        return calls().update(Limits.checkKey(key), update, lease.rule());
     }
 
     @Override
     public CompletableFuture<Versioned<V>> updateAsync(String key, UnaryOperator<V> update, LeaseOptions lease) {
-        return updateOperation(key, update, lease.rule()).start();
-    }
-
-    private Operation<V, Versioned<V>> updateOperation(String key, UnaryOperator<V> update, LeaseRule lease) {
-        requireOpen();
-        return new Operations.Update<>(pipeline, Limits.checkKey(key), update, lease);
+        return calls().updateAsync(Limits.checkKey(key), update, lease.rule());
     }
 
     @Override
     public Versioned<V> put(String key, V value) {
-        return putOperation(key, value, LeaseRule.none()).run();
+        return calls().put(Limits.checkKey(key), value, LeaseRule.none());
     }
 
     @Override
     public CompletableFuture<Versioned<V>> putAsync(String key, V value) {
-        return putOperation(key, value, LeaseRule.none()).start();
+        return calls().putAsync(Limits.checkKey(key), value, LeaseRule.none());
     }
 
     @Override
     public Versioned<V> put(String key, V value, LeaseOptions lease) {
-        return putOperation(key, value, lease.rule()).run();
+        return calls().put(Limits.checkKey(key), value, lease.rule());
     }
 
     @Override
     public CompletableFuture<Versioned<V>> putAsync(String key, V value, LeaseOptions lease) {
-        return putOperation(key, value, lease.rule()).start();
-    }
-
-    private Operation<V, Versioned<V>> putOperation(String key, V value, LeaseRule lease) {
-        requireOpen();
-        return new Operations.Send<>(pipeline, Limits.checkKey(key), runtime.nonNull(value), lease);
+        return calls().putAsync(Limits.checkKey(key), value, lease.rule());
     }
 
     @Override
     public Optional<Versioned<V>> get(String key) {
-        return getOperation(key).run();
+        return calls().get(Limits.checkKey(key));
     }
 
     @Override
     public CompletableFuture<Optional<Versioned<V>>> getAsync(String key) {
-        return getOperation(key).start();
-    }
-
-    private Operation<V, Optional<Versioned<V>>> getOperation(String key) {
-        requireOpen();
-        return runtime.fetchOperation(Limits.checkKey(key));
+        return calls().getAsync(Limits.checkKey(key));
     }
 
     @Override
     public CasResult<V> compareAndSet(String key, Version expected, V value) {
-        return compareAndSetOperation(key, expected, value).run();
+        return calls().compareAndSet(Limits.checkKey(key), expected, value);
     }
 
     @Override
     public CompletableFuture<CasResult<V>> compareAndSetAsync(String key, Version expected, V value) {
-        return compareAndSetOperation(key, expected, value).start();
-    }
-
-    private Operation<V, CasResult<V>> compareAndSetOperation(String key, Version expected, V value) {
-        requireOpen();
-        Objects.requireNonNull(expected, "expected");
-        return new Operations.CompareAndSet<>(
-                pipeline, Limits.checkKey(key), expected, runtime.nonNull(value), LeaseRule.keep());
+        return calls().compareAndSetAsync(Limits.checkKey(key), expected, value);
     }
 
     @Override
     public boolean remove(String key) {
-        return removeOperation(key).run();
+        return calls().delete(Limits.checkKey(key));
     }
 
     @Override
     public CompletableFuture<Boolean> removeAsync(String key) {
-        return removeOperation(key).start();
-    }
-
-    private Operation<V, Boolean> removeOperation(String key) {
-        requireOpen();
-        return new Operations.Delete<>(pipeline, Limits.checkKey(key));
+        return calls().deleteAsync(Limits.checkKey(key));
     }
 
     @Override
     public CommitOutcome<V> commit(Consumer<CommitBuilder<V>> commit) {
-        return commitOperation(commit).run();
+        CommitBuilder<V> built = build(commit);
+        return runtime.calls().commit(built.checks(), built.mutations(), built.selection());
+    }
+
+    @Override
+    public CommitOutcome<V> commitUntraced(Consumer<CommitBuilder<V>> commit) {
+        CommitBuilder<V> built = build(commit);
+        return runtime.calls().commitUntraced(built.checks(), built.mutations(), built.selection());
     }
 
     @Override
     public CompletableFuture<CommitOutcome<V>> commitAsync(Consumer<CommitBuilder<V>> commit) {
-        return commitOperation(commit).start();
+        return commitOn(null, commit);
     }
 
     @Override
     @Deprecated
     public CompletableFuture<CommitOutcome<V>> commitAsync(Consumer<CommitBuilder<V>> commit, Executor executor) {
-        return commitOperation(commit).start(executor);
+        return commitOn(Objects.requireNonNull(executor, "executor"), commit);
     }
 
-    Operation<V, CommitOutcome<V>> commitOperation(Consumer<CommitBuilder<V>> commit) {
+    @Override
+    public CompletableFuture<CommitOutcome<V>> commitOn(
+            @Nullable Executor executor, Consumer<CommitBuilder<V>> commit) {
+        CommitBuilder<V> built = build(commit);
+        return runtime.calls().commitAsync(built.checks(), built.mutations(), built.selection(), executor);
+    }
+
+    private CommitBuilder<V> build(Consumer<CommitBuilder<V>> commit) {
         requireOpen();
         CommitBuilder<V> builder = new CommitBuilder<>(runtime.format());
         commit.accept(builder);
-        return new CommitOperation<>(pipeline, builder);
+        return builder;
     }
 
     @Override
     public MapPage<V> read(Selection selection) {
-        return readOperation(selection).run();
+        return calls().read(selection);
     }
 
     @Override
     public CompletableFuture<MapPage<V>> readAsync(Selection selection) {
-        return readOperation(selection).start();
+        return calls().readAsync(selection, null);
     }
 
     @Override
     @Deprecated
     public CompletableFuture<MapPage<V>> readAsync(Selection selection, Executor executor) {
-        return readOperation(selection).start(executor);
+        return readOn(Objects.requireNonNull(executor, "executor"), selection);
+    }
+
+    @Override
+    public CompletableFuture<MapPage<V>> readOn(@Nullable Executor executor, Selection selection) {
+        return calls().readAsync(selection, executor);
     }
 
     @Override
     public CompletableFuture<MapPage<V>> readAllAsync(String prefix) {
-        requireOpen();
-        return new MapScan<>(runtime, prefix).start();
-    }
-
-    Operation<V, MapPage<V>> readOperation(Selection selection) {
-        requireOpen();
-        Objects.requireNonNull(selection, "selection");
-        return new ReadOperation<V, Page, MapPage<V>>(
-                pipeline, () -> runtime.context().backend().read(topic().name(), selection), pipeline.format()::page);
+        return calls().readAllAsync(prefix);
     }
 
     @Override
     public List<Lease> keepAlive(Collection<Lease> leases) {
-        return renewOperation(leases).run();
+        return calls().keepAlive(leases);
     }
 
     @Override
     public CompletableFuture<List<Lease>> keepAliveAsync(Collection<Lease> leases) {
-        return renewOperation(leases).start();
+        return calls().keepAliveAsync(leases, null);
     }
 
     @Override
     @Deprecated
     public CompletableFuture<List<Lease>> keepAliveAsync(Collection<Lease> leases, Executor executor) {
-        return renewOperation(leases).start(executor);
+        return keepAliveOn(Objects.requireNonNull(executor, "executor"), leases);
     }
 
-    Operation<V, List<Lease>> renewOperation(Collection<Lease> leases) {
-        requireOpen();
-        List<Lease> all = List.copyOf(leases);
-        return new ReadOperation<V, List<Lease>, List<Lease>>(
-                pipeline, () -> runtime.context().backend().keepAlive(all), gone -> gone);
+    @Override
+    public CompletableFuture<List<Lease>> keepAliveOn(@Nullable Executor executor, Collection<Lease> leases) {
+        return calls().keepAliveAsync(leases, executor);
     }
 
     @Override
     public Subscription follow(Scope scope, Version after, MapListener<V> listener) {
         requireOpen();
-        MapFollower<V> follower = new MapFollower<>(runtime, scope, after, listener, this::untrack);
-        openHandles.add(follower);
-        runtime.track(follower);
-        follower.start(after);
-        return follower;
+        return runtime.views().follow(scope, after, listener, openHandles);
     }
 
     @Override
     public MapReplica<V> replica() {
         requireOpen();
-        Replica<V> view = runtime.acquire();
-        DefaultMapReplica<V> replica = new DefaultMapReplica<>(view, runtime.context(), handle -> {
-            untrack(handle);
-            runtime.release(view);
-        });
-        openHandles.add(replica);
-        return runtime.track(replica);
+        return runtime.views().replica(openHandles);
     }
 
-    private void untrack(AutoCloseable handle) {
-        openHandles.remove(handle);
-        runtime.untrack(handle);
+    private TopicCalls<V> calls() {
+        requireOpen();
+        return runtime.calls();
     }
 
     private void requireOpen() {
@@ -250,6 +224,6 @@ final class DefaultSyncMap<V> implements SyncMap<V> {
     @Override
     public void close() {
         closed = true;
-        runtime.closeAll(openHandles);
+        runtime.views().closeAll(openHandles);
     }
 }

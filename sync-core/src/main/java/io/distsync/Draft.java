@@ -21,7 +21,8 @@ import org.jspecify.annotations.Nullable;
  */
 final class Draft<T> {
 
-    private final CommitPlanner<T> planner;
+    private final TopicFormat<T> format;
+    private final EntryCache cache;
     private final int expectedSize;
 
     // Most drafts touch one key and never allocate the map.
@@ -35,16 +36,10 @@ final class Draft<T> {
     private long payloadBytes;
     private int operationCount;
 
-    Draft(CommitPlanner<T> planner, int expectedSize) {
-        this.planner = planner;
+    Draft(TopicFormat<T> format, EntryCache cache, int expectedSize) {
+        this.format = format;
+        this.cache = cache;
         this.expectedSize = expectedSize;
-    }
-
-    void add(BatchableOperation<T, ?> operation) {
-        currentHeaders = operation.headers();
-        DraftEntry entry = entry(operation.key());
-        operation.recordApplied(entry, operation.apply(this, entry));
-        operationCount++;
     }
 
     int operationCount() {
@@ -71,7 +66,7 @@ final class Draft<T> {
 
     /** Returns whether the payloads exceed the size limit of a commit. */
     boolean isTooLarge() {
-        return payloadBytes > planner.format().limits().maxPayloadBytes();
+        return payloadBytes > format.limits().maxPayloadBytes();
     }
 
     /** Caches the written entries with the versions that the store assigned. */
@@ -90,13 +85,20 @@ final class Draft<T> {
             Payload payload = entry.payload();
             CachedEntry stored =
                     change == null || payload == null ? CachedEntry.ABSENT : new CachedEntry(change.version(), payload);
-            planner.cache().put(entry.key, stored);
+            cache.put(entry.key, stored);
         }
     }
 
     // --- for operations ---------------------------------------------------------------------------------------------
 
-    DraftEntry entry(String key) {
+    /** Starts the next operation and returns its entry. The operation's mutation will carry the headers. */
+    DraftEntry beginOperation(String key, Map<String, String> operationHeaders) {
+        operationCount++;
+        currentHeaders = operationHeaders;
+        return entry(key);
+    }
+
+    private DraftEntry entry(String key) {
         if (firstEntry == null) {
             firstEntry = new DraftEntry(key);
         }
@@ -112,7 +114,7 @@ final class Draft<T> {
     /** Makes the commit conditional on the cached version of the entry, unless the draft has already written the entry. */
     void check(DraftEntry entry) {
         if (entry.assumed == null && !entry.isWritten()) {
-            assume(entry, Objects.requireNonNull(planner.cache().get(entry.key), "a required key is not cached"));
+            assume(entry, Objects.requireNonNull(cache.get(entry.key), "a required key is not cached"));
         }
     }
 
@@ -127,7 +129,7 @@ final class Draft<T> {
         }
         CachedEntry assumed = entry.assumed;
         if (assumed == null) {
-            CachedEntry cached = planner.cache().get(entry.key);
+            CachedEntry cached = cache.get(entry.key);
             assumed = cached == null ? new CachedEntry(version, null) : cached;
             assume(entry, assumed);
         }
@@ -144,7 +146,7 @@ final class Draft<T> {
         payloadBytes += Math.max(0, payload.knownSize());
         Mutation put = Mutation.put(entry.key, payload, lease);
         int index = mutations.size();
-        boolean conflated = planner.format().topic().conflated();
+        boolean conflated = format.topic().conflated();
         if (conflated && entry.isWritten() && mutations.get(entry.mutationIndex) instanceof Mutation.Put) {
             index = entry.mutationIndex;
             mutations = replace(mutations, index, put);

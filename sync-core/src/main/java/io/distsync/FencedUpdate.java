@@ -2,13 +2,17 @@ package io.distsync;
 
 import io.distsync.backend.Check;
 import io.distsync.backend.Entry;
+import io.distsync.backend.LeaseRule;
+import io.distsync.backend.Mutation;
 import io.distsync.backend.Page;
+import io.distsync.backend.Payload;
 import io.distsync.backend.Selection;
 import io.distsync.error.ConflictException;
 import io.distsync.error.StaleTokenException;
 import io.distsync.internal.text.TokenFormat;
 import io.distsync.log.Text;
 import io.distsync.version.Version;
+import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.UnaryOperator;
@@ -22,7 +26,7 @@ final class FencedUpdate<T> {
 
     private static final String KEY = "";
 
-    private final TopicRuntime<T> runtime;
+    private final TopicClient<T> client;
     private final UpdatePipeline<T> pipeline;
     private final String fence;
     private final Version token;
@@ -36,17 +40,18 @@ final class FencedUpdate<T> {
     /** The read or commit that the asynchronous form waits for. */
     private volatile @Nullable CompletableFuture<?> step;
 
-    FencedUpdate(TopicRuntime<T> runtime, String fence, Version token, UnaryOperator<T> update) {
-        this.runtime = runtime;
-        this.pipeline = runtime.pipeline();
-        this.maxConflicts = runtime.context().settings().maxConflicts();
-        this.deadlineNanos = runtime.context().deadlineNanos();
+    FencedUpdate(
+            TopicClient<T> client, UpdatePipeline<T> pipeline, String fence, Version token, UnaryOperator<T> update) {
+        this.client = client;
+        this.pipeline = pipeline;
+        this.maxConflicts = client.context().settings().maxConflicts();
+        this.deadlineNanos = client.context().deadlineNanos();
         this.fence = Objects.requireNonNull(fence, "fence");
         this.token = Objects.requireNonNull(token, "token");
         this.update = Objects.requireNonNull(update, "update");
-        pipeline.requireOpen();
-        SyncTracing tracing = runtime.context().tracing();
-        this.span = tracing.isEnabled() ? tracing.call(runtime.topic().givenName(), "update") : SyncTracing.Span.NONE;
+        client.requireOpen();
+        SyncTracing tracing = client.context().tracing();
+        this.span = tracing.isEnabled() ? tracing.call(client.givenName(), "update") : SyncTracing.Span.NONE;
     }
 
     Versioned<T> run() {
@@ -64,18 +69,17 @@ final class FencedUpdate<T> {
         span.end(SpanOutcomes.ofCall(null, failure), failure);
     }
 
-    private Operation<T, Page> readOperation() {
-        return new ReadOperation<>(
-                pipeline, () -> runtime.context().backend().read(topic(), Selection.keys(KEY)), page -> page);
+    private ReadOperation<T, Page, Page> readOperation() {
+        return ReadOperation.of(client, Selection.keys(KEY), page -> page);
     }
 
     private String topic() {
-        return runtime.topic().name();
+        return client.format().topic().name();
     }
 
     private Versioned<T> attempt(Page stored, int conflicts) {
         Attempt next = new Attempt(stored);
-        CommitOutcome<T> outcome = next.commit.run();
+        CommitOutcome<T> outcome = pipeline.run(next.commit);
         return outcome.isCommitted()
                 ? next.result(outcome)
                 : attempt(afterConflict(next.commit, outcome, conflicts), conflicts + 1);
@@ -84,7 +88,7 @@ final class FencedUpdate<T> {
     /** Starts the update. As with other operations, the future fails with the unwrapped exception. */
     CompletableFuture<Versioned<T>> start() {
         CompletableFuture<Versioned<T>> result = new Result();
-        var unused = trackStep(readOperation().start())
+        var unused = trackStep(readOperation().start(null))
                 .thenCompose(stored -> attemptAsync(stored, 0))
                 .whenComplete((written, failure) -> {
                     Throwable reason = failure == null ? null : Operation.unwrap(failure);
@@ -100,7 +104,7 @@ final class FencedUpdate<T> {
 
     private CompletableFuture<Versioned<T>> attemptAsync(Page stored, int conflicts) {
         Attempt next = new Attempt(stored);
-        return trackStep(next.commit.start())
+        return trackStep(pipeline.start(next.commit, null))
                 .thenCompose(outcome -> outcome.isCommitted()
                         ? CompletableFuture.completedFuture(next.result(outcome))
                         : attemptAsync(afterConflict(next.commit, outcome, conflicts), conflicts + 1));
@@ -150,16 +154,19 @@ final class FencedUpdate<T> {
 
         Attempt(Page page) {
             Entry entry = page.entries().isEmpty() ? null : page.entries().get(0);
-            stored = entry == null ? null : pipeline.format().versioned(entry);
+            stored = entry == null ? null : client.format().versioned(entry);
             next = Objects.requireNonNull(
-                    update.apply(stored == null ? pipeline.format().startingValue(KEY, null) : stored.value()),
+                    update.apply(stored == null ? client.format().startingValue(KEY, null) : stored.value()),
                     () -> "an update of topic '" + topic() + "' must not return null");
-            CommitBuilder<T> builder = new CommitBuilder<>(pipeline.format());
-            builder.fence(fence, token).expect(KEY, stored == null ? Version.ABSENT : stored.version());
+            List<Check> checks = List.of(
+                    Check.fence(fence, token),
+                    Check.versionIs(KEY, stored == null ? Version.ABSENT : stored.version()));
+            List<Mutation> mutations = List.of();
             if (!isUnchanged()) {
-                builder.update(KEY, next, entry == null ? null : entry.payload());
+                Payload payload = client.format().payload(next, entry == null ? null : entry.payload());
+                mutations = List.of(Mutation.put(KEY, payload, LeaseRule.keep()));
             }
-            commit = new CommitOperation<>(pipeline, builder.select(Selection.keys(KEY)));
+            commit = new CommitOperation<>(client, checks, mutations, Selection.keys(KEY));
             commit.nestIn(deadlineNanos, span);
         }
 

@@ -5,6 +5,8 @@ import io.distsync.backend.PayloadFormat;
 import io.distsync.backend.TopicOptions;
 import io.distsync.concurrent.AdaptiveYield;
 import io.distsync.internal.codec.ExactFormat;
+import io.distsync.internal.text.TopicName;
+import io.distsync.log.Text;
 import io.distsync.time.Scheduler;
 import io.distsync.time.TimeSource;
 import java.lang.reflect.Type;
@@ -15,32 +17,32 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A map of byte arrays for a recipe that keeps values of several types in one topic. The recipe encodes, batches and
- * traces its own calls, so this class also provides the service's codec, dispatcher and tracing. Internal: not for
- * applications.
+ * traces its own calls, so this class also provides the service's codec, dispatcher and tracing.
  */
 public final class InternalRawMap {
 
-    private final DefaultSyncMap<byte[]> map;
+    private final RecipeMap<byte[]> map;
+    private final String givenName;
     private final ServiceContext context;
     private final Map<Type, ExactFormat<?>> exactFormats = new ConcurrentHashMap<>();
 
     /** Opens the topic. Its log records keys only, so the store keeps each value once. */
     public InternalRawMap(SyncService service, String topic, TopicOptions.Retention retention) {
-        map = (DefaultSyncMap<byte[]>) service.map(Topic.<byte[]>ofGeneric(topic, RawFormat.class)
+        map = RecipeMap.of(service.map(Topic.<byte[]>ofGeneric(topic, RawFormat.class)
                 .withKeysOnlyLog()
-                .withRetention(retention));
+                .withRetention(retention)));
+        givenName = Text.printable(TopicName.given(topic));
         context = map.context();
     }
 
+    /** Returns the entries of the topic. */
     public SyncMap<byte[]> map() {
         return map;
     }
 
     /** Commits as {@link SyncMap#commit} does, but starts no trace. */
     public CommitOutcome<byte[]> commit(Consumer<CommitBuilder<byte[]>> commit) {
-        CommitOperation<byte[]> operation = (CommitOperation<byte[]>) map.commitOperation(commit);
-        operation.nestIn(context.deadlineNanos(), SyncTracing.Span.NONE);
-        return operation.run();
+        return map.commitUntraced(commit);
     }
 
     /** Returns the format that the service's codec uses for the type. */
@@ -61,7 +63,7 @@ public final class InternalRawMap {
 
     /** Starts the span of a write on the caller's thread. */
     public SyncTracing.Span startSpan() {
-        return context.tracing().call(map.topic().givenName(), "commit");
+        return context.tracing().call(givenName, "commit");
     }
 
     /** Returns the headers of the span that fit the limits of a change. */
@@ -89,10 +91,12 @@ public final class InternalRawMap {
         return context.settings().newYield();
     }
 
+    /** Returns the service's clock. */
     public TimeSource time() {
         return context.time();
     }
 
+    /** Returns the service's timer, whose tasks must not block. */
     public Scheduler timer() {
         return context.timer();
     }

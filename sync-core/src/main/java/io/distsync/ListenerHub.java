@@ -97,7 +97,13 @@ final class ListenerHub<T> implements ReplicaState.Events<T> {
         synchronized (lock) {
             Broadcast.Cursor<MapItem<T>> cursor = commits.cursor();
             MapListenerTask<T> task = new MapListenerTask<>(
-                    format.topic(), listener, List.of(snapshot()), cursor, Version.ABSENT, this::skipCommits, context);
+                    format.givenName(),
+                    listener,
+                    List.of(snapshot()),
+                    cursor,
+                    Version.ABSENT,
+                    this::skipCommits,
+                    context);
             commits.addReader(task, cursor);
             task.wake();
             return task;
@@ -153,7 +159,7 @@ final class ListenerHub<T> implements ReplicaState.Events<T> {
 
     @Override
     public Throwable onUndecodable(String key, Version version, UndecodableStateException reason) {
-        Throwable error = UndecodableValues.report(context, format.topic(), key, version, reason);
+        Throwable error = UndecodableValues.report(context, format, key, version, reason);
         if (key.isEmpty()) {
             lastFailure = error;
             failures++;

@@ -12,7 +12,8 @@ import org.slf4j.LoggerFactory;
  */
 abstract class ListenerTask extends SerialTask {
 
-    private static final Logger log = LoggerFactory.getLogger(ListenerTask.class);
+    /** Applications configure this logger by the name that {@link SyncListenerCallbacks} documents. */
+    private static final Logger log = LoggerFactory.getLogger("io.distsync.ListenerTask");
 
     private final String topic;
     private final String name;

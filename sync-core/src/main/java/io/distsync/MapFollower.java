@@ -27,7 +27,8 @@ final class MapFollower<V> implements ChangeListener, Subscription, ListenerHold
      * current position. The application can read that range with a new subscription.
      */
 
-    private final TopicRuntime<V> runtime;
+    private final TopicFormat<V> format;
+    private final ServiceContext context;
     private final Consumer<AutoCloseable> onClose;
     private final Broadcast<MapItem<V>> items;
     private final MapListenerTask<V> task;
@@ -40,31 +41,32 @@ final class MapFollower<V> implements ChangeListener, Subscription, ListenerHold
     private boolean closed;
 
     MapFollower(
-            TopicRuntime<V> runtime,
+            TopicFormat<V> format,
+            ServiceContext context,
             Scope scope,
             Version after,
             MapListener<V> listener,
             Consumer<AutoCloseable> onClose) {
-        this.runtime = runtime;
+        this.format = format;
+        this.context = context;
         this.scope = scope;
         this.position = after;
         this.onClose = onClose;
-        this.items = new Broadcast<>(runtime.context().settings().listenerBuffer());
+        this.items = new Broadcast<>(context.settings().listenerBuffer());
         Broadcast.Cursor<MapItem<V>> cursor = items.cursor();
         this.task = new MapListenerTask<>(
-                runtime.topic(),
+                format.givenName(),
                 Objects.requireNonNull(listener, "listener"),
                 List.of(),
                 cursor,
                 after,
                 this::recoverFromOverflow,
-                runtime.context());
+                context);
         items.addReader(task, cursor);
     }
 
     void start(Version after) {
-        Subscription started =
-                runtime.context().backend().follow(runtime.topic().name(), after, scope, this);
+        Subscription started = context.backend().follow(format.topic().name(), after, scope, this);
         boolean alreadyClosed;
         synchronized (this) {
             subscription = started;
@@ -105,7 +107,7 @@ final class MapFollower<V> implements ChangeListener, Subscription, ListenerHold
         }
         for (Entry entry : page.entries()) {
             try {
-                snapshotEntries.add(new MapEntry<>(entry.key(), runtime.format().versioned(entry), entry.leaseId()));
+                snapshotEntries.add(new MapEntry<>(entry.key(), format.versioned(entry), entry.leaseId()));
             } catch (UndecodableStateException e) {
                 MapItem.Failed.add(snapshotErrors, report(entry.key(), entry.version(), e));
             }
@@ -131,12 +133,12 @@ final class MapFollower<V> implements ChangeListener, Subscription, ListenerHold
     public synchronized void onChanges(List<Change> changes) {
         position = changes.get(changes.size() - 1).version();
         MapItem.Changes.append(
-                items, runtime.format(), changes, (change, reason) -> report(change.key(), change.version(), reason));
+                items, format, changes, (change, reason) -> report(change.key(), change.version(), reason));
         items.publish();
     }
 
     private Throwable report(String key, Version version, UndecodableStateException reason) {
-        return UndecodableValues.report(runtime.context(), runtime.topic(), key, version, reason);
+        return UndecodableValues.report(context, format, key, version, reason);
     }
 
     @Override

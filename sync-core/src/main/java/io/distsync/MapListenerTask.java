@@ -24,14 +24,14 @@ final class MapListenerTask<V> extends ListenerTask {
 
     /** @param pending the items to deliver before the stream */
     MapListenerTask(
-            Topic<V> topic,
+            String topic,
             MapListener<V> listener,
             List<MapItem<V>> pending,
             Broadcast.Cursor<MapItem<V>> cursor,
             Version after,
             OverflowHandler<V> overflowHandler,
             ServiceContext context) {
-        super(topic.givenName(), listener.getClass().getName(), context);
+        super(topic, listener.getClass().getName(), context);
         this.listener = listener;
         this.pending = new ArrayDeque<>(pending);
         this.cursor = cursor;

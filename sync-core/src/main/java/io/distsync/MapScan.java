@@ -16,15 +16,15 @@ import org.jspecify.annotations.Nullable;
 /** Reads all entries under a prefix, page by page. Reports and skips undecodable entries. */
 final class MapScan<V> {
 
-    private final TopicRuntime<V> runtime;
+    private final TopicClient<V> client;
     private final String prefix;
 
     // These fields need no lock, because each read starts after the previous page has been processed.
     private final List<MapEntry<V>> entries = new ArrayList<>();
     private @Nullable Version head;
 
-    MapScan(TopicRuntime<V> runtime, String prefix) {
-        this.runtime = runtime;
+    MapScan(TopicClient<V> client, String prefix) {
+        this.client = client;
         this.prefix = Objects.requireNonNull(prefix, "prefix");
     }
 
@@ -34,12 +34,7 @@ final class MapScan<V> {
 
     private CompletableFuture<MapPage<V>> readAfter(@Nullable String lastKey) {
         Selection next = new Selection.Range(prefix, lastKey, Limits.MAX_PAGE, Selection.Order.ASCENDING);
-        return new ReadOperation<V, Page, Page>(
-                        runtime.pipeline(),
-                        () -> runtime.context().backend().read(runtime.topic().name(), next),
-                        Function.identity())
-                .start()
-                .thenCompose(this::onPage);
+        return ReadOperation.of(client, next, Function.identity()).start(null).thenCompose(this::onPage);
     }
 
     private CompletableFuture<MapPage<V>> onPage(Page page) {
@@ -49,9 +44,9 @@ final class MapScan<V> {
         for (Entry entry : page.entries()) {
             lastKey = entry.key();
             try {
-                entries.add(new MapEntry<>(lastKey, runtime.format().versioned(entry), entry.leaseId()));
+                entries.add(new MapEntry<>(lastKey, client.format().versioned(entry), entry.leaseId()));
             } catch (UndecodableStateException e) {
-                UndecodableValues.report(runtime.context(), runtime.topic(), lastKey, entry.version(), e);
+                UndecodableValues.report(client.context(), client.format(), lastKey, entry.version(), e);
             }
         }
         return page.more()

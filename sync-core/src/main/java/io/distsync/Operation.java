@@ -6,9 +6,10 @@ import io.distsync.error.DeadlineExceededException;
 import io.distsync.error.NotAppliedException;
 import io.distsync.error.OutcomeUnknownException;
 import io.distsync.error.ServiceClosedException;
+import io.distsync.time.Scheduler;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
-import java.util.Objects;
+import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
@@ -16,8 +17,8 @@ import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One call to the store, with its outcome and its deadline. The caller either blocks in {@link #run} or gets a future from
- * {@link #start}.
+ * One call to the store, with its outcome and its deadline. After the operation has been submitted, the caller
+ * either blocks in {@link #await} or takes a {@link #future}.
  *
  * @param <T> the type of the topic's values
  * @param <R> the type of the result
@@ -39,9 +40,6 @@ abstract class Operation<T, R> implements CombiningLock.Request {
     private static final Object UNSENT = new Object();
     private static final Object SENT = new Object();
 
-    private static final int SPINS_BEFORE_PARKING = Runtime.getRuntime().availableProcessors() > 1 ? 50 : 0;
-    private static final int YIELDS_BEFORE_PARKING = 8;
-
     private static final VarHandle STATE;
 
     static {
@@ -54,12 +52,12 @@ abstract class Operation<T, R> implements CombiningLock.Request {
 
     private record Failure(Throwable cause) {}
 
-    private final UpdatePipeline<T> pipeline;
+    private final TopicClient<T> client;
 
     /** UNSENT, SENT, the result or a Failure. */
     private Object state = UNSENT;
 
-    /** The parked Thread or the OperationFuture. */
+    /** The parked Thread or the OutcomeFuture. */
     private volatile @Nullable Object wakeTarget;
 
     // The caller writes these fields before another thread can see the operation.
@@ -72,12 +70,9 @@ abstract class Operation<T, R> implements CombiningLock.Request {
     private boolean hasDeadline;
     private long deadlineNanos;
 
-    Operation(UpdatePipeline<T> pipeline) {
-        this.pipeline = pipeline;
+    Operation(TopicClient<T> client) {
+        this.client = client;
     }
-
-    /** Starts the work without waiting for the store. */
-    abstract void submit();
 
     /** Calls {@link #wakeCaller}, immediately or later. */
     abstract void scheduleWakeUp();
@@ -85,43 +80,40 @@ abstract class Operation<T, R> implements CombiningLock.Request {
     /** Called once, on the thread that sets the outcome. */
     void onDone() {
         Throwable failure = failure();
-        if (failure != null) {
-            pipeline.countFailure(failure);
+        if (failure instanceof OutcomeUnknownException) {
+            client.context().metrics().unknown(client.givenName(), 1);
+        } else if (failure instanceof NotAppliedException) {
+            client.context().metrics().notApplied(client.givenName(), 1);
         }
     }
 
-    final UpdatePipeline<T> pipeline() {
-        return pipeline;
+    final TopicClient<T> client() {
+        return client;
+    }
+
+    final TopicFormat<T> format() {
+        return client.format();
     }
 
     // --- calling ----------------------------------------------------------------------------------------------------
 
-    /** Submits the operation and waits for the outcome, within the service's timeout. */
-    final R run() {
-        markBlocking();
-        submit();
-        return await();
+    /** Sets the executor that resumes the pipeline and completes the future, or {@code null} for the dispatcher. */
+    final void continueOn(@Nullable Executor callersExecutor) {
+        executor = callersExecutor;
     }
 
-    /** Submits the operation. The dispatcher completes the future, unless the outcome is known on return. */
-    final CompletableFuture<R> start() {
-        submit();
-        OperationFuture<R> future = new OperationFuture<>(this);
+    /** Returns the future of a submitted operation. It is already complete if the outcome is known. */
+    final CompletableFuture<R> future() {
+        OutcomeFuture future = new OutcomeFuture();
         if (!isDone()) {
             wakeTarget = future;
         }
         if (isDone()) {
             future.copyOutcome();
         } else {
-            future.expireAfter(remainingNanos(), pipeline.context().timer());
+            future.expireAfter(remainingNanos());
         }
         return future;
-    }
-
-    /** Submits the operation. The executor resumes the pipeline and completes the future; see {@link InternalMapCalls}. */
-    final CompletableFuture<R> start(Executor executor) {
-        this.executor = Objects.requireNonNull(executor, "executor");
-        return start();
     }
 
     /** Declares that the current thread will submit the operation and then call {@link #await}. */
@@ -133,10 +125,9 @@ abstract class Operation<T, R> implements CombiningLock.Request {
         return blocking;
     }
 
-    /** Waits for the outcome, and runs the pipeline's continuations in the meantime. */
+    /** Waits for the outcome within the service's timeout, and runs the pipeline's continuations in the meantime. */
     final R await() {
         try {
-            spin();
             if (!isDone()) {
                 park(waiter == null ? newWaiter() : waiter);
             }
@@ -148,23 +139,10 @@ abstract class Operation<T, R> implements CombiningLock.Request {
         return result();
     }
 
-    /** Spins for about as long as parking and waking would take, if the outcome is imminent. */
-    @SuppressWarnings("ThreadPriorityCheck") // without the hint, the caller only parks a little sooner
-    private void spin() {
-        int rounds = SPINS_BEFORE_PARKING + YIELDS_BEFORE_PARKING;
-        for (int i = 0; i < rounds && !isDone() && pipeline.isWorthSpinning(); i++) {
-            if (i < SPINS_BEFORE_PARKING) {
-                Thread.onSpinWait();
-            } else {
-                Thread.yield();
-            }
-        }
-    }
-
     private void park(HelpingWaiter caller) {
         wakeTarget = Thread.currentThread();
         try {
-            if (!caller.awaitUntil(this::isDone, pipeline.context().time(), deadlineNanos())) {
+            if (!caller.awaitUntil(this::isDone, client.context().time(), deadlineNanos())) {
                 expire();
             }
         } catch (InterruptedException e) {
@@ -184,13 +162,13 @@ abstract class Operation<T, R> implements CombiningLock.Request {
     /** Starts the timeout on first use, so an operation that never waits does not read the clock. */
     private long deadlineNanos() {
         if (!hasDeadline) {
-            setDeadline(pipeline.context().deadlineNanos());
+            setDeadline(client.context().deadlineNanos());
         }
         return deadlineNanos;
     }
 
     private long remainingNanos() {
-        return deadlineNanos() - pipeline.context().time().nanos();
+        return deadlineNanos() - client.context().time().nanos();
     }
 
     // --- cooperating with other threads -----------------------------------------------------------------------------
@@ -216,8 +194,7 @@ abstract class Operation<T, R> implements CombiningLock.Request {
     }
 
     private HelpingWaiter newWaiter() {
-        return new HelpingWaiter(
-                pipeline.context().dispatcher(), pipeline.context().yielding());
+        return new HelpingWaiter(client.context().dispatcher(), client.context().yielding());
     }
 
     /** Passes the task to the caller's executor or to the waiting caller. Returns {@code false} if there is neither. */
@@ -232,9 +209,9 @@ abstract class Operation<T, R> implements CombiningLock.Request {
     @Override
     public final void wakeCaller() {
         Object target = wakeTarget;
-        if (target instanceof OperationFuture<?> future) {
+        if (target instanceof Operation<?, ?>.OutcomeFuture future) {
             if (executor == null) {
-                pipeline.context().dispatcher().complete(future::copyOutcome);
+                client.context().dispatcher().complete(future::copyOutcome);
             } else {
                 executor.execute(future::copyOutcome);
             }
@@ -276,7 +253,7 @@ abstract class Operation<T, R> implements CombiningLock.Request {
     }
 
     /** Fails an unsent operation as not applied, and a sent operation as outcome unknown. An existing outcome stays. */
-    final void cancel(NotAppliedException ifUnsent, String messageIfSent) {
+    private void cancel(NotAppliedException ifUnsent, String messageIfSent) {
         while (!isDone()) {
             if (transition(UNSENT, new Failure(ifUnsent))
                     || transition(SENT, new Failure(new OutcomeUnknownException(messageIfSent)))) {
@@ -296,11 +273,11 @@ abstract class Operation<T, R> implements CombiningLock.Request {
     }
 
     /** Cancels the operation because its deadline has passed. */
-    final void expire() {
+    private void expire() {
         if (!isDone()) {
-            String timeout = pipeline.outage().describe(pipeline.topic(), pipeline.context());
+            String timeout = client.describeTimeout();
             String unsent = timeout + "; it was not sent";
-            Throwable cause = pipeline.outage().lastFailure();
+            Throwable cause = client.lastFailure();
             cancel(
                     cause == null
                             ? new DeadlineExceededException(unsent)
@@ -341,7 +318,7 @@ abstract class Operation<T, R> implements CombiningLock.Request {
 
     /** Throws the failure unchanged, even a checked exception that an update function did not declare. */
     @SuppressWarnings("unchecked")
-    static <E extends Throwable> RuntimeException rethrow(Throwable failure) throws E {
+    private static <E extends Throwable> RuntimeException rethrow(Throwable failure) throws E {
         throw (E) failure;
     }
 
@@ -349,5 +326,41 @@ abstract class Operation<T, R> implements CombiningLock.Request {
     static Throwable unwrap(Throwable failure) {
         Throwable cause = failure.getCause();
         return failure instanceof CompletionException && cause != null ? cause : failure;
+    }
+
+    /** The future of an asynchronous call. Cancelling succeeds only while the operation is unsent. */
+    private final class OutcomeFuture extends CompletableFuture<R> {
+
+        void expireAfter(long nanos) {
+            Scheduler timer = client.context().timer();
+            Scheduler.Cancellable timeout = timer.schedule(this::onTimeout, Duration.ofNanos(Math.max(0, nanos)));
+            var unused = whenComplete((result, failure) -> timeout.cancel());
+        }
+
+        private void onTimeout() {
+            expire();
+            wakeCaller();
+        }
+
+        /** Completes this future with the outcome of the finished operation. */
+        void copyOutcome() {
+            Throwable failure = failure();
+            if (failure == null) {
+                complete(result());
+            } else {
+                completeExceptionally(failure);
+            }
+        }
+
+        @Override
+        public boolean cancel(boolean mayInterruptIfRunning) {
+            NotAppliedException cancelled = new NotAppliedException("the operation was cancelled before it was sent");
+            Operation.this.cancel(cancelled, "the operation was cancelled after it was sent; it may be applied");
+            if (failure() == cancelled) {
+                return super.cancel(mayInterruptIfRunning);
+            }
+            copyOutcome();
+            return false;
+        }
     }
 }

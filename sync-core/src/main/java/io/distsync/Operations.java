@@ -15,15 +15,22 @@ final class Operations {
 
     private Operations() {}
 
+    private static <T> T nonNull(T value, TopicClient<T> client) {
+        return Objects.requireNonNull(
+                value, () -> "a state of topic '" + client.givenName() + "' must not be null; delete it instead");
+    }
+
     /** Replaces a value with the result of a function. */
     static final class Update<T> extends BatchableOperation<T, Versioned<T>> {
 
+        private final FunctionCaller caller;
         private final UnaryOperator<T> function;
         private final LeaseRule lease;
         private @Nullable T value;
 
-        Update(UpdatePipeline<T> pipeline, String key, UnaryOperator<T> function, LeaseRule lease) {
-            super(pipeline, key);
+        Update(TopicClient<T> client, FunctionCaller caller, String key, UnaryOperator<T> function, LeaseRule lease) {
+            super(client, key);
+            this.caller = caller;
             this.function = Objects.requireNonNull(function, "update");
             this.lease = lease;
         }
@@ -42,11 +49,11 @@ final class Operations {
         @Nullable
         Throwable apply(Draft<T> draft, DraftEntry entry) {
             draft.check(entry);
-            TopicFormat<T> format = pipeline().format();
+            TopicFormat<T> format = format();
             Payload payload;
             try {
                 T before = format.startingValue(key(), entry.payload());
-                T after = pipeline().planner().callFunction(function, before);
+                T after = caller.call(function, before);
                 payload = format.payloadIfChanged(before, after, entry.payload());
                 value = after;
             } catch (Throwable e) {
@@ -70,9 +77,9 @@ final class Operations {
         private final T value;
         private final LeaseRule lease;
 
-        Send(UpdatePipeline<T> pipeline, String key, T value, LeaseRule lease) {
-            super(pipeline, key);
-            this.value = value;
+        Send(TopicClient<T> client, String key, T value, LeaseRule lease) {
+            super(client, key);
+            this.value = nonNull(value, client);
             this.lease = lease;
         }
 
@@ -85,7 +92,7 @@ final class Operations {
         @Nullable
         Throwable apply(Draft<T> draft, DraftEntry entry) {
             try {
-                draft.put(entry, pipeline().format().payload(value, null), lease);
+                draft.put(entry, format().payload(value, null), lease);
                 return null;
             } catch (IllegalArgumentException e) {
                 return e;
@@ -101,8 +108,8 @@ final class Operations {
     /** Deletes an entry and returns whether it existed. */
     static final class Delete<T> extends BatchableOperation<T, Boolean> {
 
-        Delete(UpdatePipeline<T> pipeline, String key) {
-            super(pipeline, key);
+        Delete(TopicClient<T> client, String key) {
+            super(client, key);
         }
 
         @Override
@@ -128,15 +135,13 @@ final class Operations {
 
         private final Version expected;
         private final T value;
-        private final LeaseRule lease;
         private boolean matched;
         private @Nullable Payload previous;
 
-        CompareAndSet(UpdatePipeline<T> pipeline, String key, Version expected, T value, LeaseRule lease) {
-            super(pipeline, key);
-            this.expected = expected;
-            this.value = value;
-            this.lease = lease;
+        CompareAndSet(TopicClient<T> client, String key, Version expected, T value) {
+            super(client, key);
+            this.expected = Objects.requireNonNull(expected, "expected");
+            this.value = nonNull(value, client);
         }
 
         @Override
@@ -148,7 +153,7 @@ final class Operations {
         @Override
         @Nullable
         String requiredKey() {
-            return pipeline().format().limits().serializes() && !expected.isAbsent() ? key() : null;
+            return format().limits().serializes() && !expected.isAbsent() ? key() : null;
         }
 
         @Override
@@ -158,7 +163,7 @@ final class Operations {
                 matched = draft.hasVersion(entry, expected);
                 previous = entry.payload();
                 if (matched) {
-                    draft.put(entry, pipeline().format().replacement(value, previous), lease);
+                    draft.put(entry, format().replacement(value, previous), LeaseRule.keep());
                 }
                 return null;
             } catch (IllegalArgumentException | NotAppliedException e) {
@@ -180,9 +185,7 @@ final class Operations {
 
         @SuppressWarnings("NullAway") // the value of an absent entry may be null
         private T previousValue() {
-            return previous == null
-                    ? pipeline().topic().initial()
-                    : previous.value(pipeline().format());
+            return previous == null ? format().initial().get() : previous.value(format());
         }
     }
 }

@@ -1,14 +1,19 @@
 package io.distsync;
 
+import io.distsync.backend.Page;
+import io.distsync.backend.Selection;
 import io.distsync.concurrent.Backoff;
 import io.distsync.error.BackendUnavailableException;
 import io.distsync.error.NotAppliedException;
 import io.distsync.error.OutcomeUnknownException;
 import io.distsync.error.SyncException;
 import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A backend call that changes no entry and is safe to repeat: a read or a lease renewal. It bypasses the pipeline's queue. While
@@ -25,15 +30,33 @@ final class ReadOperation<T, A, R> extends Operation<T, R> {
     private final Function<A, R> decoder;
     private int attempts; // needs no lock, because attempts never overlap
 
-    ReadOperation(UpdatePipeline<T> pipeline, Supplier<CompletionStage<A>> request, Function<A, R> decoder) {
-        super(pipeline);
+    ReadOperation(TopicClient<T> client, Supplier<CompletionStage<A>> request, Function<A, R> decoder) {
+        super(client);
         this.request = request;
         this.decoder = decoder;
-        pipeline.requireOpen();
+        client.requireOpen();
     }
 
-    @Override
-    void submit() {
+    /** Returns an operation that reads the selected entries. */
+    static <T, R> ReadOperation<T, Page, R> of(TopicClient<T> client, Selection selection, Function<Page, R> decoder) {
+        return new ReadOperation<>(client, () -> client.read(selection), decoder);
+    }
+
+    /** Sends the request and waits for the outcome. */
+    R run() {
+        markBlocking();
+        send();
+        return await();
+    }
+
+    /** Sends the request. The executor, or else the dispatcher, completes the future. */
+    CompletableFuture<R> start(@Nullable Executor executor) {
+        continueOn(executor);
+        send();
+        return future();
+    }
+
+    private void send() {
         if (isDone()) {
             return;
         }
@@ -55,7 +78,7 @@ final class ReadOperation<T, A, R> extends Operation<T, R> {
     }
 
     private void onReply(A reply) {
-        pipeline().outage().end();
+        client().recordReply();
         try {
             succeed(decoder.apply(reply));
         } catch (RuntimeException e) {
@@ -65,9 +88,9 @@ final class ReadOperation<T, A, R> extends Operation<T, R> {
 
     private void onFailure(Throwable failure) {
         if (failure instanceof BackendUnavailableException || failure instanceof OutcomeUnknownException) {
-            pipeline().outage().recordFailure(failure);
-            ServiceContext context = pipeline().context();
-            context.timer().schedule(() -> context.dispatcher().execute(this::submit), BACKOFF.delay(attempts));
+            client().recordFailure(failure);
+            ServiceContext context = client().context();
+            context.timer().schedule(() -> context.dispatcher().execute(this::send), BACKOFF.delay(attempts));
         } else if (failure instanceof SyncException || failure instanceof IllegalArgumentException) {
             fail(failure);
         } else {

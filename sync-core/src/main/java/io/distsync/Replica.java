@@ -26,7 +26,7 @@ import org.slf4j.LoggerFactory;
  *
  * @param <T> the type of the topic's values
  */
-final class Replica<T> implements ChangeListener {
+final class Replica<T> implements ChangeListener, LocalView {
 
     /*
      * Threads. The subscription calls the ChangeListener methods one at a time, and the pipeline calls acknowledged(). The
@@ -35,7 +35,7 @@ final class Replica<T> implements ChangeListener {
 
     private static final Logger log = LoggerFactory.getLogger(Replica.class);
 
-    private final Topic<T> topic;
+    private final TopicFormat<T> format;
     private final ServiceContext context;
     private final ReplicaState<T> state;
     private final ViewContents<T> contents;
@@ -54,7 +54,7 @@ final class Replica<T> implements ChangeListener {
 
     /** @param keptReachable an object that must stay reachable while this replica is subscribed */
     Replica(TopicFormat<T> format, ServiceContext context, Object keptReachable) {
-        this.topic = format.topic();
+        this.format = format;
         this.context = context;
         this.keptReachable = keptReachable;
         this.state = new ReplicaState<>(format);
@@ -73,7 +73,7 @@ final class Replica<T> implements ChangeListener {
 
     /** Subscribes to the topic without waiting for the snapshot. */
     void start() {
-        Subscription started = context.backend().follow(topic.name(), Version.ABSENT, Scope.entries(), this);
+        Subscription started = context.backend().follow(format.topic().name(), Version.ABSENT, Scope.entries(), this);
         boolean alreadyClosed;
         synchronized (this) {
             subscription = started;
@@ -176,8 +176,13 @@ final class Replica<T> implements ChangeListener {
 
     // Called by the pipeline.
 
-    /** Shows the changes of a commit of this node, unless the feed has already delivered them. */
-    void acknowledged(List<@Nullable Change> outcomes) {
+    @Override
+    public Version version() {
+        return current().version();
+    }
+
+    @Override
+    public void acknowledged(List<@Nullable Change> outcomes) {
         if (isAlreadyVisible(outcomes)) {
             return;
         }
@@ -205,8 +210,8 @@ final class Replica<T> implements ChangeListener {
         return true;
     }
 
-    /** Returns the single state as the feed has delivered it, or {@code null} if it is absent. */
-    synchronized @Nullable CachedEntry known() {
+    @Override
+    public synchronized @Nullable CachedEntry known() {
         Payload payload = state.deliveredPayload();
         return payload == null ? null : new CachedEntry(state.delivered().version(), payload);
     }
@@ -240,7 +245,7 @@ final class Replica<T> implements ChangeListener {
                 .on(log)
                 .log(
                         "Topic '{}': the changes after {} up to {} are no longer available; reloading the view",
-                        topic.givenName(),
+                        format.givenName(),
                         from,
                         to);
         listeners.publishReset(from, to);

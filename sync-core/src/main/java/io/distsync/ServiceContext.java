@@ -78,16 +78,6 @@ record ServiceContext(
         return time.nanos() + settings.timeout().toNanos();
     }
 
-    /** Returns the start time for {@link #recordCommit}, or 0 if metrics are disabled. */
-    long startNanos() {
-        return metrics.isEnabled() ? time.nanos() : 0;
-    }
-
-    /** Reports a commit, its number of successful calls and its duration to the metrics. */
-    void recordCommit(Topic<?> topic, int updates, long startedNanos) {
-        metrics.committed(topic.givenName(), updates, Duration.ofNanos(time.nanos() - startedNanos));
-    }
-
     /** Stops the service's threads. Waits for running callbacks until the deadline. */
     void close(long deadlineNanos) {
         timer.close();

@@ -54,7 +54,7 @@ final class SharedFormats {
          *
          * @throws IllegalArgumentException if the value cannot be encoded and the service is strict
          */
-        void check(Topic<?> topic, T value) {
+        void check(String topic, T value) {
             if (isChecked) {
                 return;
             }
@@ -66,7 +66,7 @@ final class SharedFormats {
                 }
                 LogEvent.TYPE_NOT_STORABLE
                         .on(log)
-                        .log("Topic '{}' works in local mode only: {}", topic.givenName(), e.getMessage());
+                        .log("Topic '{}' works in local mode only: {}", topic, e.getMessage());
             }
             isChecked = !strict;
         }

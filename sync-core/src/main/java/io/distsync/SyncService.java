@@ -1,6 +1,7 @@
 package io.distsync;
 
 import io.distsync.backend.CacheStore;
+import io.distsync.backend.LeaseRule;
 import io.distsync.backend.SyncBackend;
 import io.distsync.backend.TopicOptions;
 import io.distsync.backend.local.LocalSyncBackend;
@@ -41,6 +42,9 @@ import org.jspecify.annotations.Nullable;
  * {@code OutcomeUnknownException}.
  */
 public final class SyncService implements AutoCloseable {
+
+    /** The key of a topic's single state. */
+    private static final String STATE = "";
 
     private final ServiceContext context;
     private final Codec codec;
@@ -93,19 +97,19 @@ public final class SyncService implements AutoCloseable {
      * @throws NullPointerException if the function returns null; nothing is written
      */
     public <T> Versioned<T> optimisticUpdate(Class<T> type, UnaryOperator<T> update) {
-        return runtime(type).update(update);
+        return runtime(type).calls().update(STATE, update, LeaseRule.keep());
     }
 
     public <T> Versioned<T> optimisticUpdate(Topic<T> topic, UnaryOperator<T> update) {
-        return runtime(topic).update(update);
+        return runtime(topic).calls().update(STATE, update, LeaseRule.keep());
     }
 
     public <T> CompletableFuture<Versioned<T>> optimisticUpdateAsync(Class<T> type, UnaryOperator<T> update) {
-        return runtime(type).updateAsync(update);
+        return runtime(type).calls().updateAsync(STATE, update, LeaseRule.keep());
     }
 
     public <T> CompletableFuture<Versioned<T>> optimisticUpdateAsync(Topic<T> topic, UnaryOperator<T> update) {
-        return runtime(topic).updateAsync(update);
+        return runtime(topic).calls().updateAsync(STATE, update, LeaseRule.keep());
     }
 
     /**
@@ -118,50 +122,46 @@ public final class SyncService implements AutoCloseable {
      * @throws io.distsync.error.StaleTokenException if the fence has seen a newer token; nothing is written
      */
     public <T> Versioned<T> fencedUpdate(Topic<T> topic, String fence, Version token, UnaryOperator<T> update) {
-        return fenced(topic, fence, token, update).run();
+        return runtime(topic).calls().fencedUpdate(fence, token, update);
     }
 
     public <T> CompletableFuture<Versioned<T>> fencedUpdateAsync(
             Topic<T> topic, String fence, Version token, UnaryOperator<T> update) {
-        return fenced(topic, fence, token, update).start();
-    }
-
-    private <T> FencedUpdate<T> fenced(Topic<T> topic, String fence, Version token, UnaryOperator<T> update) {
-        return new FencedUpdate<>(runtime(topic), fence, token, update);
+        return runtime(topic).calls().fencedUpdateAsync(fence, token, update);
     }
 
     /** Overwrites the state unconditionally. This also repairs a state that cannot be decoded. */
     public <T> Versioned<T> send(Class<T> type, T state) {
-        return runtime(type).send(state);
+        return runtime(type).calls().put(STATE, state, LeaseRule.none());
     }
 
     public <T> Versioned<T> send(Topic<T> topic, T state) {
-        return runtime(topic).send(state);
+        return runtime(topic).calls().put(STATE, state, LeaseRule.none());
     }
 
     public <T> CompletableFuture<Versioned<T>> sendAsync(Class<T> type, T state) {
-        return runtime(type).sendAsync(state);
+        return runtime(type).calls().putAsync(STATE, state, LeaseRule.none());
     }
 
     public <T> CompletableFuture<Versioned<T>> sendAsync(Topic<T> topic, T state) {
-        return runtime(topic).sendAsync(state);
+        return runtime(topic).calls().putAsync(STATE, state, LeaseRule.none());
     }
 
     /** Reads the state from the store (linearizable). The result is empty if nothing is stored. */
     public <T> Optional<Versioned<T>> fetchLatest(Class<T> type) {
-        return runtime(type).fetch();
+        return runtime(type).calls().get(STATE);
     }
 
     public <T> Optional<Versioned<T>> fetchLatest(Topic<T> topic) {
-        return runtime(topic).fetch();
+        return runtime(topic).calls().get(STATE);
     }
 
     public <T> CompletableFuture<Optional<Versioned<T>>> fetchLatestAsync(Class<T> type) {
-        return runtime(type).fetchAsync();
+        return runtime(type).calls().getAsync(STATE);
     }
 
     public <T> CompletableFuture<Optional<Versioned<T>>> fetchLatestAsync(Topic<T> topic) {
-        return runtime(topic).fetchAsync();
+        return runtime(topic).calls().getAsync(STATE);
     }
 
     /**
@@ -169,36 +169,36 @@ public final class SyncService implements AutoCloseable {
      * matches a state that was never written, was deleted or has expired. An equal value is written too.
      */
     public <T> CasResult<T> compareAndSet(Class<T> type, Version expected, T state) {
-        return runtime(type).compareAndSet(expected, state);
+        return runtime(type).calls().compareAndSet(STATE, expected, state);
     }
 
     public <T> CasResult<T> compareAndSet(Topic<T> topic, Version expected, T state) {
-        return runtime(topic).compareAndSet(expected, state);
+        return runtime(topic).calls().compareAndSet(STATE, expected, state);
     }
 
     public <T> CompletableFuture<CasResult<T>> compareAndSetAsync(Class<T> type, Version expected, T state) {
-        return runtime(type).compareAndSetAsync(expected, state);
+        return runtime(type).calls().compareAndSetAsync(STATE, expected, state);
     }
 
     public <T> CompletableFuture<CasResult<T>> compareAndSetAsync(Topic<T> topic, Version expected, T state) {
-        return runtime(topic).compareAndSetAsync(expected, state);
+        return runtime(topic).calls().compareAndSetAsync(STATE, expected, state);
     }
 
     /** Deletes the state and returns whether it existed. */
     public <T> boolean delete(Class<T> type) {
-        return runtime(type).delete();
+        return runtime(type).calls().delete(STATE);
     }
 
     public <T> boolean delete(Topic<T> topic) {
-        return runtime(topic).delete();
+        return runtime(topic).calls().delete(STATE);
     }
 
     public <T> CompletableFuture<Boolean> deleteAsync(Class<T> type) {
-        return runtime(type).deleteAsync();
+        return runtime(type).calls().deleteAsync(STATE);
     }
 
     public <T> CompletableFuture<Boolean> deleteAsync(Topic<T> topic) {
-        return runtime(topic).deleteAsync();
+        return runtime(topic).calls().deleteAsync(STATE);
     }
 
     /**
@@ -206,25 +206,25 @@ public final class SyncService implements AutoCloseable {
      * holds the initial value and reports {@link FeedStatus.Resyncing}.
      */
     public <T> DistributedSync<T> sync(Class<T> type) {
-        return runtime(type).sync();
+        return runtime(type).views().sync();
     }
 
     public <T> DistributedSync<T> sync(Topic<T> topic) {
-        return runtime(topic).sync();
+        return runtime(topic).views().sync();
     }
 
     /** Opens a handle and completes once its view is current. Cancelling the future closes the handle. */
     public <T> CompletableFuture<DistributedSync<T>> syncAsync(Class<T> type) {
-        return runtime(type).syncAsync();
+        return runtime(type).views().syncAsync();
     }
 
     public <T> CompletableFuture<DistributedSync<T>> syncAsync(Topic<T> topic) {
-        return runtime(topic).syncAsync();
+        return runtime(topic).views().syncAsync();
     }
 
     /** Returns the topic as a map of entries. The single state of a topic is the entry with the empty key. */
     public <V> SyncMap<V> map(Topic<V> topic) {
-        return runtime(topic).map();
+        return new DefaultSyncMap<>(runtime(topic));
     }
 
     /** Returns the current status, without blocking any read or write. */
@@ -274,8 +274,8 @@ public final class SyncService implements AutoCloseable {
         }
         long deadlineNanos = context.time().nanos() + context.shutdownGrace().toNanos();
         List<TopicRuntime<?>> openTopics = runtimes.all();
-        openTopics.forEach(TopicRuntime::rejectNewOperations);
-        openTopics.forEach(runtime -> runtime.awaitIdle(deadlineNanos));
+        openTopics.forEach(runtime -> runtime.calls().rejectNewCalls());
+        openTopics.forEach(runtime -> runtime.calls().awaitIdle(deadlineNanos));
         openTopics.forEach(TopicRuntime::close);
         context.close(deadlineNanos);
         if (ownsBackend) {
@@ -311,15 +311,16 @@ public final class SyncService implements AutoCloseable {
         return topic.withDefaultRetention(context.settings().retention());
     }
 
-    private TopicRuntime<?> create(Topic<?> topic) {
+    private <T> TopicRuntime<?> create(Topic<T> topic) {
         synchronized (this) {
             if (closed) {
                 throw new ServiceClosedException(
                         "the service is closed; topic '" + topic.givenName() + "' was not touched");
             }
             return runtimes.get(topic.name(), () -> {
-                context.metrics().opened(topic.givenName());
-                return new TopicRuntime<>(withDefaults(topic), context);
+                String givenName = topic.givenName();
+                context.metrics().opened(givenName);
+                return new TopicRuntime<>(withDefaults(topic), givenName, topic::initial, context);
             });
         }
     }

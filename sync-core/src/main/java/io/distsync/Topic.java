@@ -29,9 +29,6 @@ public final class Topic<T> {
     private final TopicOptions options;
     private final boolean hasOwnRetention;
 
-    /** Computed lazily with a benign race, like the hash code of a {@link String}. */
-    private @Nullable String givenName;
-
     private Topic(
             String name,
             Type type,
@@ -134,12 +131,7 @@ public final class Topic<T> {
 
     /** Returns the name for messages and meters: on one line, and without the escaping that the store uses. */
     String givenName() {
-        String cached = givenName;
-        if (cached == null) {
-            cached = Text.printable(TopicName.given(name));
-            givenName = cached;
-        }
-        return cached;
+        return Text.printable(TopicName.given(name));
     }
 
     public Type type() {

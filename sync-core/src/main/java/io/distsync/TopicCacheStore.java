@@ -1,9 +1,14 @@
 package io.distsync;
 
 import io.distsync.backend.CacheStore;
+import io.distsync.backend.CacheStore.Address;
+import io.distsync.backend.CacheStore.Claim;
+import io.distsync.backend.CacheStore.Fill;
+import io.distsync.backend.CacheStore.Reply;
 import io.distsync.backend.Change;
 import io.distsync.backend.ChangeListener;
 import io.distsync.backend.FeedState;
+import io.distsync.backend.LeaseRule;
 import io.distsync.backend.Page;
 import io.distsync.backend.Scope;
 import io.distsync.backend.Subscription;
@@ -106,7 +111,9 @@ final class TopicCacheStore implements CacheStore {
                 .add(cache);
         keys.forEach(key -> message.add(key.id()));
         try {
-            return topic.sendAsync(message.toString()).thenApply(sent -> new Reply(position, true));
+            return topic.calls()
+                    .putAsync("", message.toString(), LeaseRule.none())
+                    .thenApply(sent -> new Reply(position, true));
         } catch (RuntimeException e) {
             return CompletableFuture.failedFuture(e);
         }

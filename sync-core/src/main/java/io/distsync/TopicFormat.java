@@ -13,14 +13,23 @@ import io.distsync.log.Text;
 import io.distsync.version.Version;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Converts between one topic's stored payloads and the values that applications see. Adds the topic's name to errors.
  *
+ * @param givenName the topic's name for messages and meters
+ * @param initial creates the topic's initial value, or returns {@code null} if the topic declares none
  * @param limits whether the backend serializes values, and its size limit
  */
-record TopicFormat<T>(Topic<T> topic, SharedFormats.Shared<T> values, BackendInfo limits) implements PayloadFormat<T> {
+record TopicFormat<T>(
+        Topic<T> topic,
+        String givenName,
+        Supplier<@Nullable T> initial,
+        SharedFormats.Shared<T> values,
+        BackendInfo limits)
+        implements PayloadFormat<T> {
 
     @Override
     public byte[] encode(T value) {
@@ -30,9 +39,9 @@ record TopicFormat<T>(Topic<T> topic, SharedFormats.Shared<T> values, BackendInf
     @Override
     public T decode(byte[] bytes) {
         try {
-            return values.decode(bytes, topic::initial);
+            return values.decode(bytes, initial);
         } catch (UndecodableStateException e) {
-            throw new UndecodableStateException("topic '" + topic.givenName() + "': " + e.getMessage(), e);
+            throw new UndecodableStateException("topic '" + givenName + "': " + e.getMessage(), e);
         }
     }
 
@@ -51,17 +60,16 @@ record TopicFormat<T>(Topic<T> topic, SharedFormats.Shared<T> values, BackendInf
      */
     Payload payload(T value, @Nullable Payload replaced) {
         if (!limits.serializes()) {
-            values.check(topic, value);
+            values.check(givenName, value);
             return Payload.of(value, this);
         }
         Payload payload = replaced != null && values.dependsOnStored()
                 ? Payload.of(value, values.encodeUpdate(value, replaced.bytes()))
                 : Payload.of(value, this);
         if (payload.bytes().length > limits.maxPayloadBytes()) {
-            throw new IllegalArgumentException(
-                    "a value of topic '" + topic.givenName() + "' has " + payload.bytes().length
-                            + " bytes, but a commit may have at most " + limits.maxPayloadBytes()
-                            + " (sync.max-payload-size)");
+            throw new IllegalArgumentException("a value of topic '" + givenName + "' has " + payload.bytes().length
+                    + " bytes, but a commit may have at most " + limits.maxPayloadBytes()
+                    + " (sync.max-payload-size)");
         }
         return payload;
     }
@@ -99,8 +107,8 @@ record TopicFormat<T>(Topic<T> topic, SharedFormats.Shared<T> values, BackendInf
             bytes += payload == null ? 0 : payload.bytes().length;
         }
         if (bytes > limits.maxPayloadBytes()) {
-            throw new IllegalArgumentException("the values of a commit to topic '" + topic.givenName() + "' have "
-                    + bytes + " bytes, but may have at most " + limits.maxPayloadBytes() + " (sync.max-payload-size)");
+            throw new IllegalArgumentException("the values of a commit to topic '" + givenName + "' have " + bytes
+                    + " bytes, but may have at most " + limits.maxPayloadBytes() + " (sync.max-payload-size)");
         }
     }
 
@@ -119,19 +127,19 @@ record TopicFormat<T>(Topic<T> topic, SharedFormats.Shared<T> values, BackendInf
         if (payload != null) {
             return payload.value(this);
         }
-        T initial = topic.initial();
-        if (initial == null) {
-            throw new AbsentStateException("topic '" + topic.givenName() + "' has no state"
+        T value = initial.get();
+        if (value == null) {
+            throw new AbsentStateException("topic '" + givenName + "' has no state"
                     + (key.isEmpty() ? "" : " under '" + Text.quote(key) + "'")
                     + " and declares no initial value; send one first, or declare it with Topic.withInitial(...)");
         }
-        return initial;
+        return value;
     }
 
     /** Returns the state of an entry that has been absent since the given version. */
     @SuppressWarnings("NullAway") // the value of an absent entry may be null
     Versioned<T> absent(Version version) {
-        return new Versioned<>(topic.initial(), version, false);
+        return new Versioned<>(initial.get(), version, false);
     }
 
     Versioned<T> versioned(Entry entry) {

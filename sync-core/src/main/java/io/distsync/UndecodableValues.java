@@ -19,8 +19,12 @@ final class UndecodableValues {
      * @return the error for listeners
      */
     static UndecodableStateException report(
-            ServiceContext context, Topic<?> topic, String key, Version version, UndecodableStateException reason) {
-        context.metrics().undecodable(topic.givenName());
+            ServiceContext context,
+            TopicFormat<?> format,
+            String key,
+            Version version,
+            UndecodableStateException reason) {
+        context.metrics().undecodable(format.givenName());
         LogEvent.VALUE_UNDECODABLE
                 .on(log)
                 .log(

@@ -1,21 +1,14 @@
 package io.distsync;
 
-import io.distsync.backend.Commit;
-import io.distsync.backend.CommitResult;
 import io.distsync.concurrent.CombiningLock;
-import io.distsync.error.NotAppliedException;
-import io.distsync.error.OutcomeUnknownException;
-import io.distsync.error.ServiceClosedException;
-import io.distsync.log.LogEvent;
 import io.distsync.version.Limits;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Commits one node's writes to one topic, in the order of the calls and one batch at a time.
@@ -37,8 +30,6 @@ final class UpdatePipeline<T> {
      * dispatcher if no caller waits. Update functions therefore never run on the thread that delivers a reply.
      */
 
-    private static final Logger log = LoggerFactory.getLogger(UpdatePipeline.class);
-
     private static final int MAX_BATCH_SIZE = Limits.MAX_MUTATIONS;
 
     /** After this many queued operations, a combiner passes the remaining work to the dispatcher. */
@@ -46,107 +37,92 @@ final class UpdatePipeline<T> {
 
     private static final long IDLE_POLL_NANOS = Duration.ofMillis(1).toNanos();
 
-    private final ServiceContext context;
+    private static final int SPINS_BEFORE_PARKING = Runtime.getRuntime().availableProcessors() > 1 ? 50 : 0;
+    private static final int YIELDS_BEFORE_PARKING = 8;
+
+    private final TopicClient<T> client;
     private final CommitPlanner<T> planner;
+    private final FunctionCaller functions;
     private final CombiningLock<WriteOperation<T, ?>> lock = new CombiningLock<>();
-    private final Outage outage = new Outage();
-    private final boolean tracingEnabled;
-
-    /** Whether a commit needs I/O. Only the local backend keeps values without serializing them. */
-    private final boolean remote;
-
-    /** Keeps the weakly referenced runtime alive while an operation is pending. See {@link TopicRuntimes}. */
-    @SuppressWarnings("UnusedVariable")
-    private final TopicRuntime<T> runtime;
-
-    private volatile boolean closing;
-    private volatile boolean aborted;
 
     /** The current attempt, from its first suspension until its end. Other threads count or abort its operations. */
     private volatile @Nullable CommitAttempt<T> publishedAttempt;
 
-    UpdatePipeline(TopicFormat<T> format, ServiceContext context, TopicRuntime<T> runtime) {
-        this.context = context;
-        this.planner = new CommitPlanner<>(format);
-        this.tracingEnabled = context.tracing().isEnabled();
-        this.remote = format.limits().serializes();
-        this.runtime = runtime;
+    UpdatePipeline(TopicClient<T> client, CommitPlanner<T> planner, FunctionCaller functions) {
+        this.client = client;
+        this.planner = planner;
+        this.functions = functions;
     }
 
     // --- submitting -------------------------------------------------------------------------------------------------
 
+    /** Submits the operation and waits for the outcome. */
+    <R> R run(WriteOperation<T, R> operation) {
+        operation.markBlocking();
+        submit(operation);
+        spin(operation);
+        return operation.await();
+    }
+
+    /** Submits the operation. The executor, or else the dispatcher, processes the reply and completes the future. */
+    <R> CompletableFuture<R> start(WriteOperation<T, R> operation, @Nullable Executor executor) {
+        operation.continueOn(executor);
+        submit(operation);
+        return operation.future();
+    }
+
     /** Runs or queues the operation. The operation may already be done when this method returns. */
-    void submit(WriteOperation<T, ?> operation) {
-        requireWritable();
-        if (tracingEnabled) {
-            operation.startSpan(context.tracing());
+    private void submit(WriteOperation<T, ?> operation) {
+        functions.requireOutsideFunction();
+        client.requireOpen();
+        operation.serveUnder(lock);
+        if (client.isTraced()) {
+            operation.startSpan(client.context().tracing());
         }
-        if (operation.isBlocking() ? tryLockForBlockingCall() : lock.tryLock()) {
-            runOwn(operation);
+        if (operation.isBlocking() && !client.isRemote() ? lock.tryLockSpinning() : lock.tryLock()) {
+            operation.confine();
+            combine(new CommitAttempt<>(client, planner, lock, List.of(operation)));
         } else {
-            enqueue(operation);
+            operation.prepareToHelp();
+            if (lock.enqueueAndTryLock(operation)) {
+                drain();
+            }
         }
     }
 
-    private boolean tryLockForBlockingCall() {
-        return remote ? lock.tryLock() : lock.tryLockSpinning();
-    }
-
-    /** Returns whether a queued operation is likely to finish sooner than its caller could park and wake. */
-    boolean isWorthSpinning() {
-        return !remote && !lock.isSuspended();
-    }
-
-    /**
-     * Wakes the caller of a finished operation. With a remote store, a blocked caller wakes before the next batch is
-     * formed, so that its next write can join that batch. A future completes later, because it may run a continuation.
-     */
-    void scheduleWakeUp(WriteOperation<T, ?> operation) {
-        if (remote && operation.isBlocking()) {
-            operation.wakeCaller();
-        } else {
-            lock.wakeLater(operation);
+    /** Spins for about as long as parking and waking would take, while the combiner needs no I/O for the outcome. */
+    @SuppressWarnings("ThreadPriorityCheck") // without the hint, the caller only parks a little sooner
+    private void spin(WriteOperation<T, ?> operation) {
+        int rounds = SPINS_BEFORE_PARKING + YIELDS_BEFORE_PARKING;
+        for (int i = 0; i < rounds && !operation.isDone() && !client.isRemote() && !lock.isSuspended(); i++) {
+            if (i < SPINS_BEFORE_PARKING) {
+                Thread.onSpinWait();
+            } else {
+                Thread.yield();
+            }
         }
-    }
-
-    private void enqueue(WriteOperation<T, ?> operation) {
-        operation.prepareToHelp();
-        if (lock.enqueueAndTryLock(operation)) {
-            drain();
-        }
-    }
-
-    private void requireWritable() {
-        planner.requireOutsideFunction();
-        requireOpen();
     }
 
     // --- the combiner's loop ----------------------------------------------------------------------------------------
 
-    /** Runs the combiner's own operation and then the queue. */
-    void runOwn(WriteOperation<T, ?> operation) {
-        operation.confine();
-        run(new CommitAttempt<>(this, List.of(operation), context.startNanos()));
-    }
-
     /** Runs the attempt and then the queue. */
-    void run(CommitAttempt<T> attempt) {
+    private void combine(CommitAttempt<T> attempt) {
         if (finishOrSuspend(attempt)) {
             drain();
         }
     }
 
     /** Commits the queued operations. On return, the lock has been released, suspended or transferred. */
-    void drain() {
+    private void drain() {
         int combined = 0;
         while (lock.hasQueued() || !lock.tryUnlock()) {
             if (combined >= MAX_COMBINED) {
-                lock.transfer(() -> context.dispatcher().execute(this::drain));
+                lock.transfer(() -> client.context().dispatcher().execute(this::drain));
                 return;
             }
             List<WriteOperation<T, ?>> batch = nextBatch();
             combined += batch.size();
-            if (!finishOrSuspend(new CommitAttempt<>(this, batch, context.startNanos()))) {
+            if (!finishOrSuspend(new CommitAttempt<>(client, planner, lock, batch))) {
                 return;
             }
         }
@@ -176,14 +152,14 @@ final class UpdatePipeline<T> {
         if (publishedAttempt != null) { // saves a volatile write in local mode
             publishedAttempt = null;
         }
-        cache().trim();
+        planner.cache().trim();
         return true;
     }
 
     private void suspend(CommitAttempt<T> attempt, CompletableFuture<?> step) {
         attempt.endConfinement();
         publishedAttempt = attempt;
-        if (aborted) {
+        if (client.isAborted()) {
             attempt.abort(); // close() may have missed the attempt
         }
         lock.suspend(() -> {
@@ -193,49 +169,10 @@ final class UpdatePipeline<T> {
 
     private void resume(CommitAttempt<T> attempt) {
         lock.resume();
-        run(attempt);
+        combine(attempt);
     }
 
-    // --- sending and reporting --------------------------------------------------------------------------------------
-
-    /** Sends the commit once. Any failure is reported through the future. */
-    CompletableFuture<CommitResult> send(Commit commit) {
-        lock.recordProgress();
-        try {
-            return context.backend().commit(commit).toCompletableFuture();
-        } catch (Throwable e) {
-            return CompletableFuture.failedFuture(e);
-        }
-    }
-
-    /** Sends the commit once, within a span if tracing is on. */
-    CompletableFuture<CommitResult> send(Commit commit, List<WriteOperation<T, ?>> batch) {
-        if (!tracingEnabled) {
-            return send(commit);
-        }
-        SyncTracing.Span span =
-                context.tracing().commit(topic().givenName(), batch.get(0).span(), batch.size());
-        CompletableFuture<CommitResult> reply = send(commit);
-        var unused = reply.whenComplete((result, failure) -> span.end(SpanOutcomes.ofCommit(result), failure));
-        return reply;
-    }
-
-    /** Handles an unexpected exception, for example from a codec or a meter. The cache may be half updated and is dropped. */
-    void onInternalError(Throwable error) {
-        cache().invalidateAll();
-        LogEvent.PIPELINE_FAILED
-                .on(log)
-                .setCause(error)
-                .log("Unexpected error during an update of topic '{}'; the topic remains usable", topic().givenName());
-    }
-
-    void countFailure(Throwable failure) {
-        if (failure instanceof OutcomeUnknownException) {
-            context.metrics().unknown(topic().givenName(), 1);
-        } else if (failure instanceof NotAppliedException) {
-            context.metrics().notApplied(topic().givenName(), 1);
-        }
-    }
+    // --- status and closing -----------------------------------------------------------------------------------------
 
     /** Returns an estimate of the number of writes that wait for their outcome. */
     int pendingCount() {
@@ -244,23 +181,10 @@ final class UpdatePipeline<T> {
         return lock.queueLength() + Math.max(inAttempt, lock.isLocked() ? 1 : 0);
     }
 
-    // --- closing ----------------------------------------------------------------------------------------------------
-
-    void requireOpen() {
-        if (closing) {
-            throw new ServiceClosedException(
-                    "the service is closed; topic '" + topic().givenName() + "' was not touched");
-        }
-    }
-
-    void rejectNewOperations() {
-        closing = true;
-    }
-
     /** Waits until no write is pending, the deadline passes or the thread is interrupted. */
     void awaitIdle(long deadlineNanos) {
         while (lock.isLocked() || lock.hasQueued()) {
-            long remainingNanos = deadlineNanos - context.time().nanos();
+            long remainingNanos = deadlineNanos - client.context().time().nanos();
             if (remainingNanos <= 0 || Thread.currentThread().isInterrupted()) {
                 return;
             }
@@ -270,8 +194,7 @@ final class UpdatePipeline<T> {
 
     /** Fails the pending writes: unsent writes as not applied, sent writes as outcome unknown. */
     void close() {
-        closing = true;
-        aborted = true;
+        client.abort();
         CommitAttempt<T> attempt = publishedAttempt;
         if (attempt != null) {
             attempt.abort();
@@ -279,39 +202,5 @@ final class UpdatePipeline<T> {
         for (Operation<T, ?> queued = lock.poll(); queued != null; queued = lock.poll()) {
             queued.abort();
         }
-    }
-
-    boolean isAborted() {
-        return aborted;
-    }
-
-    // --- collaborators ----------------------------------------------------------------------------------------------
-
-    Topic<T> topic() {
-        return format().topic();
-    }
-
-    TopicFormat<T> format() {
-        return planner.format();
-    }
-
-    ServiceContext context() {
-        return context;
-    }
-
-    CommitPlanner<T> planner() {
-        return planner;
-    }
-
-    EntryCache cache() {
-        return planner.cache();
-    }
-
-    CombiningLock<WriteOperation<T, ?>> lock() {
-        return lock;
-    }
-
-    Outage outage() {
-        return outage;
     }
 }

@@ -1,25 +1,29 @@
 package io.distsync;
 
 import io.distsync.backend.CommitResult.Committed;
+import io.distsync.concurrent.CombiningLock;
 import io.distsync.error.ConflictException;
 import io.distsync.version.Version;
 import java.util.Map;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** An operation that the {@link UpdatePipeline} commits. It has a tracing span and a budget of conflicts. */
-abstract sealed class WriteOperation<T, R> extends Operation<T, R> permits BatchableOperation, CommitOperation {
+abstract class WriteOperation<T, R> extends Operation<T, R> {
 
     /*
-     * Threads. The caller sets the span and the headers before it publishes the operation. Only the combiner counts conflicts.
+     * Threads. The caller sets the lock, the span and the headers before it publishes the operation. Only the combiner counts
+     * conflicts.
      */
 
+    private @Nullable CombiningLock<WriteOperation<T, ?>> lock;
     private SyncTracing.Span span = SyncTracing.Span.NONE;
     private Map<String, String> headers = Map.of();
     private boolean nested;
     private int conflicts;
 
-    WriteOperation(UpdatePipeline<T> pipeline) {
-        super(pipeline);
+    WriteOperation(TopicClient<T> client) {
+        super(client);
     }
 
     /** Returns the operation's name for {@link SyncTracing#call}. */
@@ -34,23 +38,31 @@ abstract sealed class WriteOperation<T, R> extends Operation<T, R> permits Batch
         return null;
     }
 
-    @Override
-    final void submit() {
-        pipeline().submit(this);
+    /** Sets the lock under which the combiner will complete the operation. */
+    final void serveUnder(CombiningLock<WriteOperation<T, ?>> combiningLock) {
+        lock = combiningLock;
     }
 
+    /**
+     * With a remote store, a blocked caller wakes before the next batch is formed, so that its next write can join that
+     * batch. A future completes later, because it may run a continuation.
+     */
     @Override
     final void scheduleWakeUp() {
-        pipeline().scheduleWakeUp(this);
+        if (client().isRemote() && isBlocking()) {
+            wakeCaller();
+        } else {
+            Objects.requireNonNull(lock).wakeLater(this);
+        }
     }
 
     /** Counts a conflict, and fails the operation if its budget is exhausted. */
     final void countConflict(Version head) {
-        int budget = pipeline().context().settings().maxConflicts();
+        int budget = client().context().settings().maxConflicts();
         if (++conflicts >= budget) {
             fail(new ConflictException(
-                    "the write to topic '" + pipeline().topic().givenName() + "' conflicted with other writers "
-                            + budget + " times; the topic is now at " + head,
+                    "the write to topic '" + client().givenName() + "' conflicted with other writers " + budget
+                            + " times; the topic is now at " + head,
                     head));
         }
     }
@@ -64,7 +76,7 @@ abstract sealed class WriteOperation<T, R> extends Operation<T, R> permits Batch
 
     final void startSpan(SyncTracing tracing) {
         if (!nested) {
-            setSpan(tracing.call(pipeline().topic().givenName(), spanName()));
+            setSpan(tracing.call(client().givenName(), spanName()));
         }
     }
 

@@ -43,6 +43,11 @@ class ArchitectureTest {
     private static final String TIME = "io.distsync.time..";
     private static final String CONCURRENT = "io.distsync.concurrent..";
     private static final String LOG = "io.distsync.log..";
+    private static final String CONTEXT = "io.distsync.internal.context";
+    private static final String WRITE = "io.distsync.internal.write";
+    private static final String READ = "io.distsync.internal.read";
+    private static final String SERVICE = "io.distsync.internal.service";
+    private static final String[] ENGINE = {CONTEXT, WRITE, READ, SERVICE};
     private static final String[] BACKENDS = {LOCAL, REDIS, KAFKA};
     private static final String[] RECIPES = {
         "io.distsync.lease..",
@@ -65,6 +70,12 @@ class ArchitectureTest {
             .beFreeOfCycles()
             .allowEmptyShould(true)
             .because("a package in a cycle can neither be understood nor moved to a module of its own");
+
+    @ArchTest
+    static final ArchRule classesOfTheApiAndTheEngineAreFreeOfCycles = slices().assignedFrom(new OneSlicePerClass())
+            .should()
+            .beFreeOfCycles()
+            .because("a reader must be able to follow a call from the top down");
 
     @ArchTest
     static final ArchRule spiDependsOnLeavesOnly = classes()
@@ -223,6 +234,22 @@ class ArchitectureTest {
         @Override
         public String getDescription() {
             return "packages";
+        }
+    }
+
+    /** Puts each top-level class of the root package and the engine into one slice with its nested classes. */
+    private static final class OneSlicePerClass implements SliceAssignment {
+
+        @Override
+        public SliceIdentifier getIdentifierOf(JavaClass javaClass) {
+            return resideInAPackage(ROOT).or(resideInAnyPackage(ENGINE)).test(javaClass)
+                    ? SliceIdentifier.of(javaClass.getName().replaceFirst("\\$.*", ""))
+                    : SliceIdentifier.ignore();
+        }
+
+        @Override
+        public String getDescription() {
+            return "top-level classes";
         }
     }
 

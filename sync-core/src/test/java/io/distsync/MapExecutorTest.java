@@ -13,7 +13,7 @@ import java.util.function.Consumer;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Tests {@link InternalMapCalls} and the equivalent deprecated overloads of {@link SyncMap}. */
+/** Tests {@link RecipeMap} and the equivalent deprecated overloads of {@link SyncMap}. */
 @SuppressWarnings("deprecation")
 class MapExecutorTest extends ScriptedStoreTestBase {
 
@@ -31,9 +31,8 @@ class MapExecutorTest extends ScriptedStoreTestBase {
         Held held = new Held();
         connection().next(held);
         Consumer<CommitBuilder<Counter>> put = commit -> commit.put("key", Counter.of(1));
-        CompletableFuture<CommitOutcome<Counter>> outcome = api == Api.INTERNAL
-                ? InternalMapCalls.commitAsync(map, put, tasks::add)
-                : map.commitAsync(put, tasks::add);
+        CompletableFuture<CommitOutcome<Counter>> outcome =
+                api == Api.INTERNAL ? RecipeMap.of(map).commitOn(tasks::add, put) : map.commitAsync(put, tasks::add);
 
         held.release();
         tasks.take().run(); // resumes the pipeline
@@ -49,7 +48,7 @@ class MapExecutorTest extends ScriptedStoreTestBase {
         Selection key = Selection.keys("key");
         connection().cut();
         CompletableFuture<MapPage<Counter>> page =
-                api == Api.INTERNAL ? InternalMapCalls.readAsync(map, key, tasks::add) : map.readAsync(key, tasks::add);
+                api == Api.INTERNAL ? RecipeMap.of(map).readOn(tasks::add, key) : map.readAsync(key, tasks::add);
 
         connection().heal();
 
@@ -62,7 +61,7 @@ class MapExecutorTest extends ScriptedStoreTestBase {
         SyncMap<Counter> map = nodes.open().map(nodes.counters());
         connection().cut();
         CompletableFuture<List<Lease>> gone = api == Api.INTERNAL
-                ? InternalMapCalls.keepAliveAsync(map, List.of(), tasks::add)
+                ? RecipeMap.of(map).keepAliveOn(tasks::add, List.of())
                 : map.keepAliveAsync(List.of(), tasks::add);
 
         connection().heal();

@@ -21,7 +21,7 @@ class PublicApiTest {
             "io.distsync.lease.EntryCommitter",
             "io.distsync.lease.Callbacks",
             "io.distsync.lease.CloseAwaiter",
-            "io.distsync.InternalMapCalls",
+            "io.distsync.RecipeMap",
             "io.distsync.InternalRawMap");
 
     @Test

@@ -22,6 +22,8 @@ class ReplicaStateTest implements ReplicaState.Events<Counter> {
 
     private final TopicFormat<Counter> format = new TopicFormat<>(
             Topic.of("state", Counter.class),
+            "state",
+            () -> null,
             new SharedFormats(Codec.json(), false).format(Counter.class),
             new BackendInfo("test", false, 1_024, null, Map.of()));
     private final ReplicaState<Counter> state = new ReplicaState<>(format);

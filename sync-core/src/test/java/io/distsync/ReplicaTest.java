@@ -41,7 +41,9 @@ class ReplicaTest {
             TimeSource.system(),
             new Settings(Duration.ofSeconds(5), Duration.ofSeconds(5), 10, 256, Retention.changes(256), false, false));
     private final TopicFormat<Counter> format = new TopicFormat<>(
-            Topic.of("replica", Counter.class).withInitial(() -> Counter.ZERO),
+            Topic.of("replica", Counter.class),
+            "replica",
+            () -> Counter.ZERO,
             context.formats().format(Counter.class),
             context.limits());
     private final Replica<Counter> replica = new Replica<>(format, context, this);
@@ -117,7 +119,7 @@ class ReplicaTest {
 
     @Test
     void eachResetIsLoggedWithItsCause() {
-        Logger log = (Logger) LoggerFactory.getLogger(ListenerTask.class);
+        Logger log = (Logger) LoggerFactory.getLogger("io.distsync.ListenerTask");
         ListAppender<ILoggingEvent> logged = new ListAppender<>();
         Level level = log.getLevel();
         logged.start();

@@ -75,7 +75,8 @@ class TopicRuntimesTest {
                         false));
         for (int i = 0; i < 100; i++) {
             Topic<Counter> room = ROOM.withName("room:" + i);
-            assertThat(runtimes.get(room.name(), () -> new TopicRuntime<>(room, context)))
+            assertThat(runtimes.get(
+                            room.name(), () -> new TopicRuntime<>(room, room.name(), () -> Counter.ZERO, context)))
                     .isNotNull();
         }
         await().atMost(Duration.ofSeconds(20)).untilAsserted(() -> {

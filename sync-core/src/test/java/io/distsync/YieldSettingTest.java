@@ -32,7 +32,8 @@ class YieldSettingTest {
     private static boolean mayYield(SyncBackend backend, boolean setting) {
         try (SyncService service =
                 SyncService.builder(backend).yieldBeforeParking(setting).build()) {
-            return !InternalMapCalls.yielding(service.map(Topic.of("names", String.class)))
+            return !RecipeMap.of(service.map(Topic.of("names", String.class)))
+                    .yielding()
                     .equals(AdaptiveYield.NEVER);
         }
     }

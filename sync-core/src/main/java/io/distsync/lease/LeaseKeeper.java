@@ -1,6 +1,6 @@
 package io.distsync.lease;
 
-import io.distsync.InternalMapCalls;
+import io.distsync.RecipeMap;
 import io.distsync.SyncMap;
 import io.distsync.backend.Lease;
 import io.distsync.log.LogEvent;
@@ -262,7 +262,8 @@ public final class LeaseKeeper implements AutoCloseable {
     /** Implements {@link LeasedEntry#renewNow}. */
     CompletableFuture<Boolean> renew(KeptLease kept, @Nullable Executor executor) {
         long sentNanos = now();
-        return InternalMapCalls.keepAliveAsync(kept.map(), List.of(kept.lease()), executor)
+        return RecipeMap.of(kept.map())
+                .keepAliveOn(executor, List.of(kept.lease()))
                 .thenApply(gone -> {
                     onRenewed(List.of(kept), Set.copyOf(gone), sentNanos);
                     return kept.isValid();

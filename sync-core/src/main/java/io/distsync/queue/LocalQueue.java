@@ -1,7 +1,7 @@
 package io.distsync.queue;
 
-import io.distsync.InternalMapCalls;
 import io.distsync.MapEntry;
+import io.distsync.RecipeMap;
 import io.distsync.SyncMap;
 import io.distsync.concurrent.HelpingWaiter;
 import io.distsync.log.LogEvent;
@@ -22,18 +22,18 @@ public final class LocalQueue {
 
     private final QueueContext context;
     private final String name;
-    private final SyncMap<Contender> map;
+    private final RecipeMap<Contender> map;
     private final QueueCommitBatcher batcher;
     private final Map<String, QueueEntry> entriesByKey = new ConcurrentHashMap<>();
 
     LocalQueue(QueueContext context, String name, SyncMap<Contender> map) {
         this.context = context;
         this.name = name;
-        this.map = map;
+        this.map = RecipeMap.of(map);
         this.batcher = new QueueCommitBatcher(this);
     }
 
-    public SyncMap<Contender> map() {
+    public RecipeMap<Contender> map() {
         return map;
     }
 
@@ -65,7 +65,7 @@ public final class LocalQueue {
 
     /** Returns an executor that lets the current thread process replies while it blocks. */
     HelpingWaiter blockingCaller() {
-        return new HelpingWaiter(context.callbacks()::run, InternalMapCalls.yielding(map));
+        return new HelpingWaiter(context.callbacks()::run, map.yielding());
     }
 
     String name() {

@@ -5,7 +5,6 @@ import io.distsync.CommitOutcome;
 import io.distsync.CommitOutcome.Committed;
 import io.distsync.CommitOutcome.Conflict;
 import io.distsync.CommitOutcome.Written;
-import io.distsync.InternalMapCalls;
 import io.distsync.backend.Check;
 import io.distsync.backend.Selection;
 import io.distsync.concurrent.Mailbox;
@@ -104,7 +103,7 @@ final class QueueCommitBatcher {
 
     private CompletableFuture<CommitOutcome<Contender>> commit(Batch batch) {
         try {
-            return InternalMapCalls.commitAsync(queue.map(), batch::addTo, batch.caller());
+            return queue.map().commitOn(batch.caller(), batch::addTo);
         } catch (RuntimeException e) {
             return CompletableFuture.failedFuture(e);
         }

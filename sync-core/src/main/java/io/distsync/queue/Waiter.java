@@ -1,6 +1,5 @@
 package io.distsync.queue;
 
-import io.distsync.InternalMapCalls;
 import io.distsync.MapEntry;
 import io.distsync.MapPage;
 import io.distsync.backend.Selection;
@@ -161,7 +160,7 @@ public abstract class Waiter {
         }
         Executor caller = request.caller();
         var renewal = request.entry().leased().renewNow(caller);
-        var read = InternalMapCalls.readAsync(queue().map(), selectionBefore(before), caller);
+        var read = queue().map().readOn(caller, selectionBefore(before));
         whenReplied(
                 renewal.thenCombine(
                         read, (valid, page) -> valid ? Optional.of(page) : Optional.<MapPage<Contender>>empty()),
