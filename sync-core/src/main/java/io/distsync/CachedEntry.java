@@ -15,6 +15,7 @@ record CachedEntry(Version version, @Nullable Payload payload) {
 
     static final CachedEntry ABSENT = new CachedEntry(Version.ABSENT, null);
 
+    /** Returns the cached form of a stored entry, or {@link #ABSENT} for {@code null}. */
     static CachedEntry of(@Nullable Entry entry) {
         return entry == null ? ABSENT : new CachedEntry(entry.version(), entry.payload());
     }

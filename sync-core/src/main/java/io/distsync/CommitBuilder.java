@@ -13,6 +13,9 @@ import java.util.Objects;
 /**
  * Collects the checks and mutations of a commit. Checks see the state before the first mutation, and mutations apply in
  * order. A builder is not thread-safe and is valid only inside the callback that receives it.
+ *
+ * <p>A method throws {@link IllegalArgumentException} if a value cannot be encoded or is too large, or if the commit would have
+ * more than 256 checks or more than 256 mutations.
  */
 public final class CommitBuilder<V> {
 
@@ -45,10 +48,12 @@ public final class CommitBuilder<V> {
         return check(Check.fence(name, token));
     }
 
+    /** Writes the entry without a lease. */
     public CommitBuilder<V> put(String key, V value) {
         return put(key, value, LeaseOptions.none());
     }
 
+    /** Writes the entry, and applies the lease options. */
     public CommitBuilder<V> put(String key, V value, LeaseOptions lease) {
         return mutate(Mutation.put(key, payload(value), lease.rule()));
     }
@@ -58,6 +63,7 @@ public final class CommitBuilder<V> {
         return mutate(Mutation.putSequential(prefix, payload(value), lease.rule()));
     }
 
+    /** Deletes the entry. Deleting an absent entry has no effect. */
     public CommitBuilder<V> delete(String key) {
         return mutate(Mutation.delete(key));
     }
@@ -67,6 +73,7 @@ public final class CommitBuilder<V> {
         return add(key, delta, LeaseOptions.keep());
     }
 
+    /** Adds the delta as {@link #add(String, long)} does, and applies the lease options. */
     public CommitBuilder<V> add(String key, long delta, LeaseOptions lease) {
         return mutate(Mutation.add(key, delta, lease.rule()));
     }

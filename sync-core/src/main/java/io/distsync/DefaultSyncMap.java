@@ -40,6 +40,11 @@ final class DefaultSyncMap<V> implements RecipeMap<V> {
     }
 
     @Override
+    public String givenName() {
+        return runtime.format().givenName();
+    }
+
+    @Override
     public ServiceContext context() {
         return runtime.context();
     }
@@ -217,7 +222,7 @@ final class DefaultSyncMap<V> implements RecipeMap<V> {
 
     private void requireOpen() {
         if (closed) {
-            throw new ServiceClosedException("the map of topic '" + topic().givenName() + "' is closed");
+            throw new ServiceClosedException("the map of topic '" + givenName() + "' is closed");
         }
     }
 

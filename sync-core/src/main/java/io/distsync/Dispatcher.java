@@ -35,6 +35,7 @@ final class Dispatcher implements Executor {
     private final AtomicBoolean watchdogScheduled = new AtomicBoolean();
     private long startedAtLastCheck; // confined to the timer thread
 
+    /** Creates a pool without threads. The timer runs its watchdog. */
     Dispatcher(String threadPrefix, Scheduler timer) {
         this.timer = timer;
         AtomicInteger number = new AtomicInteger();
@@ -88,6 +89,7 @@ final class Dispatcher implements Executor {
         }
     }
 
+    /** Logs the exception of a task. */
     static void logFailure(Throwable cause) {
         LogEvent.DISPATCHER_FAILED.on(log).setCause(cause).log("A task of the dispatcher failed");
     }

@@ -22,7 +22,6 @@ import org.jspecify.annotations.Nullable;
 public final class InternalRawMap {
 
     private final RecipeMap<byte[]> map;
-    private final String givenName;
     private final ServiceContext context;
     private final Map<Type, ExactFormat<?>> exactFormats = new ConcurrentHashMap<>();
 
@@ -31,7 +30,6 @@ public final class InternalRawMap {
         map = RecipeMap.of(service.map(Topic.<byte[]>ofGeneric(topic, RawFormat.class)
                 .withKeysOnlyLog()
                 .withRetention(retention)));
-        givenName = Text.printable(TopicName.given(topic));
         context = map.context();
     }
 
@@ -63,7 +61,7 @@ public final class InternalRawMap {
 
     /** Starts the span of a write on the caller's thread. */
     public SyncTracing.Span startSpan() {
-        return context.tracing().call(givenName, "commit");
+        return context.tracing().call(map.givenName(), "commit");
     }
 
     /** Returns the headers of the span that fit the limits of a change. */

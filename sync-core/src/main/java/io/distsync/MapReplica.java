@@ -29,6 +29,7 @@ public interface MapReplica<V> extends AutoCloseable {
     /** Calls the listener with a snapshot of the entries, and then with every change. */
     Subscription onChange(MapListener<V> listener);
 
+    /** Closes this handle with its listeners. Closing the last handle releases the local copy. */
     @Override
     void close();
 }

@@ -32,6 +32,9 @@ public interface RecipeMap<V> extends SyncMap<V> {
         return (RecipeMap<V>) map;
     }
 
+    /** Returns the topic's name for messages, meters and traces. */
+    String givenName();
+
     /** Returns the clock, the threads and the settings of the map's service. */
     ServiceContext context();
 

@@ -37,7 +37,10 @@ record ServiceContext(
             boolean strictTypes,
             boolean yieldBeforeParking) {
 
-        /** With a single processor, which may be a fraction in a container, yielding would delay other work. */
+        /**
+         * Returns a new yielding for one group of callers. It never yields on a single processor, which may be a fraction
+         * in a container, because yielding would delay other work.
+         */
         AdaptiveYield newYield() {
             return yieldBeforeParking && Runtime.getRuntime().availableProcessors() > 1
                     ? new AdaptiveYield(TimeSource.system())
@@ -45,6 +48,7 @@ record ServiceContext(
         }
     }
 
+    /** Creates the context of a service. Its threads carry the name, and start on first use. */
     static ServiceContext create(
             String name,
             SyncBackend backend,
@@ -69,6 +73,7 @@ record ServiceContext(
                 limits.serializes() ? settings.newYield() : AdaptiveYield.NEVER);
     }
 
+    /** Returns how long closing waits for pending writes and running listeners. */
     Duration shutdownGrace() {
         return settings.shutdownGrace();
     }

@@ -30,6 +30,7 @@ final class SharedFormats {
         this.strict = strict;
     }
 
+    /** Returns the format of the type. The first call warns if the type has setters. */
     @SuppressWarnings("unchecked") // each type maps to a format of that type
     <T> Shared<T> format(Type type) {
         return (Shared<T>) formats.computeIfAbsent(type, each -> {

@@ -11,6 +11,7 @@ final class SpanOutcomes {
 
     private SpanOutcomes() {}
 
+    /** Returns the outcome of a call that has either a result or a failure. */
     static String ofCall(@Nullable Object result, @Nullable Throwable failure) {
         if (failure == null) {
             boolean conflict = result instanceof CasResult.Conflict || result instanceof CommitOutcome.Conflict;
@@ -23,6 +24,7 @@ final class SpanOutcomes {
         return notApplied ? "not_applied" : "failed";
     }
 
+    /** Returns the outcome of a commit, whose reply is {@code null} if the request failed. */
     static String ofCommit(@Nullable CommitResult reply) {
         if (reply == null) {
             return "failed";

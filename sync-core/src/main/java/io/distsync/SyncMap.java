@@ -36,41 +36,49 @@ public interface SyncMap<V> extends AutoCloseable {
      */
     Versioned<V> update(String key, UnaryOperator<V> update);
 
+    /** The asynchronous form of {@link #update(String, UnaryOperator)}. */
     CompletableFuture<Versioned<V>> updateAsync(String key, UnaryOperator<V> update);
 
     /** Replaces the value with the result of a function, and applies the lease options. */
     Versioned<V> update(String key, UnaryOperator<V> update, LeaseOptions lease);
 
+    /** The asynchronous form of {@link #update(String, UnaryOperator, LeaseOptions)}. */
     CompletableFuture<Versioned<V>> updateAsync(String key, UnaryOperator<V> update, LeaseOptions lease);
 
     /** Writes the entry unconditionally, without a lease. */
     Versioned<V> put(String key, V value);
 
+    /** The asynchronous form of {@link #put(String, Object)}. */
     CompletableFuture<Versioned<V>> putAsync(String key, V value);
 
     /** Writes the entry unconditionally, and applies the lease options. */
     Versioned<V> put(String key, V value, LeaseOptions lease);
 
+    /** The asynchronous form of {@link #put(String, Object, LeaseOptions)}. */
     CompletableFuture<Versioned<V>> putAsync(String key, V value, LeaseOptions lease);
 
     /** Reads the entry from the store (linearizable). */
     Optional<Versioned<V>> get(String key);
 
+    /** The asynchronous form of {@link #get}. */
     CompletableFuture<Optional<Versioned<V>>> getAsync(String key);
 
     /** Writes the entry if it has exactly this version. {@link Version#ABSENT} requires an absent entry. */
     CasResult<V> compareAndSet(String key, Version expected, V value);
 
+    /** The asynchronous form of {@link #compareAndSet}. */
     CompletableFuture<CasResult<V>> compareAndSetAsync(String key, Version expected, V value);
 
     /** Removes the entry and returns whether it existed. */
     boolean remove(String key);
 
+    /** The asynchronous form of {@link #remove}. */
     CompletableFuture<Boolean> removeAsync(String key);
 
     /** Applies checks and mutations to several entries atomically. The consumer runs once, on the calling thread. */
     CommitOutcome<V> commit(Consumer<CommitBuilder<V>> commit);
 
+    /** The asynchronous form of {@link #commit}. */
     CompletableFuture<CommitOutcome<V>> commitAsync(Consumer<CommitBuilder<V>> commit);
 
     /**
@@ -87,6 +95,7 @@ public interface SyncMap<V> extends AutoCloseable {
     /** Reads entries from the store at a single point in time (linearizable). */
     MapPage<V> read(Selection selection);
 
+    /** The asynchronous form of {@link #read}. */
     CompletableFuture<MapPage<V>> readAsync(Selection selection);
 
     /**
@@ -112,6 +121,7 @@ public interface SyncMap<V> extends AutoCloseable {
     /** Renews leases and returns the leases that are gone. See {@link io.distsync.backend.SyncBackend#keepAlive}. */
     List<Lease> keepAlive(Collection<Lease> leases);
 
+    /** The asynchronous form of {@link #keepAlive}. */
     CompletableFuture<List<Lease>> keepAliveAsync(Collection<Lease> leases);
 
     /**

@@ -31,7 +31,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p><b>Failures.</b> {@link io.distsync.error.NotAppliedException} means that the call wrote nothing and never will.
  * {@link io.distsync.error.OutcomeUnknownException} means that the write was sent and may have been applied. Invalid
- * arguments cause an {@link IllegalArgumentException} before any I/O.
+ * arguments cause an {@link IllegalArgumentException} before any I/O. So does a topic whose type or options differ from
+ * an earlier use of its name. After {@link #close()}, operations throw {@link ServiceClosedException}.
  *
  * <p><b>Waiting.</b> An operation ends within the service's timeout, including retries. A waiting thread may run the
  * update functions of other callers of the same topic, and checks its deadline only after they return.
@@ -100,14 +101,17 @@ public final class SyncService implements AutoCloseable {
         return runtime(type).calls().update(STATE, update, LeaseRule.keep());
     }
 
+    /** Updates the state of an explicit topic, as {@link #optimisticUpdate(Class, UnaryOperator)} does. */
     public <T> Versioned<T> optimisticUpdate(Topic<T> topic, UnaryOperator<T> update) {
         return runtime(topic).calls().update(STATE, update, LeaseRule.keep());
     }
 
+    /** The asynchronous form of {@link #optimisticUpdate(Class, UnaryOperator)}. */
     public <T> CompletableFuture<Versioned<T>> optimisticUpdateAsync(Class<T> type, UnaryOperator<T> update) {
         return runtime(type).calls().updateAsync(STATE, update, LeaseRule.keep());
     }
 
+    /** The asynchronous form of {@link #optimisticUpdate(Topic, UnaryOperator)}. */
     public <T> CompletableFuture<Versioned<T>> optimisticUpdateAsync(Topic<T> topic, UnaryOperator<T> update) {
         return runtime(topic).calls().updateAsync(STATE, update, LeaseRule.keep());
     }
@@ -125,41 +129,57 @@ public final class SyncService implements AutoCloseable {
         return runtime(topic).calls().fencedUpdate(fence, token, update);
     }
 
+    /** The asynchronous form of {@link #fencedUpdate}. */
     public <T> CompletableFuture<Versioned<T>> fencedUpdateAsync(
             Topic<T> topic, String fence, Version token, UnaryOperator<T> update) {
         return runtime(topic).calls().fencedUpdateAsync(fence, token, update);
     }
 
-    /** Overwrites the state unconditionally. This also repairs a state that cannot be decoded. */
+    /**
+     * Overwrites the state unconditionally. This also repairs a state that cannot be decoded.
+     *
+     * @throws IllegalArgumentException if the state cannot be encoded or is too large; nothing is written
+     * @throws NullPointerException if the state is null; use {@link #delete(Class)} instead
+     */
     public <T> Versioned<T> send(Class<T> type, T state) {
         return runtime(type).calls().put(STATE, state, LeaseRule.none());
     }
 
+    /** Overwrites the state of an explicit topic, as {@link #send(Class, Object)} does. */
     public <T> Versioned<T> send(Topic<T> topic, T state) {
         return runtime(topic).calls().put(STATE, state, LeaseRule.none());
     }
 
+    /** The asynchronous form of {@link #send(Class, Object)}. */
     public <T> CompletableFuture<Versioned<T>> sendAsync(Class<T> type, T state) {
         return runtime(type).calls().putAsync(STATE, state, LeaseRule.none());
     }
 
+    /** The asynchronous form of {@link #send(Topic, Object)}. */
     public <T> CompletableFuture<Versioned<T>> sendAsync(Topic<T> topic, T state) {
         return runtime(topic).calls().putAsync(STATE, state, LeaseRule.none());
     }
 
-    /** Reads the state from the store (linearizable). The result is empty if nothing is stored. */
+    /**
+     * Reads the state from the store (linearizable). The result is empty if nothing is stored.
+     *
+     * @throws io.distsync.error.UndecodableStateException if the stored value cannot be decoded
+     */
     public <T> Optional<Versioned<T>> fetchLatest(Class<T> type) {
         return runtime(type).calls().get(STATE);
     }
 
+    /** Reads the state of an explicit topic, as {@link #fetchLatest(Class)} does. */
     public <T> Optional<Versioned<T>> fetchLatest(Topic<T> topic) {
         return runtime(topic).calls().get(STATE);
     }
 
+    /** The asynchronous form of {@link #fetchLatest(Class)}. */
     public <T> CompletableFuture<Optional<Versioned<T>>> fetchLatestAsync(Class<T> type) {
         return runtime(type).calls().getAsync(STATE);
     }
 
+    /** The asynchronous form of {@link #fetchLatest(Topic)}. */
     public <T> CompletableFuture<Optional<Versioned<T>>> fetchLatestAsync(Topic<T> topic) {
         return runtime(topic).calls().getAsync(STATE);
     }
@@ -172,14 +192,17 @@ public final class SyncService implements AutoCloseable {
         return runtime(type).calls().compareAndSet(STATE, expected, state);
     }
 
+    /** Conditionally writes the state of an explicit topic, as {@link #compareAndSet(Class, Version, Object)} does. */
     public <T> CasResult<T> compareAndSet(Topic<T> topic, Version expected, T state) {
         return runtime(topic).calls().compareAndSet(STATE, expected, state);
     }
 
+    /** The asynchronous form of {@link #compareAndSet(Class, Version, Object)}. */
     public <T> CompletableFuture<CasResult<T>> compareAndSetAsync(Class<T> type, Version expected, T state) {
         return runtime(type).calls().compareAndSetAsync(STATE, expected, state);
     }
 
+    /** The asynchronous form of {@link #compareAndSet(Topic, Version, Object)}. */
     public <T> CompletableFuture<CasResult<T>> compareAndSetAsync(Topic<T> topic, Version expected, T state) {
         return runtime(topic).calls().compareAndSetAsync(STATE, expected, state);
     }
@@ -189,26 +212,32 @@ public final class SyncService implements AutoCloseable {
         return runtime(type).calls().delete(STATE);
     }
 
+    /** Deletes the state of an explicit topic, as {@link #delete(Class)} does. */
     public <T> boolean delete(Topic<T> topic) {
         return runtime(topic).calls().delete(STATE);
     }
 
+    /** The asynchronous form of {@link #delete(Class)}. */
     public <T> CompletableFuture<Boolean> deleteAsync(Class<T> type) {
         return runtime(type).calls().deleteAsync(STATE);
     }
 
+    /** The asynchronous form of {@link #delete(Topic)}. */
     public <T> CompletableFuture<Boolean> deleteAsync(Topic<T> topic) {
         return runtime(topic).calls().deleteAsync(STATE);
     }
 
     /**
      * Opens a handle to a live view of the state, and returns immediately. Until the store is reachable, the handle
-     * holds the initial value and reports {@link FeedStatus.Resyncing}.
+     * holds the initial value and reports {@link FeedStatus.Resyncing}. The caller closes the handle.
+     *
+     * @throws IllegalArgumentException if the topic {@linkplain Topic#withKeysOnlyLog logs keys only}
      */
     public <T> DistributedSync<T> sync(Class<T> type) {
         return runtime(type).views().sync();
     }
 
+    /** Opens a handle to an explicit topic, as {@link #sync(Class)} does. */
     public <T> DistributedSync<T> sync(Topic<T> topic) {
         return runtime(topic).views().sync();
     }
@@ -218,6 +247,7 @@ public final class SyncService implements AutoCloseable {
         return runtime(type).views().syncAsync();
     }
 
+    /** Opens a handle to an explicit topic, as {@link #syncAsync(Class)} does. */
     public <T> CompletableFuture<DistributedSync<T>> syncAsync(Topic<T> topic) {
         return runtime(topic).views().syncAsync();
     }
@@ -433,6 +463,7 @@ public final class SyncService implements AutoCloseable {
             return this;
         }
 
+        /** Creates the service. Its threads start on first use. */
         public SyncService build() {
             Codec chosen = codec == null ? Codec.json() : codec;
             return new SyncService(

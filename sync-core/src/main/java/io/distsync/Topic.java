@@ -125,6 +125,7 @@ public final class Topic<T> {
         return new Topic<>(name, type, initial, conflated, options.withIdleMillis(idle.toMillis()), hasOwnRetention);
     }
 
+    /** Returns the name under which the store keeps the topic. */
     public String name() {
         return name;
     }
@@ -134,6 +135,7 @@ public final class Topic<T> {
         return Text.printable(TopicName.given(name));
     }
 
+    /** Returns the type of the state, or of the values of a map. */
     public Type type() {
         return type;
     }
@@ -143,6 +145,7 @@ public final class Topic<T> {
         return conflated;
     }
 
+    /** Returns the storage options: the retention and contents of the log, and the idle expiry. */
     public TopicOptions options() {
         return options;
     }

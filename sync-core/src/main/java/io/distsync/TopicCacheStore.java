@@ -49,6 +49,7 @@ final class TopicCacheStore implements CacheStore {
     private volatile Subscription subscription = () -> {};
     private volatile boolean reachable;
 
+    /** Creates a store on the runtime of {@link #TOPIC}. */
     TopicCacheStore(TopicRuntime<String> topic) {
         this.topic = topic;
         tokens = new LoadTokens(topic.context().time());

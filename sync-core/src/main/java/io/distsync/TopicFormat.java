@@ -142,6 +142,7 @@ record TopicFormat<T>(
         return new Versioned<>(initial.get(), version, false);
     }
 
+    /** Decodes a stored entry. */
     Versioned<T> versioned(Entry entry) {
         return new Versioned<>(entry.payload().value(this), entry.version(), true);
     }
@@ -155,10 +156,12 @@ record TopicFormat<T>(
                 : new Versioned<>(payload == null ? null : payload.value(this), change.version(), true);
     }
 
+    /** Decodes a change of a map. */
     MapChange<T> change(Change change) {
         return new MapChange<>(change.key(), versioned(change), change.previous(), change.cause());
     }
 
+    /** Decodes all entries of a page. */
     MapPage<T> page(Page page) {
         List<MapEntry<T>> entries = new ArrayList<>(page.entries().size());
         for (Entry entry : page.entries()) {

@@ -40,6 +40,7 @@ final class TopicRuntimes {
         }
     }
 
+    /** Returns the topic's runtime, or {@code null} if it has none. */
     @Nullable
     TopicRuntime<?> get(String name) {
         RuntimeReference reference = references.get(name);
@@ -75,6 +76,7 @@ final class TopicRuntimes {
         return references.size();
     }
 
+    /** Returns the runtimes that have not been collected. */
     List<TopicRuntime<?>> all() {
         removeCleared();
         return references.values().stream()
