@@ -4,6 +4,7 @@ import io.distsync.backend.Check;
 import io.distsync.backend.Mutation;
 import io.distsync.backend.Payload;
 import io.distsync.backend.Selection;
+import io.distsync.internal.context.TopicFormat;
 import io.distsync.version.Limits;
 import io.distsync.version.Version;
 import java.util.ArrayList;

@@ -1,6 +1,7 @@
 package io.distsync;
 
 import static com.tngtech.archunit.base.DescribedPredicate.describe;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.belongToAnyOf;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPackage;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideOutsideOfPackage;
@@ -64,10 +65,18 @@ class ArchitectureTest {
     };
     private static final DescribedPredicate<JavaClass> LIBRARY = resideInAPackage("io.distsync..");
 
+    /**
+     * The classes of the root package that delegate to the engine. The engine takes and returns API types, so these classes
+     * close a cycle of packages. It is the only such cycle, and it contains no cycle of classes.
+     */
+    private static final DescribedPredicate<JavaClass> FACADES =
+            belongToAnyOf(SyncService.class, DefaultSyncMap.class, CommitBuilder.class);
+
     @ArchTest
     static final ArchRule packagesAreFreeOfCycles = slices().assignedFrom(new OneSlicePerPackage())
             .should()
             .beFreeOfCycles()
+            .ignoreDependency(FACADES, resideInAnyPackage(ENGINE))
             .allowEmptyShould(true)
             .because("a package in a cycle can neither be understood nor moved to a module of its own");
 
@@ -92,7 +101,8 @@ class ArchitectureTest {
             .that()
             .resideInAnyPackage("io.distsync.backend..", "io.distsync.internal.backend..")
             .should()
-            .dependOnClassesThat(resideInAPackage(ROOT).or(resideInAnyPackage(RECIPES)))
+            .dependOnClassesThat(
+                    resideInAPackage(ROOT).or(resideInAnyPackage(ENGINE)).or(resideInAnyPackage(RECIPES)))
             .allowEmptyShould(true)
             .because("the service and the recipes are built on the backends");
 

@@ -3,7 +3,7 @@ package io.distsync;
 /** The state type that most tests use. Its initial value is 0. */
 public record Counter(long value, String note) {
 
-    static final Counter ZERO = new Counter(0, "");
+    public static final Counter ZERO = new Counter(0, "");
 
     public static Counter of(long value) {
         return new Counter(value, "");

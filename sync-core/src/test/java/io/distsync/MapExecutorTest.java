@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.distsync.ScriptedBackend.Held;
 import io.distsync.backend.Lease;
 import io.distsync.backend.Selection;
+import io.distsync.internal.service.RecipeMap;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;

@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Map;
 
 /** A map listener that records every callback and builds the resulting entries. */
-class MapRecorder<V> implements MapListener<V> {
+public class MapRecorder<V> implements MapListener<V> {
 
     private final List<List<MapEntry<V>>> snapshots = new ArrayList<>();
     private final List<MapChange<V>> changes = new ArrayList<>();
@@ -76,7 +76,7 @@ class MapRecorder<V> implements MapListener<V> {
         return List.copyOf(states);
     }
 
-    synchronized List<Throwable> errors() {
+    public synchronized List<Throwable> errors() {
         return List.copyOf(errors);
     }
 
@@ -90,7 +90,7 @@ class MapRecorder<V> implements MapListener<V> {
     }
 
     /** Returns the entries after all recorded snapshots and changes. */
-    synchronized Map<String, Versioned<V>> entries() {
+    public synchronized Map<String, Versioned<V>> entries() {
         return Map.copyOf(entries);
     }
 }

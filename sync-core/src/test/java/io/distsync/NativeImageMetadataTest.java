@@ -10,6 +10,7 @@ import com.tngtech.archunit.core.domain.ReferencedClassObject;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
 import io.distsync.ArchitectureTest.WithoutTestSupport;
+import io.distsync.internal.service.RawFormat;
 import java.io.InputStream;
 import java.lang.reflect.RecordComponent;
 import java.nio.file.FileSystems;
@@ -69,7 +70,7 @@ class NativeImageMetadataTest {
                         "io.distsync.internal.codec.Json$Writing tools.jackson.databind.ObjectWriter.writeValue",
                         "io.distsync.internal.codec.Outline tools.jackson.databind.ObjectWriter.writeValue",
                         // Unregistered fields and setters are treated as absent.
-                        "io.distsync.Setters java.lang.Class.getMethods",
+                        "io.distsync.internal.context.Setters java.lang.Class.getMethods",
                         "io.distsync.internal.codec.BeanClasses$Serializers java.lang.Class.getDeclaredFields",
                         "io.distsync.internal.codec.BeanClasses$Serializers java.lang.reflect.Field.getModifiers",
                         "io.distsync.internal.codec.ClassLayout java.lang.Class.getRecordComponents",

@@ -252,7 +252,7 @@ public final class Nodes implements AutoCloseable {
     }
 
     /** Waits until the assertion holds. */
-    static void eventually(ThrowingRunnable assertion) {
+    public static void eventually(ThrowingRunnable assertion) {
         await().pollInterval(Duration.ofMillis(5)).atMost(PATIENCE).untilAsserted(assertion);
     }
 

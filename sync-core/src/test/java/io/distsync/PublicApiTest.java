@@ -21,7 +21,6 @@ class PublicApiTest {
             "io.distsync.lease.EntryCommitter",
             "io.distsync.lease.Callbacks",
             "io.distsync.lease.CloseAwaiter",
-            "io.distsync.RecipeMap",
             "io.distsync.InternalRawMap");
 
     @Test

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * A listener that records every callback and verifies the listener contract: callbacks do not overlap, and versions
  * strictly increase between resets.
  */
-final class Recorder<T> implements SyncListenerCallbacks<T> {
+public final class Recorder<T> implements SyncListenerCallbacks<T> {
 
     /** One call of {@link SyncListenerCallbacks#onReset}. */
     record Reset<T>(Version from, Version to, Versioned<T> current) {}
@@ -26,12 +26,12 @@ final class Recorder<T> implements SyncListenerCallbacks<T> {
     private final Consumer<Versioned<T>> reaction;
     private @Nullable Version last;
 
-    Recorder() {
+    public Recorder() {
         this(change -> {});
     }
 
     /** Creates a recorder that runs the reaction inside each callback, after recording it. */
-    Recorder(Consumer<Versioned<T>> reaction) {
+    public Recorder(Consumer<Versioned<T>> reaction) {
         this.reaction = reaction;
     }
 
@@ -87,7 +87,7 @@ final class Recorder<T> implements SyncListenerCallbacks<T> {
     }
 
     /** Returns the values of the recorded changes. */
-    List<T> values() {
+    public List<T> values() {
         return changes().stream().map(Versioned::value).toList();
     }
 

@@ -1,8 +1,8 @@
 package io.distsync.lease;
 
-import io.distsync.RecipeMap;
 import io.distsync.SyncMap;
 import io.distsync.backend.Lease;
+import io.distsync.internal.service.RecipeMap;
 import io.distsync.log.LogEvent;
 import io.distsync.log.Text;
 import io.distsync.time.Scheduler;

@@ -1,9 +1,9 @@
 package io.distsync.queue;
 
 import io.distsync.MapEntry;
-import io.distsync.RecipeMap;
 import io.distsync.SyncMap;
 import io.distsync.concurrent.HelpingWaiter;
+import io.distsync.internal.service.RecipeMap;
 import io.distsync.log.LogEvent;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;

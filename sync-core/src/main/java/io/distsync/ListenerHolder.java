@@ -1,9 +1,0 @@
-package io.distsync;
-
-import java.util.List;
-
-/** A handle or subscription that reports the status of its listeners. */
-interface ListenerHolder {
-
-    List<SyncStatus.ListenerStatus> listeners();
-}

@@ -1,0 +1,170 @@
+package io.distsync.internal.context;
+
+import io.distsync.log.LogEvent;
+import io.distsync.time.Scheduler;
+import java.time.Duration;
+import java.util.concurrent.Executor;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.LongAdder;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The thread pool for application callbacks. It grows when callbacks block. */
+public final class Dispatcher implements Executor {
+
+    /*
+     * A blocked callback must not delay other callbacks, but one thread per listener would be too many. The pool
+     * therefore starts with one thread per processor. While tasks are queued, a watchdog on the service's timer checks
+     * the progress. If no task has started since the last check, all threads are blocked, and the pool grows by half.
+     * Every thread ends after it has been idle for KEEP_ALIVE.
+     */
+
+    private static final Logger log = LoggerFactory.getLogger(Dispatcher.class);
+    private static final Duration WATCHDOG_INTERVAL = Duration.ofMillis(10);
+    private static final Duration KEEP_ALIVE = Duration.ofSeconds(5);
+    private static final int MAX_THREADS = 4_096;
+
+    private final int baseThreads = Math.max(2, Runtime.getRuntime().availableProcessors());
+    private final ThreadPoolExecutor pool;
+    private final Scheduler timer;
+    private final LongAdder startedTasks = new LongAdder();
+    private final AtomicBoolean watchdogScheduled = new AtomicBoolean();
+    private long startedAtLastCheck; // confined to the timer thread
+
+    /** Creates a pool without threads. The timer runs its watchdog. */
+    public Dispatcher(String threadPrefix, Scheduler timer) {
+        this.timer = timer;
+        AtomicInteger number = new AtomicInteger();
+        pool = new ThreadPoolExecutor(
+                baseThreads,
+                MAX_THREADS,
+                KEEP_ALIVE.toMillis(),
+                TimeUnit.MILLISECONDS,
+                new LinkedBlockingQueue<>(),
+                task -> {
+                    Thread thread = new Worker(this, task, threadPrefix + number.incrementAndGet());
+                    thread.setDaemon(true);
+                    return thread;
+                });
+        pool.allowCoreThreadTimeOut(true);
+        pool.setRejectedExecutionHandler((task, closed) -> drop(task));
+    }
+
+    /** Runs the task asynchronously. Drops the task after {@link #close}. */
+    @Override
+    public void execute(Runnable task) {
+        submit(() -> run(task));
+    }
+
+    /**
+     * Runs a task that completes a future and must therefore never be dropped. After {@link #close}, the task runs on
+     * the submitting or closing thread.
+     */
+    public void complete(Runnable task) {
+        submit(new Completion(this, task));
+    }
+
+    private void submit(Runnable task) {
+        pool.execute(task);
+        if (!pool.getQueue().isEmpty()) {
+            scheduleWatchdog();
+        }
+    }
+
+    private void run(Runnable task) {
+        startedTasks.increment();
+        guard(task);
+    }
+
+    /** Runs the task on the calling thread and logs any exception. */
+    public static void guard(Runnable task) {
+        try {
+            task.run();
+        } catch (Throwable e) {
+            logFailure(e);
+        }
+    }
+
+    /** Logs the exception of a task. */
+    public static void logFailure(Throwable cause) {
+        LogEvent.DISPATCHER_FAILED.on(log).setCause(cause).log("A task of the dispatcher failed");
+    }
+
+    private void scheduleWatchdog() {
+        if (watchdogScheduled.compareAndSet(false, true)) {
+            timer.schedule(this::checkProgress, WATCHDOG_INTERVAL);
+        }
+    }
+
+    private void checkProgress() {
+        long started = startedTasks.sum();
+        boolean stuck = started == startedAtLastCheck && !pool.getQueue().isEmpty();
+        startedAtLastCheck = started;
+        int size = pool.getCorePoolSize();
+        if (stuck && size < MAX_THREADS) {
+            pool.setCorePoolSize(Math.min(MAX_THREADS, size + Math.max(1, size / 2)));
+        } else if (pool.getQueue().isEmpty() && size > baseThreads) {
+            pool.setCorePoolSize(baseThreads);
+        }
+        watchdogScheduled.set(false);
+        if (!pool.getQueue().isEmpty() || pool.getCorePoolSize() > baseThreads) {
+            scheduleWatchdog();
+        }
+    }
+
+    /** Handles a task that the closed pool will not run. Runs a completion, and returns true for any other task. */
+    private boolean drop(Runnable task) {
+        if (task instanceof Completion) {
+            task.run();
+            return false;
+        }
+        return true;
+    }
+
+    /** A pool thread, which {@link #close} can recognise. */
+    private static final class Worker extends Thread {
+
+        private final Dispatcher dispatcher;
+
+        Worker(Dispatcher dispatcher, Runnable work, String name) {
+            super(work, name);
+            this.dispatcher = dispatcher;
+        }
+    }
+
+    private record Completion(Dispatcher dispatcher, Runnable task) implements Runnable {
+
+        @Override
+        public void run() {
+            dispatcher.run(task);
+        }
+    }
+
+    /**
+     * Stops accepting tasks, waits for the accepted tasks, and interrupts them after the grace period. A call from a
+     * task does not wait, because it would wait for itself.
+     */
+    public void close(Duration grace) {
+        pool.shutdown();
+        if (Thread.currentThread() instanceof Worker worker && worker.dispatcher == this) {
+            return;
+        }
+        try {
+            if (!pool.awaitTermination(grace.toNanos(), TimeUnit.NANOSECONDS)) {
+                long dropped = pool.shutdownNow().stream().filter(this::drop).count();
+                LogEvent.LISTENERS_INTERRUPTED
+                        .on(log)
+                        .log(
+                                "Interrupted listeners that were still running at the end of the shutdown grace; dropped {} calls",
+                                dropped);
+            }
+        } catch (InterruptedException e) {
+            pool.shutdownNow().forEach(this::drop);
+            Thread.currentThread().interrupt();
+        }
+    }
+}

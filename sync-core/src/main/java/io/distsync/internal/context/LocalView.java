@@ -1,0 +1,20 @@
+package io.distsync.internal.context;
+
+import io.distsync.backend.Change;
+import io.distsync.version.Version;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** The local view of a topic, as the topic's writes use it. Implementations are thread-safe. */
+public interface LocalView {
+
+    /** Returns the version of the visible single state, without acquiring a lock. */
+    Version version();
+
+    /** Returns the single state as the feed has delivered it, or {@code null} if it is absent. */
+    @Nullable
+    CachedEntry known();
+
+    /** Shows the changes of a commit of this node, unless the feed has already delivered them. */
+    void acknowledged(List<@Nullable Change> outcomes);
+}

@@ -1,0 +1,94 @@
+package io.distsync.internal.context;
+
+import io.distsync.SyncMetrics;
+import io.distsync.SyncService;
+import io.distsync.SyncTracing;
+import io.distsync.backend.BackendInfo;
+import io.distsync.backend.SyncBackend;
+import io.distsync.backend.TopicOptions;
+import io.distsync.codec.Codec;
+import io.distsync.concurrent.AdaptiveYield;
+import io.distsync.time.Scheduler;
+import io.distsync.time.TimeSource;
+import java.time.Duration;
+
+/**
+ * The collaborators and settings that all topics of one service share.
+ *
+ * @param limits the backend's description at startup: whether it serializes values, and its size limit
+ * @param yielding the waits of callers for a remote store
+ */
+public record ServiceContext(
+        SyncBackend backend,
+        BackendInfo limits,
+        SharedFormats formats,
+        SyncMetrics metrics,
+        SyncTracing tracing,
+        TimeSource time,
+        Settings settings,
+        Scheduler timer,
+        Dispatcher dispatcher,
+        AdaptiveYield yielding) {
+
+    /** The values from {@link SyncService.Builder}. */
+    public record Settings(
+            Duration timeout,
+            Duration shutdownGrace,
+            int maxConflicts,
+            int listenerBuffer,
+            TopicOptions.Retention retention,
+            boolean strictTypes,
+            boolean yieldBeforeParking) {
+
+        /**
+         * Returns a new yielding for one group of callers. It never yields on a single processor, which may be a fraction
+         * in a container, because yielding would delay other work.
+         */
+        public AdaptiveYield newYield() {
+            return yieldBeforeParking && Runtime.getRuntime().availableProcessors() > 1
+                    ? new AdaptiveYield(TimeSource.system())
+                    : AdaptiveYield.NEVER;
+        }
+    }
+
+    /** Creates the context of a service. Its threads carry the name, and start on first use. */
+    public static ServiceContext create(
+            String name,
+            SyncBackend backend,
+            Codec codec,
+            SyncMetrics metrics,
+            SyncTracing tracing,
+            TimeSource time,
+            Settings settings) {
+        Scheduler timer = Scheduler.threaded("distsync-" + name + "-timer");
+        Dispatcher dispatcher = new Dispatcher("distsync-" + name + "-dispatch-", timer);
+        BackendInfo limits = backend.info();
+        return new ServiceContext(
+                backend,
+                limits,
+                new SharedFormats(codec, settings.strictTypes()),
+                metrics,
+                tracing,
+                time,
+                settings,
+                timer,
+                dispatcher,
+                limits.serializes() ? settings.newYield() : AdaptiveYield.NEVER);
+    }
+
+    /** Returns how long closing waits for pending writes and running listeners. */
+    public Duration shutdownGrace() {
+        return settings.shutdownGrace();
+    }
+
+    /** Returns the deadline of an operation that starts now, on the clock of {@link #time()}. */
+    public long deadlineNanos() {
+        return time.nanos() + settings.timeout().toNanos();
+    }
+
+    /** Stops the service's threads. Waits for running callbacks until the deadline. */
+    public void close(long deadlineNanos) {
+        timer.close();
+        dispatcher.close(Duration.ofNanos(Math.max(0, deadlineNanos - time.nanos())));
+    }
+}

@@ -1,0 +1,176 @@
+package io.distsync.internal.context;
+
+import io.distsync.MapChange;
+import io.distsync.MapEntry;
+import io.distsync.MapPage;
+import io.distsync.Topic;
+import io.distsync.Versioned;
+import io.distsync.backend.BackendInfo;
+import io.distsync.backend.Change;
+import io.distsync.backend.Entry;
+import io.distsync.backend.Mutation;
+import io.distsync.backend.Page;
+import io.distsync.backend.Payload;
+import io.distsync.backend.PayloadFormat;
+import io.distsync.error.AbsentStateException;
+import io.distsync.error.UndecodableStateException;
+import io.distsync.log.Text;
+import io.distsync.version.Version;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Converts between one topic's stored payloads and the values that applications see. Adds the topic's name to errors.
+ *
+ * @param givenName the topic's name for messages and meters
+ * @param initial creates the topic's initial value, or returns {@code null} if the topic declares none
+ * @param limits whether the backend serializes values, and its size limit
+ */
+public record TopicFormat<T>(
+        Topic<T> topic,
+        String givenName,
+        Supplier<@Nullable T> initial,
+        SharedFormats.Shared<T> values,
+        BackendInfo limits)
+        implements PayloadFormat<T> {
+
+    @Override
+    public byte[] encode(T value) {
+        return values.encode(value);
+    }
+
+    @Override
+    public T decode(byte[] bytes) {
+        try {
+            return values.decode(bytes, initial);
+        } catch (UndecodableStateException e) {
+            throw new UndecodableStateException("topic '" + givenName + "': " + e.getMessage(), e);
+        }
+    }
+
+    @Override
+    public boolean accepts(Object value) {
+        return values.accepts(value);
+    }
+
+    /**
+     * Returns the payload of a value. Encodes the value immediately if the backend stores bytes.
+     *
+     * @param replaced the payload that an update replaces, or {@code null} if the value does not depend on a stored
+     *     value
+     * @throws IllegalArgumentException if the value exceeds the size limit of a commit or cannot be encoded
+     * @throws io.distsync.error.NotAppliedException if the update would remove properties that the type does not know
+     */
+    public Payload payload(T value, @Nullable Payload replaced) {
+        if (!limits.serializes()) {
+            values.check(givenName, value);
+            return Payload.of(value, this);
+        }
+        Payload payload = replaced != null && values.dependsOnStored()
+                ? Payload.of(value, values.encodeUpdate(value, replaced.bytes()))
+                : Payload.of(value, this);
+        if (payload.bytes().length > limits.maxPayloadBytes()) {
+            throw new IllegalArgumentException("a value of topic '" + givenName + "' has " + payload.bytes().length
+                    + " bytes, but a commit may have at most " + limits.maxPayloadBytes()
+                    + " (sync.max-payload-size)");
+        }
+        return payload;
+    }
+
+    /** Returns the {@link #payload} of a value that replaces one which this node may not have decoded. */
+    public Payload replacement(T value, @Nullable Payload replaced) {
+        try {
+            if (replaced != null && limits.serializes()) {
+                var unused = replaced.value(this); // The format notices unknown properties when it decodes.
+            }
+        } catch (UndecodableStateException e) {
+            return payload(value, null);
+        }
+        return payload(value, replaced);
+    }
+
+    /** Returns the {@link #payload} of an update's result, or {@code null} if the update left the value equal. */
+    public @Nullable Payload payloadIfChanged(T before, T after, @Nullable Payload replaced) {
+        return after == before || after.equals(before) ? null : payload(after, replaced);
+    }
+
+    /**
+     * Checks the total size of a commit's payloads.
+     *
+     * @throws IllegalArgumentException if the total exceeds the limit
+     */
+    public void requireWithinSizeLimit(List<Mutation> mutations) {
+        if (!limits.serializes()) {
+            return;
+        }
+        long bytes = 0;
+        for (Mutation mutation : mutations) {
+            Payload payload = mutation.payload();
+            bytes += payload == null ? 0 : payload.bytes().length;
+        }
+        if (bytes > limits.maxPayloadBytes()) {
+            throw new IllegalArgumentException("the values of a commit to topic '" + givenName + "' have " + bytes
+                    + " bytes, but may have at most " + limits.maxPayloadBytes() + " (sync.max-payload-size)");
+        }
+    }
+
+    /** Wraps the failure in an exception that also names the version. */
+    public static UndecodableStateException at(Version version, UndecodableStateException reason) {
+        return new UndecodableStateException("revision " + version + " of " + reason.getMessage(), reason);
+    }
+
+    /**
+     * Returns the value to pass to an update function.
+     *
+     * @throws AbsentStateException if the entry is absent and the topic has no initial value
+     * @throws UndecodableStateException if the payload cannot be decoded
+     */
+    public T startingValue(String key, @Nullable Payload payload) {
+        if (payload != null) {
+            return payload.value(this);
+        }
+        T value = initial.get();
+        if (value == null) {
+            throw new AbsentStateException("topic '" + givenName + "' has no state"
+                    + (key.isEmpty() ? "" : " under '" + Text.quote(key) + "'")
+                    + " and declares no initial value; send one first, or declare it with Topic.withInitial(...)");
+        }
+        return value;
+    }
+
+    /** Returns the state of an entry that has been absent since the given version. */
+    @SuppressWarnings("NullAway") // the value of an absent entry may be null
+    public Versioned<T> absent(Version version) {
+        return new Versioned<>(initial.get(), version, false);
+    }
+
+    /** Decodes a stored entry. */
+    public Versioned<T> versioned(Entry entry) {
+        return new Versioned<>(entry.payload().value(this), entry.version(), true);
+    }
+
+    /** Returns the entry's state after the change. A put has a null value if the topic logs keys only. */
+    @SuppressWarnings("NullAway")
+    public Versioned<T> versioned(Change change) {
+        Payload payload = change.payload();
+        return change.isTombstone()
+                ? absent(change.version())
+                : new Versioned<>(payload == null ? null : payload.value(this), change.version(), true);
+    }
+
+    /** Decodes a change of a map. */
+    public MapChange<T> change(Change change) {
+        return new MapChange<>(change.key(), versioned(change), change.previous(), change.cause());
+    }
+
+    /** Decodes all entries of a page. */
+    public MapPage<T> page(Page page) {
+        List<MapEntry<T>> entries = new ArrayList<>(page.entries().size());
+        for (Entry entry : page.entries()) {
+            entries.add(new MapEntry<>(entry.key(), versioned(entry), entry.leaseId()));
+        }
+        return new MapPage<>(page.head(), entries, page.more());
+    }
+}

@@ -1,0 +1,164 @@
+package io.distsync.internal.read;
+
+import io.distsync.Delivery;
+import io.distsync.DistributedSync;
+import io.distsync.FeedStatus;
+import io.distsync.SyncListenerCallbacks;
+import io.distsync.SyncStatus;
+import io.distsync.Topic;
+import io.distsync.Versioned;
+import io.distsync.backend.Subscription;
+import io.distsync.error.ServiceClosedException;
+import io.distsync.internal.context.ServiceContext;
+import io.distsync.internal.context.TopicFormat;
+import io.distsync.version.Version;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Flow;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/** A handle on the single state of a {@link Replica}. It owns the listeners that were added through it. */
+final class DefaultDistributedSync<T> implements DistributedSync<T>, ListenerHolder {
+
+    private final TopicFormat<T> format;
+    private final Replica<T> replica;
+    private final ViewContents<T> contents;
+    private final ServiceContext context;
+    private final Consumer<AutoCloseable> onClose;
+    private final AtomicReference<Version> reported;
+    private final LazySet<SerialTask> tasks = new LazySet<>();
+    private volatile @Nullable Instant closedAt;
+
+    DefaultDistributedSync(
+            TopicFormat<T> format, Replica<T> replica, ServiceContext context, Consumer<AutoCloseable> onClose) {
+        this.format = format;
+        this.replica = replica;
+        this.contents = replica.contents();
+        this.context = context;
+        this.onClose = onClose;
+        this.reported = new AtomicReference<>(replica.current().version());
+    }
+
+    @Override
+    public Topic<T> topic() {
+        return format.topic();
+    }
+
+    @Override
+    public T get() {
+        return contents.single().value();
+    }
+
+    @Override
+    public Versioned<T> versioned() {
+        return contents.single();
+    }
+
+    @Override
+    public FeedStatus status() {
+        Instant since = closedAt;
+        return since == null ? replica.status() : new FeedStatus.Stale(since);
+    }
+
+    @Override
+    public boolean changed(Duration timeout) throws InterruptedException {
+        long end = context.time().nanos() + timeout.toNanos();
+        while (closedAt == null) {
+            Version seen = Objects.requireNonNull(reported.get());
+            if (!replica.awaitChange(seen, end - context.time().nanos(), () -> closedAt != null)) {
+                return false;
+            }
+            if (reported.compareAndSet(seen, replica.current().version())) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    @Override
+    public Subscription onChange(Delivery delivery, SyncListenerCallbacks<T> callbacks) {
+        Objects.requireNonNull(callbacks, "callbacks");
+        requireOpen();
+        String name = callbacks.name();
+        if (delivery == Delivery.EVERY) {
+            return register(replica.listeners()
+                    .addReader(start -> new EveryListener<>(
+                            replica.listeners(), start, callbacks, format.givenName(), name, context)));
+        }
+        return register(replica.listeners()
+                .addWatcher(seen ->
+                        new LatestListener<>(replica.listeners(), seen, callbacks, format.givenName(), name, context)));
+    }
+
+    @Override
+    public Flow.Publisher<Versioned<T>> publisher() {
+        return subscriber -> {
+            Objects.requireNonNull(subscriber, "subscriber");
+            StatePublisher<T> publisher = replica.listeners()
+                    .addReader(start -> new StatePublisher<>(replica, start, subscriber, this::end, context));
+            tasks.add(publisher);
+            if (publisher.isClosed()) {
+                tasks.remove(publisher); // the subscriber has already cancelled
+            } else if (closedAt != null) {
+                publisher.complete();
+            }
+        };
+    }
+
+    /** Returns a future that completes when the view is current. */
+    CompletableFuture<Void> whenCurrent() {
+        return replica.whenCurrent();
+    }
+
+    private Subscription register(SerialTask task) {
+        tasks.add(task);
+        if (closedAt != null) {
+            end(task);
+        }
+        return () -> end(task);
+    }
+
+    private void end(SerialTask task) {
+        tasks.remove(task);
+        task.close(); // first, because a running step still uses its cursor
+        replica.listeners().remove(task);
+    }
+
+    @Override
+    public List<SyncStatus.ListenerStatus> listeners() {
+        return tasks.list().stream()
+                .filter(ListenerTask.class::isInstance)
+                .map(task -> ((ListenerTask) task).status())
+                .toList();
+    }
+
+    private void requireOpen() {
+        if (closedAt != null) {
+            throw new ServiceClosedException("the handle on topic '" + format.givenName() + "' is closed");
+        }
+    }
+
+    @Override
+    public void close() {
+        synchronized (this) {
+            if (closedAt != null) {
+                return;
+            }
+            closedAt = context.time().instant();
+        }
+        for (SerialTask task : tasks.list()) {
+            if (task instanceof StatePublisher<?> publisher) {
+                publisher.complete();
+            } else {
+                end(task);
+            }
+        }
+        replica.signalAll();
+        onClose.accept(this);
+    }
+}

@@ -1,0 +1,92 @@
+package io.distsync.internal.read;
+
+import io.distsync.FeedStatus;
+import io.distsync.MapListener;
+import io.distsync.MapReplica;
+import io.distsync.SyncStatus;
+import io.distsync.Versioned;
+import io.distsync.backend.Subscription;
+import io.distsync.error.ServiceClosedException;
+import io.distsync.internal.context.ServiceContext;
+import io.distsync.version.Version;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/** A handle on the entries of a {@link Replica}. It owns the listeners that were added through it. */
+final class DefaultMapReplica<V> implements MapReplica<V>, ListenerHolder {
+
+    private final Replica<V> replica;
+    private final ServiceContext context;
+    private final Consumer<AutoCloseable> onClose;
+    private final LazySet<MapListenerTask<V>> tasks = new LazySet<>();
+    private volatile @Nullable Instant closedAt;
+
+    DefaultMapReplica(Replica<V> replica, ServiceContext context, Consumer<AutoCloseable> onClose) {
+        this.replica = replica;
+        this.context = context;
+        this.onClose = onClose;
+    }
+
+    @Override
+    public Optional<Versioned<V>> get(String key) {
+        return Optional.ofNullable(replica.entry(key));
+    }
+
+    @Override
+    public Map<String, Versioned<V>> entries() {
+        return replica.entries();
+    }
+
+    @Override
+    public Version version() {
+        return replica.position();
+    }
+
+    @Override
+    public FeedStatus status() {
+        Instant since = closedAt;
+        return since == null ? replica.status() : new FeedStatus.Stale(since);
+    }
+
+    @Override
+    public Subscription onChange(MapListener<V> listener) {
+        Objects.requireNonNull(listener, "listener");
+        if (closedAt != null) {
+            throw new ServiceClosedException("the replica is closed");
+        }
+        MapListenerTask<V> task = replica.listeners().addMapListener(listener);
+        tasks.add(task);
+        if (closedAt != null) {
+            end(task);
+        }
+        return () -> end(task);
+    }
+
+    private void end(MapListenerTask<V> task) {
+        tasks.remove(task);
+        task.close(); // first, because a running step still uses its cursor
+        replica.listeners().remove(task);
+    }
+
+    @Override
+    public List<SyncStatus.ListenerStatus> listeners() {
+        return tasks.list().stream().map(ListenerTask::status).toList();
+    }
+
+    @Override
+    public void close() {
+        synchronized (this) {
+            if (closedAt != null) {
+                return;
+            }
+            closedAt = context.time().instant();
+        }
+        tasks.list().forEach(this::end);
+        onClose.accept(this);
+    }
+}

@@ -1,0 +1,242 @@
+package io.distsync.internal.read;
+
+import io.distsync.DistributedSync;
+import io.distsync.FeedStatus;
+import io.distsync.MapListener;
+import io.distsync.MapReplica;
+import io.distsync.SyncStatus;
+import io.distsync.backend.Scope;
+import io.distsync.backend.Subscription;
+import io.distsync.internal.context.CachedEntry;
+import io.distsync.internal.context.LocalView;
+import io.distsync.internal.context.ServiceContext;
+import io.distsync.internal.context.TopicFormat;
+import io.distsync.log.LogEvent;
+import io.distsync.version.Version;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The handles and subscriptions of one node for one topic. All handles share one replica, which exists while a handle is open.
+ *
+ * @param <T> the type of the topic's values
+ */
+public final class TopicViews<T> {
+
+    /*
+     * Threads. The monitor guards the creation and removal of the replica. It is never held during a call to the
+     * backend or during a callback from the backend.
+     */
+
+    /** Connects the views with the topic's writes. An open handle or subscription keeps the owner reachable. */
+    public interface Owner {
+
+        /** Throws {@link io.distsync.error.ServiceClosedException} if the service is closing. */
+        void requireOpen();
+
+        /** Returns the single state as the writes last saw it, or {@code null} if it is not cached. */
+        @Nullable
+        CachedEntry cachedState();
+
+        /** Receives the replica while a handle is open, and {@code null} after the last handle has closed. */
+        void attach(@Nullable LocalView view);
+    }
+
+    private static final Logger log = LoggerFactory.getLogger(TopicViews.class);
+
+    private final TopicFormat<T> format;
+    private final ServiceContext context;
+    private final Owner owner;
+    private final LazySet<AutoCloseable> openHandles = new LazySet<>();
+    private @Nullable Replica<T> replica;
+
+    /** Creates the views of a topic, without subscribing to it. */
+    public TopicViews(TopicFormat<T> format, ServiceContext context, Owner owner) {
+        this.format = format;
+        this.context = context;
+        this.owner = owner;
+    }
+
+    // --- handles ----------------------------------------------------------------------------------------------------
+
+    /** Opens a handle on the single state. */
+    public DistributedSync<T> sync() {
+        return openSync();
+    }
+
+    /** Opens a handle on the single state and completes once it is current. Cancelling the future closes the handle. */
+    public CompletableFuture<DistributedSync<T>> syncAsync() {
+        DefaultDistributedSync<T> handle = openSync();
+        CompletableFuture<DistributedSync<T>> ready = handle.whenCurrent().thenApply(current -> handle);
+        CompletableFuture<?> unused = ready.exceptionally(cancelled -> {
+            handle.close();
+            return handle;
+        });
+        return ready;
+    }
+
+    private DefaultDistributedSync<T> openSync() {
+        Replica<T> view = acquire();
+        DefaultDistributedSync<T> handle = new DefaultDistributedSync<>(format, view, context, closed -> {
+            openHandles.remove(closed);
+            release(view);
+        });
+        openHandles.add(handle);
+        return handle;
+    }
+
+    /**
+     * Opens a handle on all entries.
+     *
+     * @param group a thread-safe set that contains the handle while it is open; see {@link #closeAll}
+     */
+    public MapReplica<T> replica(Set<AutoCloseable> group) {
+        Replica<T> view = acquire();
+        MapReplica<T> handle = new DefaultMapReplica<>(view, context, closed -> {
+            untrack(closed, group);
+            release(view);
+        });
+        track(handle, group);
+        return handle;
+    }
+
+    /**
+     * Subscribes the listener to the scope, without a replica.
+     *
+     * @param group a thread-safe set that contains the subscription while it is open; see {@link #closeAll}
+     */
+    public Subscription follow(Scope scope, Version after, MapListener<T> listener, Set<AutoCloseable> group) {
+        MapFollower<T> follower =
+                new MapFollower<>(format, context, scope, after, listener, closed -> untrack(closed, group));
+        track(follower, group);
+        follower.start(after);
+        return follower;
+    }
+
+    private void track(AutoCloseable handle, Set<AutoCloseable> group) {
+        group.add(handle);
+        openHandles.add(handle);
+    }
+
+    private void untrack(AutoCloseable handle, Set<AutoCloseable> group) {
+        group.remove(handle);
+        openHandles.remove(handle);
+    }
+
+    // --- the replica ------------------------------------------------------------------------------------------------
+
+    /** Returns the replica, and subscribes it on first use. Each call needs one matching {@link #release}. */
+    private Replica<T> acquire() {
+        if (!format.topic().options().logPayloads()) {
+            throw new IllegalArgumentException("topic '" + format.givenName()
+                    + "' logs keys only and cannot be followed as a whole; follow keys of it:"
+                    + " SyncMap.follow(Scope.keys(...), ...)");
+        }
+        owner.requireOpen();
+        Replica<T> view;
+        boolean first;
+        synchronized (this) {
+            first = replica == null;
+            view = first ? new Replica<>(format, context, owner) : Objects.requireNonNull(replica);
+            CachedEntry known = owner.cachedState();
+            if (first && known != null) {
+                view.seed(known);
+            }
+            replica = view;
+            owner.attach(view);
+            view.retain();
+        }
+        if (first) {
+            try {
+                view.start();
+            } catch (RuntimeException e) {
+                release(view);
+                throw e;
+            }
+        }
+        return view;
+    }
+
+    private void release(Replica<T> view) {
+        synchronized (this) {
+            if (!view.release()) {
+                return;
+            }
+            if (replica == view) {
+                replica = null;
+                owner.attach(null);
+            }
+        }
+        view.close();
+    }
+
+    private synchronized @Nullable Replica<T> currentReplica() {
+        return replica;
+    }
+
+    // --- status and closing -----------------------------------------------------------------------------------------
+
+    /**
+     * Returns the status of the topic.
+     *
+     * @param head the newest version that the topic's writes have seen
+     */
+    public SyncStatus.TopicStatus status(Version head, int pendingUpdates) {
+        Replica<T> view = currentReplica();
+        Version version = head;
+        Object value = null;
+        FeedStatus feed = null;
+        Version position = null;
+        Instant asOf = null;
+        if (view != null) {
+            position = view.position();
+            version = position.isNewerThan(version) ? position : version;
+            value = view.current().value();
+            feed = view.status();
+            asOf = view.currentAsOf();
+        }
+        List<SyncStatus.ListenerStatus> listeners = new ArrayList<>();
+        for (AutoCloseable each : openHandles.list()) {
+            if (each instanceof ListenerHolder holder) {
+                listeners.addAll(holder.listeners());
+            }
+        }
+        return new SyncStatus.TopicStatus(
+                format.givenName(),
+                format.topic().type().getTypeName(),
+                version,
+                value,
+                feed,
+                position,
+                asOf,
+                pendingUpdates,
+                listeners);
+    }
+
+    /** Closes all handles and subscriptions. */
+    public void close() {
+        closeAll(openHandles.list());
+    }
+
+    /** Closes each handle and logs any failure. */
+    public void closeAll(Collection<AutoCloseable> handles) {
+        for (AutoCloseable each : List.copyOf(handles)) {
+            try {
+                each.close();
+            } catch (Exception e) {
+                LogEvent.HANDLE_NOT_CLOSED
+                        .on(log)
+                        .setCause(e)
+                        .log("Failed to close a handle of topic '{}'", format.givenName());
+            }
+        }
+    }
+}

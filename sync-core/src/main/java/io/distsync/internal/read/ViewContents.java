@@ -1,0 +1,245 @@
+package io.distsync.internal.read;
+
+import io.distsync.Versioned;
+import io.distsync.internal.context.TopicFormat;
+import io.distsync.version.Version;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The visible entries of a view. Each entry shows the value from the feed, or a newer write of this node. The single
+ * state is the entry with the empty key.
+ *
+ * @param <T> the type of the topic's values
+ */
+final class ViewContents<T> {
+
+    /*
+     * Threads. Any thread may call single(), entry() and hasEntries(). The monitor of the replica guards the rest.
+     *
+     * Own writes. Only a newer value replaces an entry, so the feed does not revert a write of this node
+     * (read-your-writes). A deletion leaves a tombstone until the feed has passed it, so an older change cannot restore
+     * the entry.
+     *
+     * Lost writes. A store can lose acknowledged writes, for example in a fail-over. When the feed is current again
+     * after an interruption, it has delivered every earlier write that still exists. The remaining own writes are lost,
+     * and their entries revert to `feedValues`.
+     *
+     * Undecodable values. An entry whose newest value cannot be decoded keeps its last good value. After a reset, that
+     * value may belong to a lost history. Its version is then not comparable with new versions, so any good value
+     * replaces it.
+     */
+
+    private final TopicFormat<T> format;
+    private final ConcurrentHashMap<String, Versioned<T>> entries = new ConcurrentHashMap<>(0);
+    private volatile Versioned<T> single;
+
+    private Version newestOwnWrite = Version.ABSENT;
+
+    /** The newest own write from before an interruption of the feed. Cleared when the feed is current again. */
+    private @Nullable Version newestUnconfirmedWrite;
+
+    /** The values from the feed for the entries that show a newer own write. */
+    private final Map<String, Versioned<T>> feedValues = new HashMap<>(0);
+
+    /** The keys whose newest value is undecodable. A key maps to true if it shows a value from before a reset. */
+    private final Map<String, Boolean> undecodable = new HashMap<>(0);
+
+    ViewContents(TopicFormat<T> format) {
+        this.format = format;
+        this.single = format.absent(Version.ABSENT);
+    }
+
+    // --- reading ----------------------------------------------------------------------------------------------------
+
+    Versioned<T> single() {
+        return single;
+    }
+
+    /** Returns the value of a key, or {@code null} if the key is absent. */
+    @Nullable
+    Versioned<T> entry(String key) {
+        Versioned<T> found = key.isEmpty() ? single : entries.get(key);
+        return found == null || !found.present() ? null : found;
+    }
+
+    /** Returns whether the view has entries besides the single state. */
+    boolean hasEntries() {
+        return !entries.isEmpty();
+    }
+
+    /** Returns all entries, including the single state, ordered by key. */
+    Map<String, Versioned<T>> copy() {
+        Map<String, Versioned<T>> copy = new TreeMap<>();
+        if (single.present()) {
+            copy.put("", single);
+        }
+        entries.forEach((key, versioned) -> {
+            if (versioned.present()) {
+                copy.put(key, versioned);
+            }
+        });
+        return copy;
+    }
+
+    /** Returns whether the newest value of every entry could be decoded. */
+    boolean isComplete() {
+        return undecodable.isEmpty();
+    }
+
+    // --- own writes -------------------------------------------------------------------------------------------------
+
+    /** Shows the last known write of this service until the first snapshot. */
+    void seed(Versioned<T> written) {
+        single = written;
+        newestOwnWrite = written.version();
+        newestUnconfirmedWrite = newestOwnWrite;
+    }
+
+    /** Shows a write of this service, unless the feed has already delivered a newer value. */
+    void write(String key, Versioned<T> written) {
+        newestOwnWrite = written.version().isNewerThan(newestOwnWrite) ? written.version() : newestOwnWrite;
+        Versioned<T> visible = key.isEmpty() ? single : entries.get(key);
+        if (visible != null && !written.version().isNewerThan(visible.version()) && !isOutdated(key)) {
+            return;
+        }
+        undecodable.replace(key, false); // removed when the feed has passed this write
+        if (key.isEmpty()) {
+            single = written;
+        } else {
+            feedValues.putIfAbsent(key, visible == null ? format.absent(Version.ABSENT) : visible);
+            entries.put(key, written);
+        }
+    }
+
+    /** Marks all own writes so far as unconfirmed. Called when the feed resumes after an interruption. */
+    void expectOwnWrites() {
+        newestUnconfirmedWrite = newestOwnWrite;
+    }
+
+    /**
+     * Reverts the unconfirmed writes that the feed has not delivered. Called when the feed is current again.
+     *
+     * @param delivered the single state as the feed has delivered it
+     */
+    void revertLostWrites(Versioned<T> delivered) {
+        Version last = newestUnconfirmedWrite;
+        if (last == null) {
+            return;
+        }
+        newestUnconfirmedWrite = null;
+        if (single.version().isNewerThan(delivered.version())
+                && !single.version().isNewerThan(last)
+                && !keepOutdated("")) {
+            single = delivered;
+        }
+        feedValues.entrySet().removeIf(each -> {
+            String key = each.getKey();
+            Versioned<T> visible = entries.get(key);
+            if (visible == null) {
+                return true;
+            }
+            if (visible.version().isNewerThan(last)) {
+                return false; // written after the interruption
+            }
+            if (!keepOutdated(key)) {
+                show(key, each.getValue());
+            }
+            return true;
+        });
+    }
+
+    /** Keeps a lost write visible if the stored value is undecodable. Returns whether the write is kept. */
+    private boolean keepOutdated(String key) {
+        return undecodable.replace(key, true) != null;
+    }
+
+    // --- the feed ---------------------------------------------------------------------------------------------------
+
+    /** Shows a value that the feed has delivered, unless this service has written a newer one. */
+    void applyFromFeed(String key, Versioned<T> delivered) {
+        if (key.isEmpty()) {
+            single = newer(key, single, delivered);
+        } else {
+            entries.compute(key, (unusedKey, visible) -> {
+                Versioned<T> newest = visible == null ? delivered : newer(key, visible, delivered);
+                boolean feedHasPassed = trackFeedValue(key, newest, delivered);
+                return !newest.present() && feedHasPassed ? null : newest;
+            });
+        }
+        undecodable.remove(key);
+    }
+
+    /** Marks the newest value of an entry as undecodable. The last good value stays visible. */
+    void markUndecodable(String key) {
+        undecodable.put(key, isOutdated(key));
+    }
+
+    /**
+     * Applies the first snapshot. Own writes that are newer than the snapshot remain.
+     *
+     * @param skipped the keys of undecodable entries
+     */
+    void load(Map<String, Versioned<T>> stored, Set<String> skipped, Version head) {
+        entries.entrySet()
+                .removeIf(visible -> !stored.containsKey(visible.getKey())
+                        && !skipped.contains(visible.getKey())
+                        && !visible.getValue().version().isNewerThan(head));
+        stored.forEach(this::applyFromFeed);
+        skipped.forEach(this::markUndecodable);
+    }
+
+    /**
+     * Applies a snapshot after a reset. The snapshot replaces earlier values regardless of their versions.
+     *
+     * @param skipped the keys of undecodable entries
+     */
+    void reset(Map<String, Versioned<T>> stored, Set<String> skipped) {
+        feedValues.clear();
+        undecodable.clear();
+        entries.keySet().removeIf(key -> !stored.containsKey(key) && !skipped.contains(key));
+        if (!stored.containsKey("") && !skipped.contains("")) {
+            single = format.absent(Version.ABSENT);
+        }
+        stored.forEach(this::show);
+        skipped.forEach(key -> undecodable.put(key, true));
+    }
+
+    private void show(String key, Versioned<T> value) {
+        if (key.isEmpty()) {
+            single = value;
+        } else if (value.present()) {
+            entries.put(key, value);
+        } else {
+            entries.remove(key);
+        }
+    }
+
+    private Versioned<T> newer(String key, Versioned<T> visible, Versioned<T> next) {
+        return visible.version().isNewerThan(next.version()) && !isOutdated(key) ? visible : next;
+    }
+
+    /** Returns whether an entry shows a value from before a reset. */
+    private boolean isOutdated(String key) {
+        return Boolean.TRUE.equals(undecodable.get(key));
+    }
+
+    /**
+     * Returns whether the feed has reached the visible value. Otherwise records the feed's value for a later revert.
+     */
+    private boolean trackFeedValue(String key, Versioned<T> visible, Versioned<T> delivered) {
+        boolean passed = !visible.version().isNewerThan(delivered.version());
+        if (!feedValues.isEmpty() || !passed) {
+            if (passed) {
+                feedValues.remove(key);
+            } else {
+                feedValues.put(key, delivered);
+            }
+        }
+        return passed;
+    }
+}

@@ -1,0 +1,62 @@
+package io.distsync.internal.service;
+
+import io.distsync.CommitBuilder;
+import io.distsync.CommitOutcome;
+import io.distsync.MapPage;
+import io.distsync.SyncMap;
+import io.distsync.backend.Lease;
+import io.distsync.backend.Selection;
+import io.distsync.concurrent.AdaptiveYield;
+import io.distsync.internal.context.ServiceContext;
+import java.util.Collection;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A {@link SyncMap} with the additional calls that the library's recipes need. Every map of a service implements this
+ * interface.
+ *
+ * <p>The methods that end in {@code On} continue on an executor, usually a {@link io.distsync.concurrent.HelpingWaiter}. The
+ * executor processes the store's reply and completes the future. It receives these tasks from I/O threads, so it must neither
+ * run a task inline nor reject it. Other commits to the topic wait until the task has run. If the executor is {@code null},
+ * the service's dispatcher does this work.
+ *
+ * @param <V> the type of the values
+ */
+public interface RecipeMap<V> extends SyncMap<V> {
+
+    /**
+     * Returns the same map with this type.
+     *
+     * @throws ClassCastException if the map does not come from {@link io.distsync.SyncService#map}
+     */
+    static <V> RecipeMap<V> of(SyncMap<V> map) {
+        return (RecipeMap<V>) map;
+    }
+
+    /** Returns the topic's name for messages, meters and traces. */
+    String givenName();
+
+    /** Returns the clock, the threads and the settings of the map's service. */
+    ServiceContext context();
+
+    /** Returns the yielding for callers that wait for the map's store. */
+    default AdaptiveYield yielding() {
+        return context().yielding();
+    }
+
+    /** Commits as {@link #commit} does, but starts no trace. */
+    CommitOutcome<V> commitUntraced(Consumer<CommitBuilder<V>> commit);
+
+    /** Commits as {@link #commitAsync(Consumer)} does, and continues on the executor. */
+    CompletableFuture<CommitOutcome<V>> commitOn(@Nullable Executor executor, Consumer<CommitBuilder<V>> commit);
+
+    /** Reads as {@link #readAsync(Selection)} does, and continues on the executor. */
+    CompletableFuture<MapPage<V>> readOn(@Nullable Executor executor, Selection selection);
+
+    /** Renews leases as {@link #keepAliveAsync(Collection)} does, and continues on the executor. */
+    CompletableFuture<List<Lease>> keepAliveOn(@Nullable Executor executor, Collection<Lease> leases);
+}

@@ -1,0 +1,90 @@
+package io.distsync.internal.service;
+
+import io.distsync.SyncStatus;
+import io.distsync.Topic;
+import io.distsync.internal.context.CachedEntry;
+import io.distsync.internal.context.LocalView;
+import io.distsync.internal.context.ServiceContext;
+import io.distsync.internal.context.TopicFormat;
+import io.distsync.internal.read.TopicViews;
+import io.distsync.internal.write.TopicCalls;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A service's state for one topic. It connects the calls that write the topic with the views that follow it.
+ *
+ * @param <T> the type of the topic's values
+ */
+public final class TopicRuntime<T> implements TopicViews.Owner {
+
+    private final TopicFormat<T> format;
+    private final ServiceContext context;
+    private final TopicCalls<T> calls;
+    private final TopicViews<T> views;
+
+    /**
+     * Creates the state of a topic, without I/O.
+     *
+     * @param givenName the topic's name for messages and meters
+     * @param initial creates the topic's initial value, or returns {@code null} if the topic declares none
+     */
+    public TopicRuntime(Topic<T> topic, String givenName, Supplier<@Nullable T> initial, ServiceContext context) {
+        this.format =
+                new TopicFormat<>(topic, givenName, initial, context.formats().format(topic.type()), context.limits());
+        this.context = context;
+        this.calls = new TopicCalls<>(format, context, this);
+        this.views = new TopicViews<>(format, context, this);
+    }
+
+    /** Returns the topic, with the service's defaults applied. */
+    public Topic<T> topic() {
+        return format.topic();
+    }
+
+    /** Returns the format of the topic's values. */
+    public TopicFormat<T> format() {
+        return format;
+    }
+
+    /** Returns the context of the service. */
+    public ServiceContext context() {
+        return context;
+    }
+
+    /** Returns the writes and the linearizable reads. */
+    public TopicCalls<T> calls() {
+        return calls;
+    }
+
+    /** Returns the handles and subscriptions. */
+    public TopicViews<T> views() {
+        return views;
+    }
+
+    @Override
+    public void requireOpen() {
+        calls.requireOpen();
+    }
+
+    @Override
+    public @Nullable CachedEntry cachedState() {
+        return calls.cachedState();
+    }
+
+    @Override
+    public void attach(@Nullable LocalView view) {
+        calls.attach(view);
+    }
+
+    /** Returns the status of the writes and the views. */
+    public SyncStatus.TopicStatus status() {
+        return views.status(calls.head(), calls.pendingCount());
+    }
+
+    /** Fails the pending writes, and closes all handles and subscriptions. */
+    public void close() {
+        calls.close();
+        views.close();
+    }
+}

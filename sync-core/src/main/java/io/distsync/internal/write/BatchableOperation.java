@@ -1,0 +1,83 @@
+package io.distsync.internal.write;
+
+import io.distsync.Versioned;
+import io.distsync.backend.Change;
+import io.distsync.backend.CommitResult.Committed;
+import io.distsync.internal.context.CachedEntry;
+import io.distsync.version.Version;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/** A write to one key that can share a commit with other writes. {@link Operations} holds the implementations. */
+abstract class BatchableOperation<T, R> extends WriteOperation<T, R> {
+
+    /*
+     * Threads. Only the combiner accesses the mutable fields. They describe the latest draft, because a retry applies the
+     * operation again.
+     */
+
+    private final String key;
+    private @Nullable DraftEntry entry;
+    private int mutationIndex;
+    private @Nullable Throwable deferredFailure;
+
+    BatchableOperation(TopicClient<T> client, String key) {
+        super(client);
+        this.key = key;
+    }
+
+    /**
+     * Adds the operation's check and mutation to the draft.
+     *
+     * @return the failure that this caller receives once the store has confirmed the draft, or {@code null}
+     */
+    abstract @Nullable Throwable apply(Draft<T> draft, DraftEntry entry);
+
+    /** Sets the outcome of an operation that was applied without a failure. */
+    abstract void onCommitted(Committed committed);
+
+    final String key() {
+        return key;
+    }
+
+    /** Applies the operation and records the effect, before later operations change the entry. */
+    final void addTo(Draft<T> draft) {
+        DraftEntry target = draft.beginOperation(key, headers());
+        deferredFailure = apply(draft, target);
+        entry = target;
+        mutationIndex = target.mutationIndex;
+    }
+
+    @Override
+    final void complete(Committed committed) {
+        if (deferredFailure == null) {
+            onCommitted(committed);
+        } else {
+            fail(deferredFailure);
+        }
+    }
+
+    /** Returns the entry's latest change up to this operation, or {@code null} if that mutation had no effect. */
+    final @Nullable Change change(Committed committed) {
+        return committed.outcome(mutationIndex);
+    }
+
+    /** Pairs the value with the version that the entry had directly after this operation. */
+    final Versioned<T> versioned(T value, Committed committed) {
+        if (mutationIndex == DraftEntry.NOT_WRITTEN) {
+            CachedEntry assumed = Objects.requireNonNullElse(Objects.requireNonNull(entry).assumed, CachedEntry.ABSENT);
+            return new Versioned<>(value, assumed.version(), assumed.payload() != null);
+        }
+        Change change = change(committed);
+        return change == null
+                ? new Versioned<>(value, Version.ABSENT, false)
+                : new Versioned<>(value, change.version(), !change.isTombstone());
+    }
+
+    /** Returns the operation's own value or, if the topic is conflated, the last value of the batch. */
+    final T storedValue(T ownValue) {
+        return format().topic().conflated()
+                ? format().startingValue(key, Objects.requireNonNull(entry).payload())
+                : ownValue;
+    }
+}

@@ -1,0 +1,382 @@
+package io.distsync.internal.write;
+
+import io.distsync.SyncTracing;
+import io.distsync.backend.Commit;
+import io.distsync.backend.CommitResult;
+import io.distsync.backend.CommitResult.Committed;
+import io.distsync.backend.CommitResult.Conflict;
+import io.distsync.backend.Page;
+import io.distsync.backend.Selection;
+import io.distsync.concurrent.Backoff;
+import io.distsync.concurrent.CombiningLock;
+import io.distsync.error.OutcomeUnknownException;
+import io.distsync.internal.context.ServiceContext;
+import io.distsync.internal.context.SpanOutcomes;
+import io.distsync.log.LogEvent;
+import io.distsync.version.Version;
+import java.time.Duration;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Commits one batch of operations: reads missing entries, sends the commit, retries, and completes the operations. {@link
+ * CommitState} decides what each reply and each failure means.
+ *
+ * @param <T> the type of the topic's values
+ */
+final class CommitAttempt<T> {
+
+    /*
+     * Threads. The combiner owns all fields. Other threads may call size() and abort() once the pipeline has published the
+     * attempt. They may see an older batch, which is harmless because a batch only shrinks and its list is never modified.
+     *
+     * Loops on the path of a successful commit use an index, to avoid allocating an iterator.
+     */
+
+    private static final Logger log = LoggerFactory.getLogger(CommitAttempt.class);
+
+    private static final Backoff OUTAGE_BACKOFF = new Backoff(Duration.ofMillis(1), Duration.ofMillis(250));
+
+    /** The delays are short, because a delay only has to give a few competing nodes time for one commit each. */
+    private static final Backoff CONFLICT_BACKOFF = new Backoff(Duration.ofNanos(125_000), Duration.ofMillis(16));
+
+    private static final int IMMEDIATE_CONFLICT_RETRIES = 3;
+
+    private final TopicClient<T> client;
+    private final CommitPlanner<T> planner;
+    private final CombiningLock<WriteOperation<T, ?>> lock;
+
+    /** The start time for the metrics, or 0 if they are disabled. */
+    private final long startedNanos;
+
+    private List<WriteOperation<T, ?>> batch;
+    private CommitState state = CommitState.UNSENT;
+    private int retries;
+
+    /** The commit that may take effect, if any. */
+    private @Nullable Commit commit;
+
+    /** The source of the commit, or {@code null} for a {@link CommitOperation}. */
+    private @Nullable Draft<T> draft;
+
+    /** The read, commit or back-off delay that the attempt waits for. */
+    private @Nullable CompletableFuture<?> step;
+
+    private record ReadReply(Set<String> keys, Page page) {}
+
+    /**
+     * Creates an attempt that has sent nothing yet.
+     *
+     * @param lock the lock that the combiner holds, whose queue takes back the operations that do not fit into the commit
+     * @param batch either one {@link CommitOperation} or any number of {@link BatchableOperation}s
+     */
+    CommitAttempt(
+            TopicClient<T> client,
+            CommitPlanner<T> planner,
+            CombiningLock<WriteOperation<T, ?>> lock,
+            List<WriteOperation<T, ?>> batch) {
+        this.client = client;
+        this.planner = planner;
+        this.lock = lock;
+        this.batch = batch;
+        ServiceContext context = client.context();
+        this.startedNanos = context.metrics().isEnabled() ? context.time().nanos() : 0;
+    }
+
+    /** Proceeds as far as possible without waiting. Returns the step to wait for, or {@code null} if the attempt has ended. */
+    @Nullable
+    CompletableFuture<?> advance() {
+        try {
+            while (!state.isFinal()) {
+                CompletableFuture<?> current = step;
+                if (current == null) {
+                    startStep();
+                } else if (current.isDone()) {
+                    step = null;
+                    finishStep(current);
+                } else {
+                    return current;
+                }
+            }
+        } catch (Throwable e) {
+            onInternalError(e);
+        }
+        return null;
+    }
+
+    // --- starting a step --------------------------------------------------------------------------------------------
+
+    private void startStep() {
+        if (client.isAborted()) {
+            abort();
+            state = CommitState.ABANDONED;
+        } else if (retries > 0 && allDone()) {
+            planner.cache().invalidateAll();
+            state = CommitState.ABANDONED;
+        } else if (commit != null) {
+            step = send(commit);
+        } else {
+            Set<String> missing = planner.missingKeys(batch);
+            if (missing.isEmpty()) {
+                planAndSend();
+            } else {
+                step = read(missing);
+            }
+        }
+    }
+
+    private CompletableFuture<ReadReply> read(Set<String> keys) {
+        try {
+            return client.read(Selection.keys(List.copyOf(keys)))
+                    .thenApply(page -> new ReadReply(keys, page))
+                    .toCompletableFuture();
+        } catch (RuntimeException e) {
+            return CompletableFuture.failedFuture(e);
+        }
+    }
+
+    /** Sends nothing if an operation is cancelled during planning. The next step then plans without that operation. */
+    private void planAndSend() {
+        removeDone();
+        if (batch.isEmpty()) {
+            state = CommitState.ABANDONED;
+            return;
+        }
+        Commit planned = plan();
+        if (!client.isAborted() && markAllSent()) {
+            state = CommitState.IN_FLIGHT;
+            commit = planned;
+            step = send(planned);
+        }
+    }
+
+    private Commit plan() {
+        CommitOperation<T> explicit = explicitCommit();
+        if (explicit != null) {
+            return planner.commitOf(explicit);
+        }
+        Draft<T> planned = planner.draft(batch);
+        int fitting = planned.operationCount();
+        if (fitting < batch.size()) {
+            lock.requeue(batch.subList(fitting, batch.size()));
+            batch = List.copyOf(batch.subList(0, fitting));
+        }
+        draft = planned;
+        return planner.commitOf(planned);
+    }
+
+    /** Sends the commit once, within a span if tracing is on. */
+    private CompletableFuture<CommitResult> send(Commit planned) {
+        lock.recordProgress();
+        if (!client.isTraced()) {
+            return client.commit(planned);
+        }
+        SyncTracing.Span span = client.context()
+                .tracing()
+                .commit(client.givenName(), batch.get(0).span(), batch.size());
+        CompletableFuture<CommitResult> reply = client.commit(planned);
+        var unused = reply.whenComplete((result, failure) -> span.end(SpanOutcomes.ofCommit(result), failure));
+        return reply;
+    }
+
+    // --- finishing a step -------------------------------------------------------------------------------------------
+
+    private void finishStep(CompletableFuture<?> finished) {
+        Object result;
+        try {
+            result = finished.join();
+        } catch (RuntimeException e) {
+            onFailure(Operation.unwrap(e));
+            return;
+        }
+        if (result instanceof CommitResult reply) {
+            onReply(reply);
+        } else if (result instanceof ReadReply read) {
+            planner.cache().recordRead(read.keys(), read.page());
+        }
+    }
+
+    private void onReply(CommitResult reply) {
+        client.recordReply();
+        state = state.afterReply(reply);
+        if (reply instanceof Committed committed) {
+            onCommitted(committed);
+        } else if (reply instanceof Conflict conflict) {
+            onConflict(conflict);
+        } else {
+            onTooOld(reply.head());
+        }
+    }
+
+    private void onCommitted(Committed committed) {
+        if (draft == null) {
+            planner.cache().invalidateChanged(committed);
+        } else {
+            draft.updateCache(committed);
+        }
+        planner.acknowledge(committed);
+        for (int i = 0; i < batch.size(); i++) {
+            batch.get(i).complete(committed);
+        }
+        ServiceContext context = client.context();
+        if (context.metrics().isEnabled()) {
+            long succeeded = batch.stream()
+                    .filter(operation -> operation.failure() == null)
+                    .count();
+            Duration elapsed = Duration.ofNanos(context.time().nanos() - startedNanos);
+            context.metrics().committed(client.givenName(), (int) succeeded, elapsed);
+        }
+    }
+
+    private void onConflict(Conflict conflict) {
+        planner.cache().recordHead(conflict.head());
+        CommitOperation<T> explicit = explicitCommit();
+        if (state == CommitState.ABANDONED) {
+            failAll(new OutcomeUnknownException("an earlier attempt to commit to topic '" + client.givenName()
+                    + "' got no reply; it may still arrive and pass its checks"));
+        } else if (explicit != null) {
+            state = CommitState.REJECTED;
+            explicit.complete(conflict);
+        } else {
+            planner.cache().recordConflict(conflict);
+            client.context().metrics().conflict(client.givenName());
+            prepareRetry();
+            batch.forEach(operation -> operation.countConflict(conflict.head()));
+            backOff(conflictDelay(retries));
+        }
+    }
+
+    /**
+     * Returns the delay before a retry, counted from 1, that follows a conflict. Only every second retry is delayed: the cache is
+     * probably stale after a delay, so that retry mainly fetches the current state for the next retry.
+     */
+    static Duration conflictDelay(int retry) {
+        int excess = retry - IMMEDIATE_CONFLICT_RETRIES;
+        return excess > 0 && excess % 2 == 1 ? CONFLICT_BACKOFF.delay(excess) : Duration.ZERO;
+    }
+
+    /** The store has trimmed the request ids that would show whether it has seen the commit. */
+    private void onTooOld(Version head) {
+        planner.cache().invalidateAll();
+        planner.cache().recordHead(head);
+        if (state == CommitState.ABANDONED) {
+            failAll(new OutcomeUnknownException("topic '" + client.givenName() + "' has advanced to " + head
+                    + ", and the store no longer knows whether it applied the commit"));
+        } else {
+            prepareRetry();
+        }
+    }
+
+    private void onFailure(Throwable failure) {
+        CommitState before = state;
+        state = before.afterFailure(failure);
+        if (!state.isFinal()) {
+            client.recordFailure(failure);
+            prepareRetry();
+            backOff(OUTAGE_BACKOFF.delay(retries));
+        } else if (state == CommitState.REJECTED) {
+            failAll(failure);
+        } else if (before == CommitState.UNCERTAIN) {
+            failAll(new OutcomeUnknownException(
+                    "an earlier attempt may have been applied, and the store rejected the retry", failure));
+        } else {
+            failAll(new OutcomeUnknownException("the backend failed with an undeclared exception", failure));
+        }
+    }
+
+    /** Handles an unexpected exception, for example from a codec or a meter. The cache may be half updated and is dropped. */
+    private void onInternalError(Throwable error) {
+        state = CommitState.ABANDONED;
+        LogEvent.PIPELINE_FAILED
+                .on(log)
+                .setCause(error)
+                .log("Unexpected error during an update of topic '{}'; the topic remains usable", client.givenName());
+        failAll(
+                commit == null
+                        ? error
+                        : new OutcomeUnknownException(
+                                "unexpected error while a commit to topic '" + client.givenName() + "' was in flight",
+                                error));
+    }
+
+    private void prepareRetry() {
+        retries++;
+        if (state == CommitState.UNSENT) {
+            commit = null;
+            batch.forEach(Operation::markUnsent);
+        }
+    }
+
+    private void backOff(Duration delay) {
+        if (!delay.isZero() && !allDone() && !client.isAborted()) {
+            CompletableFuture<Void> elapsed = new CompletableFuture<>();
+            client.context().timer().schedule(() -> elapsed.complete(null), delay);
+            step = elapsed;
+        }
+    }
+
+    // --- the batch --------------------------------------------------------------------------------------------------
+
+    int size() {
+        return batch.size();
+    }
+
+    void abort() {
+        batch.forEach(Operation::abort);
+    }
+
+    void endConfinement() {
+        batch.forEach(Operation::endConfinement);
+    }
+
+    /** Runs the continuation on a waiting caller of the batch, or on the dispatcher if no caller waits. */
+    void handOff(Runnable continuation) {
+        List<WriteOperation<T, ?>> operations = batch;
+        for (int i = 0; i < operations.size(); i++) {
+            if (operations.get(i).tryRunOnCaller(continuation)) {
+                return;
+            }
+        }
+        client.context().dispatcher().execute(continuation);
+    }
+
+    @SuppressWarnings("unchecked") // all operations of a pipeline have the value type of its topic
+    private @Nullable CommitOperation<T> explicitCommit() {
+        WriteOperation<T, ?> first = batch.get(0);
+        return first instanceof CommitOperation ? (CommitOperation<T>) first : null;
+    }
+
+    private boolean allDone() {
+        return batch.stream().allMatch(Operation::isDone);
+    }
+
+    private void removeDone() {
+        for (int i = 0; i < batch.size(); i++) {
+            if (batch.get(i).isDone()) {
+                batch = batch.stream().filter(operation -> !operation.isDone()).toList();
+                return;
+            }
+        }
+    }
+
+    /** Marks all operations as sent. Marks none and returns {@code false} if an operation was cancelled. */
+    private boolean markAllSent() {
+        for (int i = 0; i < batch.size(); i++) {
+            if (!batch.get(i).markSent()) {
+                batch.subList(0, i).forEach(Operation::markUnsent);
+                return false;
+            }
+        }
+        return true;
+    }
+
+    /** Fails the operations that have no outcome yet, and drops the cached state on which they were planned. */
+    private void failAll(Throwable failure) {
+        planner.cache().invalidateAll();
+        batch.stream().filter(operation -> !operation.isDone()).forEach(operation -> operation.fail(failure));
+    }
+}

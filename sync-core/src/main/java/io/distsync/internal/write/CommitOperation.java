@@ -1,0 +1,108 @@
+package io.distsync.internal.write;
+
+import io.distsync.CommitOutcome;
+import io.distsync.MapPage;
+import io.distsync.Topic;
+import io.distsync.Versioned;
+import io.distsync.backend.Change;
+import io.distsync.backend.Check;
+import io.distsync.backend.Commit;
+import io.distsync.backend.CommitResult.Committed;
+import io.distsync.backend.CommitResult.Conflict;
+import io.distsync.backend.CommitResult.FailedCheck;
+import io.distsync.backend.Mutation;
+import io.distsync.backend.Page;
+import io.distsync.backend.RequestId;
+import io.distsync.backend.Selection;
+import io.distsync.error.SyncException;
+import io.distsync.version.Version;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A commit whose checks and mutations the caller has chosen. It never shares a batch, and it returns a conflict to its caller
+ * instead of retrying.
+ */
+final class CommitOperation<V> extends WriteOperation<V, CommitOutcome<V>> {
+
+    private final List<Check> checks;
+    private final List<Mutation> mutations;
+    private final Selection selection;
+    private @Nullable Page selected; // published with the outcome
+
+    CommitOperation(TopicClient<V> client, List<Check> checks, List<Mutation> mutations, Selection selection) {
+        super(client);
+        this.checks = List.copyOf(checks);
+        this.mutations = List.copyOf(mutations);
+        this.selection = selection;
+        client.format().requireWithinSizeLimit(this.mutations);
+    }
+
+    Commit toCommit(RequestId request, Version known) {
+        Topic<V> topic = format().topic();
+        List<Map<String, String>> headers =
+                headers().isEmpty() ? List.of() : Collections.nCopies(mutations.size(), headers());
+        return new Commit(topic.name(), request, known, checks, mutations, selection, topic.options(), headers);
+    }
+
+    @Override
+    String spanName() {
+        return "commit";
+    }
+
+    @Override
+    void complete(Committed committed) {
+        selected = committed.selected();
+        try {
+            List<CommitOutcome.Written<V>> written = new ArrayList<>(mutations.size());
+            for (int i = 0; i < mutations.size(); i++) {
+                written.add(written(mutations.get(i), committed.outcome(i)));
+            }
+            succeed(new CommitOutcome.Committed<>(committed.head(), written, page(committed.selected())));
+        } catch (SyncException e) {
+            fail(e);
+        }
+    }
+
+    void complete(Conflict conflict) {
+        selected = conflict.selected();
+        try {
+            List<CommitOutcome.Failed<V>> failed =
+                    conflict.failed().stream().map(this::failed).toList();
+            succeed(new CommitOutcome.Conflict<>(conflict.head(), failed, page(conflict.selected())));
+        } catch (SyncException e) {
+            fail(e);
+        }
+    }
+
+    /** Returns the selected entries without decoding them. The operation must have an outcome. */
+    Page selected() {
+        return Objects.requireNonNull(selected, "the commit has no outcome yet");
+    }
+
+    private CommitOutcome.Written<V> written(Mutation mutation, @Nullable Change change) {
+        if (change == null) {
+            String key = ((Mutation.Delete) mutation).key();
+            return new CommitOutcome.Written<>(key, format().absent(Version.ABSENT), false);
+        }
+        Versioned<V> versioned = format().versioned(change);
+        return new CommitOutcome.Written<>(change.key(), versioned, true);
+    }
+
+    private CommitOutcome.Failed<V> failed(FailedCheck failed) {
+        if (failed.fence() != null) {
+            return new CommitOutcome.Failed<>(failed.check(), null, failed.fence());
+        }
+        Versioned<V> current =
+                failed.entry() == null ? format().absent(Version.ABSENT) : format().versioned(failed.entry());
+        return new CommitOutcome.Failed<>(failed.check(), current, null);
+    }
+
+    private MapPage<V> page(Page page) {
+        return format().page(page);
+    }
+}

@@ -1,0 +1,107 @@
+package io.distsync.internal.write;
+
+import io.distsync.Topic;
+import io.distsync.backend.Commit;
+import io.distsync.backend.CommitResult.Committed;
+import io.distsync.backend.RequestId;
+import io.distsync.backend.Selection;
+import io.distsync.internal.context.LocalView;
+import io.distsync.internal.context.TopicFormat;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ThreadLocalRandom;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Turns operations into commits, based on the cached state of one topic. The planner performs no I/O.
+ *
+ * @param <T> the type of the topic's values
+ */
+final class CommitPlanner<T> {
+
+    /* Threads. Any thread may call attach(). Only the combiner plans and acknowledges commits. */
+
+    private final TopicFormat<T> format;
+    private final EntryCache cache = new EntryCache();
+    private final long senderId = ThreadLocalRandom.current().nextLong();
+    private long sequence;
+    private volatile @Nullable LocalView replica;
+
+    CommitPlanner(TopicFormat<T> format) {
+        this.format = format;
+    }
+
+    EntryCache cache() {
+        return cache;
+    }
+
+    /** Sets the replica that receives this node's commits and supplies the changes of other nodes. */
+    void attach(@Nullable LocalView view) {
+        replica = view;
+    }
+
+    /** Copies a newer state from the replica into the cache, which avoids a predictable conflict. */
+    private void refreshFromReplica() {
+        LocalView view = replica;
+        if (view != null && cache.isBehind(view.version())) {
+            cache.putIfNewer(view.known());
+        }
+    }
+
+    /** Records the new head and updates the replica. Runs before the callers are notified, so they read their own writes. */
+    void acknowledge(Committed committed) {
+        cache.recordHead(committed.head());
+        LocalView view = replica;
+        if (view != null) {
+            view.acknowledged(committed.outcomes());
+        }
+    }
+
+    /** Returns the keys that must be read from the store before the batch can be drafted. */
+    Set<String> missingKeys(List<WriteOperation<T, ?>> batch) {
+        refreshFromReplica();
+        Set<String> missing = Set.of();
+        for (int i = 0; i < batch.size(); i++) {
+            String key = batch.get(i).requiredKey();
+            if (key != null && cache.get(key) == null) {
+                missing = missing.isEmpty() ? new LinkedHashSet<>() : missing;
+                missing.add(key);
+            }
+        }
+        return missing;
+    }
+
+    /** Applies as many {@link BatchableOperation}s as fit into one commit, in order, and always the first. */
+    Draft<T> draft(List<WriteOperation<T, ?>> batch) {
+        Draft<T> draft = new Draft<>(format, cache, batch.size());
+        for (int i = 0; i < batch.size() && (i == 0 || !draft.isFull()); i++) {
+            ((BatchableOperation<T, ?>) batch.get(i)).addTo(draft);
+            if (i > 0 && draft.isTooLarge()) {
+                return draft(batch.subList(0, i)); // a draft cannot undo an operation
+            }
+        }
+        return draft;
+    }
+
+    Commit commitOf(CommitOperation<T> operation) {
+        return operation.toCommit(nextRequestId(), cache.head());
+    }
+
+    Commit commitOf(Draft<T> draft) {
+        Topic<T> topic = format.topic();
+        return new Commit(
+                topic.name(),
+                nextRequestId(),
+                cache.head(),
+                draft.checks(),
+                draft.mutations(),
+                Selection.none(),
+                topic.options(),
+                draft.headers());
+    }
+
+    private RequestId nextRequestId() {
+        return new RequestId(senderId, ++sequence);
+    }
+}

@@ -1,0 +1,134 @@
+package io.distsync.internal.write;
+
+import io.distsync.backend.Change;
+import io.distsync.backend.Check;
+import io.distsync.backend.CommitResult.Committed;
+import io.distsync.backend.CommitResult.Conflict;
+import io.distsync.backend.CommitResult.FailedCheck;
+import io.distsync.backend.Page;
+import io.distsync.internal.context.CachedEntry;
+import io.distsync.version.Version;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The entries and the head of a topic as this node last saw them. The cache may be stale, because each commit checks the entries
+ * that it depends on. The single state, which is the entry with the empty key, has its own field.
+ */
+final class EntryCache {
+
+    /*
+     * Threads. Only the combiner writes. Any thread may call singleState() and head(). A caller sees at least the effect of its
+     * own finished operations, because the combiner updates the cache before it publishes an outcome.
+     */
+
+    private static final int MAX_KEYS = 256;
+
+    private @Nullable CachedEntry singleState;
+    private @Nullable Map<String, CachedEntry> keyedEntries;
+    private Version head = Version.ABSENT;
+
+    /** A version of the single state that the store has deleted or lost. A replica that still has it only appears newer. */
+    private Version vanishedVersion = Version.ABSENT;
+
+    /** Returns the entry, or {@code null} if it is not cached. */
+    @Nullable
+    CachedEntry get(String key) {
+        if (key.isEmpty()) {
+            return singleState;
+        }
+        return keyedEntries == null ? null : keyedEntries.get(key);
+    }
+
+    @Nullable
+    CachedEntry singleState() {
+        return singleState;
+    }
+
+    Version head() {
+        CachedEntry state = singleState;
+        return state != null && state.version().isNewerThan(head) ? state.version() : head;
+    }
+
+    void put(String key, CachedEntry entry) {
+        if (key.isEmpty()) {
+            singleState = entry;
+            return;
+        }
+        if (keyedEntries == null) {
+            keyedEntries = new HashMap<>();
+        }
+        keyedEntries.put(key, entry);
+    }
+
+    /** Returns whether the single state is uncached or older than the version. */
+    boolean isBehind(Version version) {
+        CachedEntry state = singleState;
+        return state == null || version.isNewerThan(state.version());
+    }
+
+    /** Caches a replica's copy of the single state if the copy is newer and has not vanished from the store. */
+    void putIfNewer(@Nullable CachedEntry state) {
+        if (state != null && isBehind(state.version()) && !state.version().equals(vanishedVersion)) {
+            singleState = state;
+        }
+    }
+
+    /** Records the head. Skips the write in the common case that the single state has the same version. */
+    void recordHead(Version version) {
+        CachedEntry state = singleState;
+        if (state == null || !state.version().equals(version)) {
+            head = version;
+        }
+    }
+
+    /** Caches the result of reading the keys. Keys that the page lacks are cached as absent. */
+    void recordRead(Set<String> keys, Page page) {
+        keys.forEach(key -> put(key, CachedEntry.ABSENT));
+        page.entries().forEach(entry -> put(entry.key(), CachedEntry.of(entry)));
+        recordHead(page.head());
+    }
+
+    /** Caches the entries that failed a draft's version checks, so the retry needs no read. */
+    void recordConflict(Conflict conflict) {
+        for (FailedCheck failed : conflict.failed()) {
+            Check.VersionIs check = (Check.VersionIs) failed.check();
+            CachedEntry stored = CachedEntry.of(failed.entry());
+            if (check.key().isEmpty() && check.version().isNewerThan(stored.version())) {
+                vanishedVersion = check.version();
+            }
+            put(check.key(), stored);
+        }
+    }
+
+    /** Drops the entries that the commit changed. */
+    void invalidateChanged(Committed committed) {
+        for (Change change : committed.outcomes()) {
+            if (change != null) {
+                invalidate(change.key());
+            }
+        }
+    }
+
+    private void invalidate(String key) {
+        if (key.isEmpty()) {
+            singleState = null;
+        } else if (keyedEntries != null) {
+            keyedEntries.remove(key);
+        }
+    }
+
+    void invalidateAll() {
+        singleState = null;
+        keyedEntries = null;
+    }
+
+    /** Drops all keyed entries if there are too many. Called between attempts, because an attempt relies on its reads. */
+    void trim() {
+        if (keyedEntries != null && keyedEntries.size() > MAX_KEYS) {
+            keyedEntries = null;
+        }
+    }
+}

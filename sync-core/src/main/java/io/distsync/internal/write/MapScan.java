@@ -1,0 +1,59 @@
+package io.distsync.internal.write;
+
+import io.distsync.MapEntry;
+import io.distsync.MapPage;
+import io.distsync.backend.Entry;
+import io.distsync.backend.Page;
+import io.distsync.backend.Selection;
+import io.distsync.error.UndecodableStateException;
+import io.distsync.internal.context.UndecodableValues;
+import io.distsync.version.Limits;
+import io.distsync.version.Version;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/** Reads all entries under a prefix, page by page. Reports and skips undecodable entries. */
+final class MapScan<V> {
+
+    private final TopicClient<V> client;
+    private final String prefix;
+
+    // These fields need no lock, because each read starts after the previous page has been processed.
+    private final List<MapEntry<V>> entries = new ArrayList<>();
+    private @Nullable Version head;
+
+    MapScan(TopicClient<V> client, String prefix) {
+        this.client = client;
+        this.prefix = Objects.requireNonNull(prefix, "prefix");
+    }
+
+    CompletableFuture<MapPage<V>> start() {
+        return readAfter(null);
+    }
+
+    private CompletableFuture<MapPage<V>> readAfter(@Nullable String lastKey) {
+        Selection next = new Selection.Range(prefix, lastKey, Limits.MAX_PAGE, Selection.Order.ASCENDING);
+        return ReadOperation.of(client, next, Function.identity()).start(null).thenCompose(this::onPage);
+    }
+
+    private CompletableFuture<MapPage<V>> onPage(Page page) {
+        Version firstHead = head == null ? page.head() : head;
+        head = firstHead;
+        String lastKey = null;
+        for (Entry entry : page.entries()) {
+            lastKey = entry.key();
+            try {
+                entries.add(new MapEntry<>(lastKey, client.format().versioned(entry), entry.leaseId()));
+            } catch (UndecodableStateException e) {
+                UndecodableValues.report(client.context(), client.format(), lastKey, entry.version(), e);
+            }
+        }
+        return page.more()
+                ? readAfter(lastKey)
+                : CompletableFuture.completedFuture(new MapPage<>(firstHead, entries, false));
+    }
+}

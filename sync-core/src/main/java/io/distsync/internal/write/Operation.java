@@ -1,0 +1,368 @@
+package io.distsync.internal.write;
+
+import io.distsync.concurrent.CombiningLock;
+import io.distsync.concurrent.HelpingWaiter;
+import io.distsync.error.DeadlineExceededException;
+import io.distsync.error.NotAppliedException;
+import io.distsync.error.OutcomeUnknownException;
+import io.distsync.error.ServiceClosedException;
+import io.distsync.internal.context.Dispatcher;
+import io.distsync.internal.context.TopicFormat;
+import io.distsync.time.Scheduler;
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.VarHandle;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.Executor;
+import java.util.concurrent.locks.LockSupport;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One call to the store, with its outcome and its deadline. After the operation has been submitted, the caller
+ * either blocks in {@link #await} or takes a {@link #future}.
+ *
+ * @param <T> the type of the topic's values
+ * @param <R> the type of the result
+ */
+abstract class Operation<T, R> implements CombiningLock.Request {
+
+    /*
+     * Threads. The combiner completes the operation, while the caller may cancel it. The state goes UNSENT <-> SENT and from
+     * either to an outcome, by compare-and-set, so the first outcome wins. Cancelling in UNSENT yields "not applied", and
+     * cancelling in SENT yields "outcome unknown".
+     *
+     * The caller writes wakeTarget and then reads the state. The combiner writes the state and then reads wakeTarget. At least
+     * one of them sees the other's write, so no wake-up is lost.
+     *
+     * An operation whose caller is the combiner is confined to that thread until the pipeline suspends. It needs no
+     * compare-and-set during that time.
+     */
+
+    private static final Object UNSENT = new Object();
+    private static final Object SENT = new Object();
+
+    private static final VarHandle STATE;
+
+    static {
+        try {
+            STATE = MethodHandles.lookup().findVarHandle(Operation.class, "state", Object.class);
+        } catch (ReflectiveOperationException e) {
+            throw new ExceptionInInitializerError(e);
+        }
+    }
+
+    private record Failure(Throwable cause) {}
+
+    private final TopicClient<T> client;
+
+    /** UNSENT, SENT, the result or a Failure. */
+    private Object state = UNSENT;
+
+    /** The parked Thread or the OutcomeFuture. */
+    private volatile @Nullable Object wakeTarget;
+
+    // The caller writes these fields before another thread can see the operation.
+    private boolean blocking;
+    private boolean confined;
+    private @Nullable HelpingWaiter waiter;
+    private @Nullable Executor executor;
+
+    // Only the caller accesses the deadline.
+    private boolean hasDeadline;
+    private long deadlineNanos;
+
+    Operation(TopicClient<T> client) {
+        this.client = client;
+    }
+
+    /** Calls {@link #wakeCaller}, immediately or later. */
+    abstract void scheduleWakeUp();
+
+    /** Called once, on the thread that sets the outcome. */
+    void onDone() {
+        Throwable failure = failure();
+        if (failure instanceof OutcomeUnknownException) {
+            client.context().metrics().unknown(client.givenName(), 1);
+        } else if (failure instanceof NotAppliedException) {
+            client.context().metrics().notApplied(client.givenName(), 1);
+        }
+    }
+
+    final TopicClient<T> client() {
+        return client;
+    }
+
+    final TopicFormat<T> format() {
+        return client.format();
+    }
+
+    // --- calling ----------------------------------------------------------------------------------------------------
+
+    /** Sets the executor that resumes the pipeline and completes the future, or {@code null} for the dispatcher. */
+    final void continueOn(@Nullable Executor callersExecutor) {
+        executor = callersExecutor;
+    }
+
+    /** Returns the future of a submitted operation. It is already complete if the outcome is known. */
+    final CompletableFuture<R> future() {
+        OutcomeFuture future = new OutcomeFuture();
+        if (!isDone()) {
+            wakeTarget = future;
+        }
+        if (isDone()) {
+            future.copyOutcome();
+        } else {
+            future.expireAfter(remainingNanos());
+        }
+        return future;
+    }
+
+    /** Declares that the current thread will submit the operation and then call {@link #await}. */
+    final void markBlocking() {
+        blocking = true;
+    }
+
+    final boolean isBlocking() {
+        return blocking;
+    }
+
+    /** Waits for the outcome within the service's timeout, and runs the pipeline's continuations in the meantime. */
+    final R await() {
+        try {
+            if (!isDone()) {
+                park(waiter == null ? newWaiter() : waiter);
+            }
+        } finally {
+            if (waiter != null) {
+                waiter.close();
+            }
+        }
+        return result();
+    }
+
+    private void park(HelpingWaiter caller) {
+        wakeTarget = Thread.currentThread();
+        try {
+            if (!caller.awaitUntil(this::isDone, client.context().time(), deadlineNanos())) {
+                expire();
+            }
+        } catch (InterruptedException e) {
+            cancel(
+                    new NotAppliedException("interrupted while waiting; it was not sent", e),
+                    "interrupted while waiting; it was sent, and may be applied");
+            Thread.currentThread().interrupt();
+        }
+        wakeTarget = null;
+    }
+
+    final void setDeadline(long nanos) {
+        hasDeadline = true;
+        deadlineNanos = nanos;
+    }
+
+    /** Starts the timeout on first use, so an operation that never waits does not read the clock. */
+    private long deadlineNanos() {
+        if (!hasDeadline) {
+            setDeadline(client.context().deadlineNanos());
+        }
+        return deadlineNanos;
+    }
+
+    private long remainingNanos() {
+        return deadlineNanos() - client.context().time().nanos();
+    }
+
+    // --- cooperating with other threads -----------------------------------------------------------------------------
+
+    /** Declares that the caller is the combiner, so no other thread can see the operation. */
+    final void confine() {
+        confined = true;
+    }
+
+    /** Prepares a confined operation for publication to other threads. */
+    final void endConfinement() {
+        if (confined) {
+            confined = false;
+            prepareToHelp();
+        }
+    }
+
+    /** Enables {@link #tryRunOnCaller} for a blocking call. The caller invokes this method before it publishes the operation. */
+    final void prepareToHelp() {
+        if (blocking) {
+            waiter = newWaiter();
+        }
+    }
+
+    private HelpingWaiter newWaiter() {
+        return new HelpingWaiter(client.context().dispatcher(), client.context().yielding());
+    }
+
+    /** Passes the task to the caller's executor or to the waiting caller. Returns {@code false} if there is neither. */
+    final boolean tryRunOnCaller(Runnable task) {
+        if (executor != null) {
+            executor.execute(() -> Dispatcher.guard(task));
+            return true;
+        }
+        return waiter != null && waiter.tryExecute(() -> Dispatcher.guard(task));
+    }
+
+    @Override
+    public final void wakeCaller() {
+        Object target = wakeTarget;
+        if (target instanceof Operation<?, ?>.OutcomeFuture future) {
+            if (executor == null) {
+                client.context().dispatcher().complete(future::copyOutcome);
+            } else {
+                executor.execute(future::copyOutcome);
+            }
+        } else if (target instanceof Thread thread && thread != Thread.currentThread()) {
+            LockSupport.unpark(thread);
+        }
+    }
+
+    // --- state ------------------------------------------------------------------------------------------------------
+
+    /** Records that the operation is about to be sent. Returns {@code false} if it was cancelled or has expired. */
+    final boolean markSent() {
+        if (wakeTarget == Thread.currentThread() && remainingNanos() <= 0) {
+            expire(); // the caller is the combiner and has had no chance to check its deadline
+        }
+        return transition(UNSENT, SENT);
+    }
+
+    /** Records that the sent commit can never be applied. */
+    final void markUnsent() {
+        transition(SENT, UNSENT);
+    }
+
+    final void succeed(R result) {
+        finish(result);
+    }
+
+    final void fail(Throwable cause) {
+        finish(new Failure(cause));
+    }
+
+    private void finish(Object outcome) {
+        if (transition(SENT, outcome) || transition(UNSENT, outcome)) {
+            onDone();
+            if (wakeTarget != null) {
+                scheduleWakeUp();
+            }
+        }
+    }
+
+    /** Fails an unsent operation as not applied, and a sent operation as outcome unknown. An existing outcome stays. */
+    private void cancel(NotAppliedException ifUnsent, String messageIfSent) {
+        while (!isDone()) {
+            if (transition(UNSENT, new Failure(ifUnsent))
+                    || transition(SENT, new Failure(new OutcomeUnknownException(messageIfSent)))) {
+                onDone();
+            }
+        }
+    }
+
+    /** Cancels the operation because the service is closing, and wakes the caller. */
+    final void abort() {
+        if (!isDone()) {
+            cancel(
+                    new ServiceClosedException("the service was closed before the operation was sent"),
+                    "the service was closed after the operation was sent; it may be applied");
+            wakeCaller();
+        }
+    }
+
+    /** Cancels the operation because its deadline has passed. */
+    private void expire() {
+        if (!isDone()) {
+            String timeout = client.describeTimeout();
+            String unsent = timeout + "; it was not sent";
+            Throwable cause = client.lastFailure();
+            cancel(
+                    cause == null
+                            ? new DeadlineExceededException(unsent)
+                            : new DeadlineExceededException(unsent, cause),
+                    timeout + "; it was sent, and may be applied");
+        }
+    }
+
+    private boolean transition(Object expected, Object next) {
+        if (!confined) {
+            return STATE.compareAndSet(this, expected, next);
+        }
+        if (state != expected) {
+            return false;
+        }
+        state = next;
+        return true;
+    }
+
+    final boolean isDone() {
+        Object current = STATE.getVolatile(this);
+        return current != UNSENT && current != SENT;
+    }
+
+    final @Nullable Throwable failure() {
+        return STATE.getAcquire(this) instanceof Failure failure ? failure.cause() : null;
+    }
+
+    /** Returns the result of a finished operation, or throws its failure. */
+    @SuppressWarnings("unchecked") // an outcome is either a Failure or an R
+    final R result() {
+        Object outcome = STATE.getAcquire(this);
+        if (outcome instanceof Failure failure) {
+            throw rethrow(failure.cause());
+        }
+        return (R) outcome;
+    }
+
+    /** Throws the failure unchanged, even a checked exception that an update function did not declare. */
+    @SuppressWarnings("unchecked")
+    private static <E extends Throwable> RuntimeException rethrow(Throwable failure) throws E {
+        throw (E) failure;
+    }
+
+    /** Returns the cause of a {@link CompletionException}, and any other failure unchanged. */
+    static Throwable unwrap(Throwable failure) {
+        Throwable cause = failure.getCause();
+        return failure instanceof CompletionException && cause != null ? cause : failure;
+    }
+
+    /** The future of an asynchronous call. Cancelling succeeds only while the operation is unsent. */
+    private final class OutcomeFuture extends CompletableFuture<R> {
+
+        void expireAfter(long nanos) {
+            Scheduler timer = client.context().timer();
+            Scheduler.Cancellable timeout = timer.schedule(this::onTimeout, Duration.ofNanos(Math.max(0, nanos)));
+            var unused = whenComplete((result, failure) -> timeout.cancel());
+        }
+
+        private void onTimeout() {
+            expire();
+            wakeCaller();
+        }
+
+        /** Completes this future with the outcome of the finished operation. */
+        void copyOutcome() {
+            Throwable failure = failure();
+            if (failure == null) {
+                complete(result());
+            } else {
+                completeExceptionally(failure);
+            }
+        }
+
+        @Override
+        public boolean cancel(boolean mayInterruptIfRunning) {
+            NotAppliedException cancelled = new NotAppliedException("the operation was cancelled before it was sent");
+            Operation.this.cancel(cancelled, "the operation was cancelled after it was sent; it may be applied");
+            if (failure() == cancelled) {
+                return super.cancel(mayInterruptIfRunning);
+            }
+            copyOutcome();
+            return false;
+        }
+    }
+}

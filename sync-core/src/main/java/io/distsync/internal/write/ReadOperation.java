@@ -1,0 +1,106 @@
+package io.distsync.internal.write;
+
+import io.distsync.backend.Page;
+import io.distsync.backend.Selection;
+import io.distsync.concurrent.Backoff;
+import io.distsync.error.BackendUnavailableException;
+import io.distsync.error.NotAppliedException;
+import io.distsync.error.OutcomeUnknownException;
+import io.distsync.error.SyncException;
+import io.distsync.internal.context.ServiceContext;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A backend call that changes no entry and is safe to repeat: a read or a lease renewal. It bypasses the pipeline's queue. While
+ * the store is unreachable, it retries until it expires or is cancelled.
+ *
+ * @param <A> the type of the backend's reply
+ * @param <R> the type of the result
+ */
+final class ReadOperation<T, A, R> extends Operation<T, R> {
+
+    private static final Backoff BACKOFF = new Backoff(Duration.ofMillis(2), Duration.ofMillis(256));
+
+    private final Supplier<CompletionStage<A>> request;
+    private final Function<A, R> decoder;
+    private int attempts; // needs no lock, because attempts never overlap
+
+    ReadOperation(TopicClient<T> client, Supplier<CompletionStage<A>> request, Function<A, R> decoder) {
+        super(client);
+        this.request = request;
+        this.decoder = decoder;
+        client.requireOpen();
+    }
+
+    /** Returns an operation that reads the selected entries. */
+    static <T, R> ReadOperation<T, Page, R> of(TopicClient<T> client, Selection selection, Function<Page, R> decoder) {
+        return new ReadOperation<>(client, () -> client.read(selection), decoder);
+    }
+
+    /** Sends the request and waits for the outcome. */
+    R run() {
+        markBlocking();
+        send();
+        return await();
+    }
+
+    /** Sends the request. The executor, or else the dispatcher, completes the future. */
+    CompletableFuture<R> start(@Nullable Executor executor) {
+        continueOn(executor);
+        send();
+        return future();
+    }
+
+    private void send() {
+        if (isDone()) {
+            return;
+        }
+        attempts++;
+        CompletionStage<A> stage;
+        try {
+            stage = request.get();
+        } catch (RuntimeException e) {
+            fail(e);
+            return;
+        }
+        stage.whenComplete((reply, failure) -> {
+            if (failure == null) {
+                onReply(reply);
+            } else {
+                onFailure(unwrap(failure));
+            }
+        });
+    }
+
+    private void onReply(A reply) {
+        client().recordReply();
+        try {
+            succeed(decoder.apply(reply));
+        } catch (RuntimeException e) {
+            fail(e);
+        }
+    }
+
+    private void onFailure(Throwable failure) {
+        if (failure instanceof BackendUnavailableException || failure instanceof OutcomeUnknownException) {
+            client().recordFailure(failure);
+            ServiceContext context = client().context();
+            context.timer().schedule(() -> context.dispatcher().execute(this::send), BACKOFF.delay(attempts));
+        } else if (failure instanceof SyncException || failure instanceof IllegalArgumentException) {
+            fail(failure);
+        } else {
+            fail(new NotAppliedException("the backend failed with an undeclared exception", failure));
+        }
+    }
+
+    @Override
+    void scheduleWakeUp() {
+        wakeCaller();
+    }
+}

@@ -1,0 +1,220 @@
+package io.distsync.internal.write;
+
+import io.distsync.CasResult;
+import io.distsync.CommitOutcome;
+import io.distsync.MapPage;
+import io.distsync.SyncService;
+import io.distsync.SyncTracing;
+import io.distsync.Versioned;
+import io.distsync.backend.Check;
+import io.distsync.backend.Lease;
+import io.distsync.backend.LeaseRule;
+import io.distsync.backend.Mutation;
+import io.distsync.backend.Page;
+import io.distsync.backend.Selection;
+import io.distsync.internal.context.CachedEntry;
+import io.distsync.internal.context.LocalView;
+import io.distsync.internal.context.ServiceContext;
+import io.distsync.internal.context.TopicFormat;
+import io.distsync.version.Version;
+import java.util.Collection;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The calls of one node to the store for one topic. Each method creates an operation. A write goes through the topic's
+ * {@code UpdatePipeline}, and a read goes directly to the backend.
+ *
+ * <p>A method that takes an executor uses it to process the reply and to complete the future. If the executor is {@code null},
+ * the dispatcher does this work. {@link SyncService} describes the failures, the timeout and cancellation.
+ *
+ * @param <T> the type of the topic's values
+ */
+public final class TopicCalls<T> {
+
+    private final TopicClient<T> client;
+    private final CommitPlanner<T> planner;
+    private final FunctionCaller functions;
+    private final UpdatePipeline<T> pipeline;
+
+    /**
+     * Creates the calls of a topic.
+     *
+     * @param keptReachable an object that must stay reachable while a call is pending
+     */
+    public TopicCalls(TopicFormat<T> format, ServiceContext context, Object keptReachable) {
+        this.client = new TopicClient<>(format, context, keptReachable);
+        this.planner = new CommitPlanner<>(format);
+        this.functions = new FunctionCaller(format.givenName());
+        this.pipeline = new UpdatePipeline<>(client, planner, functions);
+    }
+
+    // --- writes that share a commit ---------------------------------------------------------------------------------
+
+    /** Replaces the value with the result of the function. */
+    public Versioned<T> update(String key, UnaryOperator<T> function, LeaseRule lease) {
+        return pipeline.run(new Operations.Update<>(client, functions, key, function, lease));
+    }
+
+    /** Starts an {@link #update}. */
+    public CompletableFuture<Versioned<T>> updateAsync(String key, UnaryOperator<T> function, LeaseRule lease) {
+        return pipeline.start(new Operations.Update<>(client, functions, key, function, lease), null);
+    }
+
+    /** Overwrites the value unconditionally. */
+    public Versioned<T> put(String key, T value, LeaseRule lease) {
+        return pipeline.run(new Operations.Send<>(client, key, value, lease));
+    }
+
+    /** Starts a {@link #put}. */
+    public CompletableFuture<Versioned<T>> putAsync(String key, T value, LeaseRule lease) {
+        return pipeline.start(new Operations.Send<>(client, key, value, lease), null);
+    }
+
+    /** Writes the value if the entry has exactly the expected version. The entry keeps its lease. */
+    public CasResult<T> compareAndSet(String key, Version expected, T value) {
+        return pipeline.run(new Operations.CompareAndSet<>(client, key, expected, value));
+    }
+
+    /** Starts a {@link #compareAndSet}. */
+    public CompletableFuture<CasResult<T>> compareAndSetAsync(String key, Version expected, T value) {
+        return pipeline.start(new Operations.CompareAndSet<>(client, key, expected, value), null);
+    }
+
+    /** Deletes the entry and returns whether it existed. */
+    public boolean delete(String key) {
+        return pipeline.run(new Operations.Delete<>(client, key));
+    }
+
+    /** Starts a {@link #delete}. */
+    public CompletableFuture<Boolean> deleteAsync(String key) {
+        return pipeline.start(new Operations.Delete<>(client, key), null);
+    }
+
+    // --- writes with a commit of their own --------------------------------------------------------------------------
+
+    /** Applies the mutations if all checks pass, and reads the selection. */
+    public CommitOutcome<T> commit(List<Check> checks, List<Mutation> mutations, Selection selection) {
+        return pipeline.run(new CommitOperation<>(client, checks, mutations, selection));
+    }
+
+    /** Starts a {@link #commit}. */
+    public CompletableFuture<CommitOutcome<T>> commitAsync(
+            List<Check> checks, List<Mutation> mutations, Selection selection, @Nullable Executor executor) {
+        return pipeline.start(new CommitOperation<>(client, checks, mutations, selection), executor);
+    }
+
+    /** Performs a {@link #commit} without starting the span of a call. */
+    public CommitOutcome<T> commitUntraced(List<Check> checks, List<Mutation> mutations, Selection selection) {
+        CommitOperation<T> operation = new CommitOperation<>(client, checks, mutations, selection);
+        operation.nestIn(client.context().deadlineNanos(), SyncTracing.Span.NONE);
+        return pipeline.run(operation);
+    }
+
+    /** Updates the single state, unless the fence has seen a newer token. */
+    public Versioned<T> fencedUpdate(String fence, Version token, UnaryOperator<T> function) {
+        return new FencedUpdate<>(client, pipeline, fence, token, function).run();
+    }
+
+    /** Starts a {@link #fencedUpdate}. */
+    public CompletableFuture<Versioned<T>> fencedUpdateAsync(String fence, Version token, UnaryOperator<T> function) {
+        return new FencedUpdate<>(client, pipeline, fence, token, function).start();
+    }
+
+    // --- calls that change no entry ---------------------------------------------------------------------------------
+
+    /** Reads one entry. */
+    public Optional<Versioned<T>> get(String key) {
+        return ReadOperation.of(client, Selection.keys(key), this::firstEntry).run();
+    }
+
+    /** Starts a {@link #get}. */
+    public CompletableFuture<Optional<Versioned<T>>> getAsync(String key) {
+        return ReadOperation.of(client, Selection.keys(key), this::firstEntry).start(null);
+    }
+
+    private Optional<Versioned<T>> firstEntry(Page page) {
+        return page.entries().stream().findFirst().map(client.format()::versioned);
+    }
+
+    /** Reads the selected entries at a single point in time. */
+    public MapPage<T> read(Selection selection) {
+        return reading(selection).run();
+    }
+
+    /** Starts a {@link #read}. */
+    public CompletableFuture<MapPage<T>> readAsync(Selection selection, @Nullable Executor executor) {
+        return reading(selection).start(executor);
+    }
+
+    private ReadOperation<T, Page, MapPage<T>> reading(Selection selection) {
+        return ReadOperation.of(client, Objects.requireNonNull(selection, "selection"), client.format()::page);
+    }
+
+    /** Reads all decodable entries under the prefix, page by page. */
+    public CompletableFuture<MapPage<T>> readAllAsync(String prefix) {
+        return new MapScan<>(client, prefix).start();
+    }
+
+    /** Renews the leases and returns those that are gone. */
+    public List<Lease> keepAlive(Collection<Lease> leases) {
+        return renewal(leases).run();
+    }
+
+    /** Starts a {@link #keepAlive}. */
+    public CompletableFuture<List<Lease>> keepAliveAsync(Collection<Lease> leases, @Nullable Executor executor) {
+        return renewal(leases).start(executor);
+    }
+
+    private ReadOperation<T, List<Lease>, List<Lease>> renewal(Collection<Lease> leases) {
+        List<Lease> all = List.copyOf(leases);
+        return new ReadOperation<>(client, () -> client.context().backend().keepAlive(all), gone -> gone);
+    }
+
+    // --- the local view, status and closing -------------------------------------------------------------------------
+
+    /** Sets the view that receives this node's commits and supplies the changes of other nodes, or removes it. */
+    public void attach(@Nullable LocalView view) {
+        planner.attach(view);
+    }
+
+    /** Returns the single state as the writes last saw it, or {@code null} if it is not cached. */
+    public @Nullable CachedEntry cachedState() {
+        return planner.cache().singleState();
+    }
+
+    /** Returns the newest version of the topic that the writes have seen. */
+    public Version head() {
+        return planner.cache().head();
+    }
+
+    /** Returns an estimate of the number of writes that wait for their outcome. */
+    public int pendingCount() {
+        return pipeline.pendingCount();
+    }
+
+    /** Throws {@link io.distsync.error.ServiceClosedException} after {@link #rejectNewCalls}. */
+    public void requireOpen() {
+        client.requireOpen();
+    }
+
+    /** Makes all later calls fail. Pending calls continue. */
+    public void rejectNewCalls() {
+        client.rejectNewOperations();
+    }
+
+    /** Waits until no write is pending, the deadline passes or the thread is interrupted. */
+    public void awaitIdle(long deadlineNanos) {
+        pipeline.awaitIdle(deadlineNanos);
+    }
+
+    /** Fails the pending writes: unsent writes as not applied, sent writes as outcome unknown. */
+    public void close() {
+        pipeline.close();
+    }
+}

@@ -1,0 +1,146 @@
+package io.distsync.internal.write;
+
+import io.distsync.backend.BackendInfo;
+import io.distsync.backend.Commit;
+import io.distsync.backend.CommitResult;
+import io.distsync.backend.Page;
+import io.distsync.backend.Selection;
+import io.distsync.error.ServiceClosedException;
+import io.distsync.internal.context.ServiceContext;
+import io.distsync.internal.context.TopicFormat;
+import io.distsync.log.Text;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The backend as the operations of one topic use it. The client sends single requests and never retries. It knows whether the
+ * service is closing and why requests are failing, so an operation can report the cause of its failure.
+ *
+ * @param <T> the type of the topic's values
+ */
+final class TopicClient<T> {
+
+    /* Threads. Any thread may call any method. A reply writes `lastFailure` only after a failure. */
+
+    private final TopicFormat<T> format;
+    private final ServiceContext context;
+    private final boolean traced;
+
+    @SuppressWarnings("UnusedVariable") // only prevents garbage collection
+    private final Object keptReachable;
+
+    private volatile boolean closing;
+    private volatile boolean aborted;
+    private volatile @Nullable Throwable lastFailure;
+
+    /** @param keptReachable an object that must stay reachable while an operation is pending */
+    TopicClient(TopicFormat<T> format, ServiceContext context, Object keptReachable) {
+        this.format = format;
+        this.context = context;
+        this.traced = context.tracing().isEnabled();
+        this.keptReachable = keptReachable;
+    }
+
+    TopicFormat<T> format() {
+        return format;
+    }
+
+    ServiceContext context() {
+        return context;
+    }
+
+    /** Returns the topic's name for messages and meters. */
+    String givenName() {
+        return format.givenName();
+    }
+
+    boolean isTraced() {
+        return traced;
+    }
+
+    /** Returns whether a request needs I/O. Only the local backend keeps values without serializing them. */
+    boolean isRemote() {
+        return format.limits().serializes();
+    }
+
+    // --- requests ---------------------------------------------------------------------------------------------------
+
+    CompletionStage<Page> read(Selection selection) {
+        return context.backend().read(format.topic().name(), selection);
+    }
+
+    /** Sends the commit once. Any failure is reported through the future. */
+    CompletableFuture<CommitResult> commit(Commit commit) {
+        try {
+            return context.backend().commit(commit).toCompletableFuture();
+        } catch (Throwable e) {
+            return CompletableFuture.failedFuture(e);
+        }
+    }
+
+    // --- outages ----------------------------------------------------------------------------------------------------
+
+    /** Records that the store has replied. */
+    void recordReply() {
+        if (lastFailure != null) {
+            lastFailure = null;
+        }
+    }
+
+    /** Records the failure of a request that will be retried. */
+    void recordFailure(Throwable failure) {
+        lastFailure = failure;
+    }
+
+    /** Returns the latest failure, or {@code null} if the store has replied since. */
+    @Nullable
+    Throwable lastFailure() {
+        return lastFailure;
+    }
+
+    /** Returns a timeout message that names the topic, the store, the start of the outage and its cause. */
+    String describeTimeout() {
+        BackendInfo store = context.backend().info();
+        StringBuilder text = new StringBuilder("topic '" + givenName() + "' in " + store.name() + ": no outcome within "
+                + Text.of(context.settings().timeout()));
+        Instant since = store.unreachableSince();
+        if (since != null) {
+            Duration length = Duration.between(since, context.time().instant()).truncatedTo(ChronoUnit.SECONDS);
+            text.append("; the store has been unreachable since ").append(since);
+            if (!length.isNegative()) {
+                text.append(" (").append(Text.of(length)).append(')');
+            }
+        }
+        Throwable failure = lastFailure;
+        if (failure != null) {
+            text.append(": ").append(Text.printable(String.valueOf(failure.getMessage())));
+        }
+        return text.toString();
+    }
+
+    // --- closing ----------------------------------------------------------------------------------------------------
+
+    void requireOpen() {
+        if (closing) {
+            throw new ServiceClosedException("the service is closed; topic '" + givenName() + "' was not touched");
+        }
+    }
+
+    void rejectNewOperations() {
+        closing = true;
+    }
+
+    /** Rejects new operations, and forbids pending writes to send further requests. */
+    void abort() {
+        closing = true;
+        aborted = true;
+    }
+
+    boolean isAborted() {
+        return aborted;
+    }
+}

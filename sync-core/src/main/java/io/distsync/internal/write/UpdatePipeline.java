@@ -1,0 +1,206 @@
+package io.distsync.internal.write;
+
+import io.distsync.concurrent.CombiningLock;
+import io.distsync.version.Limits;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.locks.LockSupport;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Commits one node's writes to one topic, in the order of the calls and one batch at a time.
+ *
+ * @param <T> the type of the topic's values
+ */
+final class UpdatePipeline<T> {
+
+    /*
+     * Combining. The thread that holds the CombiningLock is the combiner. It commits its own operation and then the queued
+     * operations, with one CommitAttempt per batch. Threads of one node therefore never conflict with each other (ADR 0006).
+     *
+     * Outcomes. Update functions run on cached state, so a commit checks the version of each entry that they read. A caller
+     * receives its outcome only after the store has confirmed these checks. This also holds for a no-op, an exception and a
+     * failed comparison, which may need a commit without mutations.
+     *
+     * Threads. The lock guards the planner, its cache and the current attempt. While an attempt waits for the store or for a
+     * back-off delay, the lock is suspended and occupies no thread. A waiting caller of the batch resumes the attempt, or the
+     * dispatcher if no caller waits. Update functions therefore never run on the thread that delivers a reply.
+     */
+
+    private static final int MAX_BATCH_SIZE = Limits.MAX_MUTATIONS;
+
+    /** After this many queued operations, a combiner passes the remaining work to the dispatcher. */
+    private static final int MAX_COMBINED = 4_096;
+
+    private static final long IDLE_POLL_NANOS = Duration.ofMillis(1).toNanos();
+
+    private static final int SPINS_BEFORE_PARKING = Runtime.getRuntime().availableProcessors() > 1 ? 50 : 0;
+    private static final int YIELDS_BEFORE_PARKING = 8;
+
+    private final TopicClient<T> client;
+    private final CommitPlanner<T> planner;
+    private final FunctionCaller functions;
+    private final CombiningLock<WriteOperation<T, ?>> lock = new CombiningLock<>();
+
+    /** The current attempt, from its first suspension until its end. Other threads count or abort its operations. */
+    private volatile @Nullable CommitAttempt<T> publishedAttempt;
+
+    UpdatePipeline(TopicClient<T> client, CommitPlanner<T> planner, FunctionCaller functions) {
+        this.client = client;
+        this.planner = planner;
+        this.functions = functions;
+    }
+
+    // --- submitting -------------------------------------------------------------------------------------------------
+
+    /** Submits the operation and waits for the outcome. */
+    <R> R run(WriteOperation<T, R> operation) {
+        operation.markBlocking();
+        submit(operation);
+        spin(operation);
+        return operation.await();
+    }
+
+    /** Submits the operation. The executor, or else the dispatcher, processes the reply and completes the future. */
+    <R> CompletableFuture<R> start(WriteOperation<T, R> operation, @Nullable Executor executor) {
+        operation.continueOn(executor);
+        submit(operation);
+        return operation.future();
+    }
+
+    /** Runs or queues the operation. The operation may already be done when this method returns. */
+    private void submit(WriteOperation<T, ?> operation) {
+        functions.requireOutsideFunction();
+        client.requireOpen();
+        operation.serveUnder(lock);
+        if (client.isTraced()) {
+            operation.startSpan(client.context().tracing());
+        }
+        if (operation.isBlocking() && !client.isRemote() ? lock.tryLockSpinning() : lock.tryLock()) {
+            operation.confine();
+            combine(new CommitAttempt<>(client, planner, lock, List.of(operation)));
+        } else {
+            operation.prepareToHelp();
+            if (lock.enqueueAndTryLock(operation)) {
+                drain();
+            }
+        }
+    }
+
+    /** Spins for about as long as parking and waking would take, while the combiner needs no I/O for the outcome. */
+    @SuppressWarnings("ThreadPriorityCheck") // without the hint, the caller only parks a little sooner
+    private void spin(WriteOperation<T, ?> operation) {
+        int rounds = SPINS_BEFORE_PARKING + YIELDS_BEFORE_PARKING;
+        for (int i = 0; i < rounds && !operation.isDone() && !client.isRemote() && !lock.isSuspended(); i++) {
+            if (i < SPINS_BEFORE_PARKING) {
+                Thread.onSpinWait();
+            } else {
+                Thread.yield();
+            }
+        }
+    }
+
+    // --- the combiner's loop ----------------------------------------------------------------------------------------
+
+    /** Runs the attempt and then the queue. */
+    private void combine(CommitAttempt<T> attempt) {
+        if (finishOrSuspend(attempt)) {
+            drain();
+        }
+    }
+
+    /** Commits the queued operations. On return, the lock has been released, suspended or transferred. */
+    private void drain() {
+        int combined = 0;
+        while (lock.hasQueued() || !lock.tryUnlock()) {
+            if (combined >= MAX_COMBINED) {
+                lock.transfer(() -> client.context().dispatcher().execute(this::drain));
+                return;
+            }
+            List<WriteOperation<T, ?>> batch = nextBatch();
+            combined += batch.size();
+            if (!finishOrSuspend(new CommitAttempt<>(client, planner, lock, batch))) {
+                return;
+            }
+        }
+    }
+
+    /** Removes the next batch from the queue. The batch is empty if another thread has emptied the queue first. */
+    private List<WriteOperation<T, ?>> nextBatch() {
+        WriteOperation<T, ?> next = lock.poll();
+        if (next != null && !(next instanceof BatchableOperation && lock.hasQueued())) {
+            return List.of(next);
+        }
+        List<WriteOperation<T, ?>> batch = new ArrayList<>();
+        while (next != null) {
+            batch.add(next);
+            next = batch.size() < MAX_BATCH_SIZE && lock.peek() instanceof BatchableOperation ? lock.poll() : null;
+        }
+        return batch;
+    }
+
+    /** Returns {@code true} if the attempt has ended and the current thread still holds the lock. */
+    private boolean finishOrSuspend(CommitAttempt<T> attempt) {
+        CompletableFuture<?> step = attempt.advance();
+        if (step != null) {
+            suspend(attempt, step);
+            return false;
+        }
+        if (publishedAttempt != null) { // saves a volatile write in local mode
+            publishedAttempt = null;
+        }
+        planner.cache().trim();
+        return true;
+    }
+
+    private void suspend(CommitAttempt<T> attempt, CompletableFuture<?> step) {
+        attempt.endConfinement();
+        publishedAttempt = attempt;
+        if (client.isAborted()) {
+            attempt.abort(); // close() may have missed the attempt
+        }
+        lock.suspend(() -> {
+            var unused = step.whenComplete((result, failure) -> attempt.handOff(() -> resume(attempt)));
+        });
+    }
+
+    private void resume(CommitAttempt<T> attempt) {
+        lock.resume();
+        combine(attempt);
+    }
+
+    // --- status and closing -----------------------------------------------------------------------------------------
+
+    /** Returns an estimate of the number of writes that wait for their outcome. */
+    int pendingCount() {
+        CommitAttempt<T> attempt = publishedAttempt;
+        int inAttempt = attempt == null ? 0 : attempt.size();
+        return lock.queueLength() + Math.max(inAttempt, lock.isLocked() ? 1 : 0);
+    }
+
+    /** Waits until no write is pending, the deadline passes or the thread is interrupted. */
+    void awaitIdle(long deadlineNanos) {
+        while (lock.isLocked() || lock.hasQueued()) {
+            long remainingNanos = deadlineNanos - client.context().time().nanos();
+            if (remainingNanos <= 0 || Thread.currentThread().isInterrupted()) {
+                return;
+            }
+            LockSupport.parkNanos(this, Math.min(remainingNanos, IDLE_POLL_NANOS));
+        }
+    }
+
+    /** Fails the pending writes: unsent writes as not applied, sent writes as outcome unknown. */
+    void close() {
+        client.abort();
+        CommitAttempt<T> attempt = publishedAttempt;
+        if (attempt != null) {
+            attempt.abort();
+        }
+        for (Operation<T, ?> queued = lock.poll(); queued != null; queued = lock.poll()) {
+            queued.abort();
+        }
+    }
+}

@@ -1,0 +1,193 @@
+package io.distsync.internal.read;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
+import io.distsync.Counter;
+import io.distsync.MapRecorder;
+import io.distsync.Nodes;
+import io.distsync.Recorder;
+import io.distsync.SyncMetrics;
+import io.distsync.SyncTracing;
+import io.distsync.Topic;
+import io.distsync.Versioned;
+import io.distsync.backend.Change;
+import io.distsync.backend.Entry;
+import io.distsync.backend.FeedState;
+import io.distsync.backend.Page;
+import io.distsync.backend.Payload;
+import io.distsync.backend.RequestId;
+import io.distsync.backend.TopicOptions.Retention;
+import io.distsync.backend.local.LocalSyncBackend;
+import io.distsync.codec.Codec;
+import io.distsync.internal.context.CachedEntry;
+import io.distsync.internal.context.ServiceContext;
+import io.distsync.internal.context.ServiceContext.Settings;
+import io.distsync.internal.context.TopicFormat;
+import io.distsync.time.TimeSource;
+import io.distsync.version.Version;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.slf4j.LoggerFactory;
+
+/** Tests a replica with resets and undecodable values. */
+class ReplicaTest {
+
+    private static final Payload GARBAGE = Payload.ofBytes(new byte[] {'?'});
+
+    private final LocalSyncBackend backend = LocalSyncBackend.create();
+    private final ServiceContext context = ServiceContext.create(
+            "replica-test",
+            backend,
+            Codec.json(),
+            SyncMetrics.NONE,
+            SyncTracing.NONE,
+            TimeSource.system(),
+            new Settings(Duration.ofSeconds(5), Duration.ofSeconds(5), 10, 256, Retention.changes(256), false, false));
+    private final TopicFormat<Counter> format = new TopicFormat<>(
+            Topic.of("replica", Counter.class),
+            "replica",
+            () -> Counter.ZERO,
+            context.formats().format(Counter.class),
+            context.limits());
+    private final Replica<Counter> replica = new Replica<>(format, context, this);
+
+    @AfterEach
+    void close() {
+        replica.close();
+        context.close(context.time().nanos() + Duration.ofSeconds(5).toNanos());
+        backend.close();
+    }
+
+    @Test
+    void goodValuesReplaceValuesFromBeforeARewind() {
+        replica.onSnapshot(page(700, entry("", 699, counter(1)), entry("a", 700, counter(1))));
+        replica.onState(FeedState.CURRENT);
+
+        replica.onReset(version(700), version(300));
+        replica.onSnapshot(page(300, entry("", 299, GARBAGE), entry("a", 300, GARBAGE)));
+        assertThat(replica.current()).isEqualTo(new Versioned<>(Counter.of(1), version(699), true));
+        assertThat(replica.entry("a")).isEqualTo(new Versioned<>(Counter.of(1), version(700), true));
+        assertThat(replica.status().isCurrent()).isFalse();
+
+        replica.onChanges(List.of(change("", 301, counter(2))));
+        assertThat(replica.current().value()).isEqualTo(Counter.of(2));
+        assertThat(replica.status().isCurrent()).as("an entry is missing").isFalse();
+        replica.onChanges(List.of(change("a", 302, counter(2))));
+        assertThat(replica.entries().values())
+                .extracting(Versioned::value)
+                .containsExactly(Counter.of(2), Counter.of(2));
+        assertThat(replica.status().isCurrent()).isTrue();
+    }
+
+    @Test
+    void ownWritesReplaceValuesFromBeforeARewind() {
+        replica.onSnapshot(page(700, entry("", 699, counter(1)), entry("a", 700, counter(1))));
+        replica.onReset(version(700), version(300));
+        replica.onSnapshot(page(300, entry("", 299, GARBAGE), entry("a", 300, GARBAGE)));
+
+        replica.acknowledged(List.of(change("", 301, counter(2))));
+        replica.acknowledged(List.of(change("a", 302, counter(2))));
+        assertThat(replica.entries().values())
+                .extracting(Versioned::value)
+                .containsExactly(Counter.of(2), Counter.of(2));
+    }
+
+    @Test
+    void ownWriteStaysVisibleIfItsSuccessorIsUndecodable() {
+        replica.seed(new CachedEntry(version(1), counter(1)));
+        replica.onSnapshot(page(2, entry("", 2, GARBAGE)));
+        replica.onState(FeedState.CURRENT);
+        assertThat(replica.current().value()).isEqualTo(Counter.of(1));
+        assertThat(replica.status().isCurrent()).isFalse();
+    }
+
+    @Test
+    void singleStateIsDeliveredDespiteAnUndecodableEntry() {
+        Recorder<Counter> listener = new Recorder<>();
+        replica.listeners()
+                .addReader(start ->
+                        new EveryListener<>(replica.listeners(), start, listener, "replica", "listener", context));
+        replica.onSnapshot(page(2, entry("", 1, counter(1)), entry("a", 2, GARBAGE)));
+        Nodes.eventually(() -> assertThat(listener.values()).containsExactly(Counter.of(1)));
+    }
+
+    @Test
+    void undecodableEntryOfASnapshotIsReportedToListenersOfTheMap() {
+        MapRecorder<Counter> listener = new MapRecorder<>();
+        replica.listeners().addMapListener(listener);
+        replica.onSnapshot(page(2, entry("a", 1, counter(1)), entry("b", 2, GARBAGE)));
+        Nodes.eventually(() -> assertThat(listener.entries()).containsOnlyKeys("a"));
+        assertThat(listener.errors()).hasSize(1);
+    }
+
+    @Test
+    void eachResetIsLoggedWithItsCause() {
+        Logger log = (Logger) LoggerFactory.getLogger("io.distsync.ListenerTask");
+        ListAppender<ILoggingEvent> logged = new ListAppender<>();
+        Level level = log.getLevel();
+        logged.start();
+        log.addAppender(logged);
+        log.setLevel(Level.DEBUG);
+        try {
+            List<Version> received = new CopyOnWriteArrayList<>();
+            ListenerHub<Counter> hub = replica.listeners();
+            hub.addReader(start -> new EveryListener<>(
+                    hub, start, state -> received.add(state.version()), "replica", "slow", context));
+
+            // The states of one call are published together, so they overflow the buffer of any listener.
+            replica.onChanges(LongStream.rangeClosed(1, 300)
+                    .mapToObj(i -> change("", i, counter(i)))
+                    .toList());
+            Nodes.eventually(() -> assertThat(received).containsExactly(version(300)));
+            replica.onReset(version(300), version(900));
+            replica.onSnapshot(page(900, entry("", 300, counter(300))));
+            Nodes.eventually(() -> assertThat(received).containsExactly(version(300), version(300)));
+
+            assertThat(logged.list)
+                    .extracting(ILoggingEvent::getFormattedMessage)
+                    .satisfiesExactly(
+                            line -> assertThat(line).contains("listener slow is reset", "listener buffer"),
+                            line -> assertThat(line).contains("listener slow is reset", "trimmed, lost or rewound"));
+        } finally {
+            log.setLevel(level);
+            log.detachAppender(logged);
+        }
+    }
+
+    private Payload counter(long value) {
+        return Payload.of(Counter.of(value), format);
+    }
+
+    private static Version version(long revision) {
+        return new Version(1, revision, revision);
+    }
+
+    private static Page page(long head, Entry... entries) {
+        return new Page(version(head), List.of(entries), false);
+    }
+
+    private static Entry entry(String key, long revision, Payload payload) {
+        return new Entry(key, payload, version(revision), null);
+    }
+
+    private static Change change(String key, long revision, Payload payload) {
+        return new Change(
+                version(revision),
+                revision - 1,
+                key,
+                Version.ABSENT,
+                payload,
+                Change.Cause.WRITE,
+                new RequestId(1, revision),
+                0,
+                1);
+    }
+}
