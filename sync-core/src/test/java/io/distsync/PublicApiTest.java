@@ -20,8 +20,7 @@ class PublicApiTest {
             "io.distsync.lease.LeasedEntry",
             "io.distsync.lease.EntryCommitter",
             "io.distsync.lease.Callbacks",
-            "io.distsync.lease.CloseAwaiter",
-            "io.distsync.InternalRawMap");
+            "io.distsync.lease.CloseAwaiter");
 
     @Test
     void everythingRecordedIsStillThere() {

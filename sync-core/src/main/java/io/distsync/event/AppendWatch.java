@@ -1,12 +1,12 @@
 package io.distsync.event;
 
-import io.distsync.InternalRawMap;
 import io.distsync.MapChange;
 import io.distsync.MapEntry;
 import io.distsync.MapListener;
 import io.distsync.backend.Scope;
 import io.distsync.backend.Subscription;
 import io.distsync.error.ServiceClosedException;
+import io.distsync.internal.service.RawTopic;
 import io.distsync.version.Version;
 import java.time.Duration;
 import java.util.List;
@@ -25,13 +25,13 @@ final class AppendWatch implements MapListener<byte[]> {
 
     private static final Duration REFRESH_DELAY = Duration.ofMillis(100);
 
-    private final InternalRawMap topic;
+    private final RawTopic topic;
     private final Set<Runnable> readers = ConcurrentHashMap.newKeySet();
     private final AtomicBoolean started = new AtomicBoolean();
     private final AtomicLong unreadChanges = new AtomicLong();
     private volatile Totals totals = Totals.EMPTY;
 
-    AppendWatch(InternalRawMap topic) {
+    AppendWatch(RawTopic topic) {
         this.topic = topic;
     }
 

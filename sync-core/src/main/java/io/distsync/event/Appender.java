@@ -1,7 +1,6 @@
 package io.distsync.event;
 
 import io.distsync.CommitOutcome;
-import io.distsync.InternalRawMap;
 import io.distsync.LeaseOptions;
 import io.distsync.MapEntry;
 import io.distsync.MapPage;
@@ -12,6 +11,7 @@ import io.distsync.error.DeadlineExceededException;
 import io.distsync.error.OutcomeUnknownException;
 import io.distsync.error.RejectedException;
 import io.distsync.error.SyncException;
+import io.distsync.internal.service.RawTopic;
 import io.distsync.lease.Callbacks;
 import io.distsync.log.Text;
 import io.distsync.version.Version;
@@ -45,7 +45,7 @@ final class Appender {
     private static final int SIZE_READS_PER_LIMIT = 16;
 
     private final String store;
-    private final InternalRawMap topic;
+    private final RawTopic topic;
     private final long maxBytes;
     private final LeaseOptions receiptLease;
     private final Mailbox mailbox;
@@ -55,7 +55,7 @@ final class Appender {
     private @Nullable Totals totals;
     private long nextSizeReadAt;
 
-    Appender(String store, InternalRawMap topic, long maxBytes, Duration idempotencyWindow, Executor threads) {
+    Appender(String store, RawTopic topic, long maxBytes, Duration idempotencyWindow, Executor threads) {
         this.store = store;
         this.topic = topic;
         this.maxBytes = maxBytes;

@@ -1,10 +1,10 @@
 package io.distsync.event;
 
-import io.distsync.InternalRawMap;
 import io.distsync.MapEntry;
 import io.distsync.MapPage;
 import io.distsync.SyncMap;
 import io.distsync.backend.Selection;
+import io.distsync.internal.service.RawTopic;
 import io.distsync.version.Limits;
 import io.distsync.version.Version;
 import java.util.List;
@@ -20,7 +20,7 @@ final class DeletedStreams {
         return 2L * IndexItem.sizeOfEntry(Keys.deletion(stream));
     }
 
-    static void remove(InternalRawMap topic) {
+    static void remove(RawTopic topic) {
         Version trimmed = TrimMark.read(topic.map()).position();
         String after = null;
         MapPage<byte[]> marks;
@@ -36,7 +36,7 @@ final class DeletedStreams {
     }
 
     /** Removes a stream that was trimmed before its deletion. */
-    static void remove(InternalRawMap topic, String stream) {
+    static void remove(RawTopic topic, String stream) {
         Deletion deletion = Deletion.read(topic.map(), stream);
         Version trimmed = TrimMark.read(topic.map()).position();
         if (trimmed.isNewerThan(deletion.position())) {
@@ -46,7 +46,7 @@ final class DeletedStreams {
     }
 
     /** Keeps the chunk of the last trimmed event, because readers need it for their anchor. */
-    private static void removeIfTrimmed(InternalRawMap topic, String stream, Deletion deletion, Version trimmed) {
+    private static void removeIfTrimmed(RawTopic topic, String stream, Deletion deletion, Version trimmed) {
         if (!trimmed.isNewerThan(deletion.position())) {
             return;
         }

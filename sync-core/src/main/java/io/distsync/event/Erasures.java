@@ -2,8 +2,8 @@ package io.distsync.event;
 
 import io.distsync.CommitBuilder;
 import io.distsync.CommitOutcome;
-import io.distsync.InternalRawMap;
 import io.distsync.error.RejectedException;
+import io.distsync.internal.service.RawTopic;
 import io.distsync.log.Text;
 import io.distsync.version.Version;
 import java.util.Map;
@@ -11,7 +11,7 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** Erases or replaces single events. The same commit discards the snapshot of the stream, which may hold their data. */
-record Erasures(InternalRawMap topic) {
+record Erasures(RawTopic topic) {
 
     /** A stored event and its chunk. */
     private record Located(Chunk chunk, StoredEvent event) {

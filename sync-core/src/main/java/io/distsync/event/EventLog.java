@@ -1,6 +1,5 @@
 package io.distsync.event;
 
-import io.distsync.InternalRawMap;
 import io.distsync.SyncMap;
 import io.distsync.SyncService;
 import io.distsync.SyncTracing;
@@ -8,6 +7,7 @@ import io.distsync.TopicOwner;
 import io.distsync.TopicOwner.Trait;
 import io.distsync.backend.TopicOptions;
 import io.distsync.error.ServiceClosedException;
+import io.distsync.internal.service.RawTopic;
 import io.distsync.lease.Callbacks;
 import io.distsync.lease.CloseAwaiter;
 import io.distsync.log.Text;
@@ -48,7 +48,7 @@ final class EventLog<E> {
     private final String name;
     private final EventTypes<E> types;
     private final Supplier<Map<String, String>> callerMetadata;
-    private final InternalRawMap topic;
+    private final RawTopic topic;
     private final long maxBytes;
     private final Callbacks threads = new Callbacks("distsync-events");
     private final Callbacks readThreads = new Callbacks(readPool());
@@ -71,7 +71,7 @@ final class EventLog<E> {
         this.name = name;
         this.types = types;
         this.callerMetadata = callerMetadata;
-        this.topic = new InternalRawMap(service, OWNER.topicName(name), RETENTION);
+        this.topic = new RawTopic(service, OWNER.topicName(name), RETENTION);
         this.maxBytes = maxBytes == null ? defaultMaxBytes(topic.limits().name()) : maxBytes;
         this.appender = new Appender(name, topic, this.maxBytes, idempotencyWindow, threads::run);
         this.watch = new AppendWatch(topic);
@@ -141,7 +141,7 @@ final class EventLog<E> {
         requireOpen();
         SyncTracing.Span span = topic.startSpan();
         try {
-            Map<String, String> common = merge(InternalRawMap.headers(span), Arguments.metadata(callerMetadata.get()));
+            Map<String, String> common = merge(RawTopic.headers(span), Arguments.metadata(callerMetadata.get()));
             List<byte[]> encoded = new ArrayList<>(events.size());
             for (T event : events) {
                 encoded.add(encoder.apply(event, common));
@@ -151,7 +151,7 @@ final class EventLog<E> {
             appender.submit(pending);
             return pending;
         } catch (RuntimeException e) {
-            InternalRawMap.endSpan(span, e);
+            RawTopic.endSpan(span, e);
             throw e;
         }
     }
@@ -196,7 +196,7 @@ final class EventLog<E> {
         return maxBytes;
     }
 
-    InternalRawMap topic() {
+    RawTopic topic() {
         return topic;
     }
 

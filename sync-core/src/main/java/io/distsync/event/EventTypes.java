@@ -1,8 +1,8 @@
 package io.distsync.event;
 
-import io.distsync.InternalRawMap;
 import io.distsync.error.UndecodableStateException;
 import io.distsync.internal.codec.ExactFormat;
+import io.distsync.internal.service.RawTopic;
 import io.distsync.log.Text;
 import java.lang.reflect.Modifier;
 import java.time.Instant;
@@ -24,7 +24,7 @@ public final class EventTypes<E> {
 
     private record Decoder<T, E>(Class<T> stored, Function<? super T, ? extends E> upcaster) {
 
-        E decode(InternalRawMap topic, byte[] data) {
+        E decode(RawTopic topic, byte[] data) {
             ExactFormat.Inspection<T> decoded = topic.<T>exactFormat(stored).inspect(data);
             // Either difference alone is a compatible change. Both together are how a renamed property looks.
             if (!decoded.unknown().isEmpty() && !decoded.missing().isEmpty()) {
@@ -95,7 +95,7 @@ public final class EventTypes<E> {
     }
 
     @SuppressWarnings("unchecked") // the class is the event's own class
-    StoredEvent.Content encode(InternalRawMap topic, E event, Map<String, String> metadata) {
+    StoredEvent.Content encode(RawTopic topic, E event, Map<String, String> metadata) {
         Class<E> type =
                 (Class<E>) (event instanceof Enum<?> constant ? constant.getDeclaringClass() : event.getClass());
         String name = names.get(type);
@@ -106,7 +106,7 @@ public final class EventTypes<E> {
                 name, topic.time().epochMillis(), metadata, topic.format(type).encode(event));
     }
 
-    RecordedEvent<E> decode(InternalRawMap topic, StoredEvent event) {
+    RecordedEvent<E> decode(RawTopic topic, StoredEvent event) {
         StoredEvent.Body body = event.body();
         Decoder<?, E> decoder = decoders.get(body.type());
         if (decoder == null) {

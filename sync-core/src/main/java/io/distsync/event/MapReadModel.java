@@ -1,7 +1,6 @@
 package io.distsync.event;
 
 import io.distsync.CommitBuilder;
-import io.distsync.InternalRawMap;
 import io.distsync.MapEntry;
 import io.distsync.MapPage;
 import io.distsync.SyncMap;
@@ -12,6 +11,7 @@ import io.distsync.Versioned;
 import io.distsync.backend.PayloadFormat;
 import io.distsync.backend.Selection;
 import io.distsync.backend.TopicOptions;
+import io.distsync.internal.service.RawTopic;
 import io.distsync.lease.FencingToken;
 import io.distsync.log.Text;
 import io.distsync.version.Limits;
@@ -47,7 +47,7 @@ public final class MapReadModel<E, V> extends ReadModel<E> {
     private static final int MAX_ROWS_PER_COMMIT = Limits.MAX_MUTATIONS - 1;
 
     private final String name;
-    private final InternalRawMap topic;
+    private final RawTopic topic;
     private final PayloadFormat<V> format;
     private final Function<RecordedEvent<E>, Set<String>> keys;
     private final RowUpdate<E, V> update;
@@ -71,7 +71,7 @@ public final class MapReadModel<E, V> extends ReadModel<E> {
         this.name = Arguments.name("read model name", name);
         this.keys = Objects.requireNonNull(keys, "keys");
         this.update = Objects.requireNonNull(update, "update");
-        this.topic = new InternalRawMap(
+        this.topic = new RawTopic(
                 service, OWNER.topicName(name), TopicOptions.defaults().retention());
         this.format = topic.format(type);
     }

@@ -1,10 +1,10 @@
 package io.distsync.event;
 
-import io.distsync.InternalRawMap;
 import io.distsync.SyncTracing;
 import io.distsync.concurrent.AdaptiveYield;
 import io.distsync.error.NotAppliedException;
 import io.distsync.error.OutcomeUnknownException;
+import io.distsync.internal.service.RawTopic;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
@@ -85,7 +85,7 @@ final class PendingAppend {
 
     void succeed(AppendResult result) {
         if (markDone()) {
-            InternalRawMap.endSpan(span, null);
+            RawTopic.endSpan(span, null);
             outcome.complete(result);
         }
     }
@@ -97,7 +97,7 @@ final class PendingAppend {
     }
 
     private void publish(Throwable failure) {
-        InternalRawMap.endSpan(span, failure);
+        RawTopic.endSpan(span, failure);
         outcome.completeExceptionally(failure);
     }
 

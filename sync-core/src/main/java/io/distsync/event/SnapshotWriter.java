@@ -1,8 +1,8 @@
 package io.distsync.event;
 
-import io.distsync.InternalRawMap;
 import io.distsync.error.RejectedException;
 import io.distsync.event.AggregateLoader.Loaded;
+import io.distsync.internal.service.RawTopic;
 import io.distsync.log.LogEvent;
 import io.distsync.log.Text;
 import java.time.Duration;
@@ -19,7 +19,7 @@ final class SnapshotWriter<S> {
     private static final Duration WARNING_INTERVAL = Duration.ofMinutes(1);
     private static final int MAX_REFUSALS = 10_000;
 
-    private final InternalRawMap topic;
+    private final RawTopic topic;
     private final Snapshots<S> snapshots;
 
     /** The version at which the state of a stream was last refused. The next attempt waits for a whole interval. */
@@ -27,7 +27,7 @@ final class SnapshotWriter<S> {
 
     private final AtomicLong nextWarningNanos;
 
-    SnapshotWriter(InternalRawMap topic, Snapshots<S> snapshots) {
+    SnapshotWriter(RawTopic topic, Snapshots<S> snapshots) {
         this.topic = topic;
         this.snapshots = snapshots;
         this.nextWarningNanos = new AtomicLong(topic.time().nanos());

@@ -1,8 +1,8 @@
 package io.distsync.event;
 
-import io.distsync.InternalRawMap;
 import io.distsync.error.UndecodableStateException;
 import io.distsync.internal.codec.ExactFormat;
+import io.distsync.internal.service.RawTopic;
 import java.lang.reflect.Type;
 import java.util.Arrays;
 import java.util.List;
@@ -42,7 +42,7 @@ record Snapshots<S>(
         return new Snapshots<>(type, schema, everyEvents, aggregateType);
     }
 
-    Reading<S> read(InternalRawMap topic, @Nullable Snapshot snapshot) {
+    Reading<S> read(RawTopic topic, @Nullable Snapshot snapshot) {
         if (snapshot == null || !snapshot.schema().equals(schema) || snapshot.isForeignTo(owner)) {
             return new Absent<>();
         }
@@ -85,7 +85,7 @@ record Snapshots<S>(
      *
      * @throws IllegalArgumentException if the snapshot would not decode to the state
      */
-    Snapshot take(InternalRawMap topic, Aggregate<S> aggregate) {
+    Snapshot take(RawTopic topic, Aggregate<S> aggregate) {
         ExactFormat<S> format = topic.exactFormat(type);
         Snapshot snapshot = new Snapshot(
                 schema,

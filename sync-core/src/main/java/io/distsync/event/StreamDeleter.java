@@ -1,11 +1,11 @@
 package io.distsync.event;
 
 import io.distsync.CommitBuilder;
-import io.distsync.InternalRawMap;
 import io.distsync.error.DeadlineExceededException;
 import io.distsync.error.NotAppliedException;
 import io.distsync.error.OutcomeUnknownException;
 import io.distsync.event.StreamReader.Slice;
+import io.distsync.internal.service.RawTopic;
 import io.distsync.log.Text;
 import java.util.ArrayList;
 import java.util.List;
@@ -14,7 +14,7 @@ import java.util.List;
  * Deletes one stream. The first commit writes the {@link Deletion} and erases the newest chunk, so every load notices the
  * deletion from then on. Further commits erase the older chunks.
  */
-record StreamDeleter(InternalRawMap topic, ProjectionRegistry projections, String stream) {
+record StreamDeleter(RawTopic topic, ProjectionRegistry projections, String stream) {
 
     /** Returns whether the stream had events that were not deleted before. */
     boolean delete(Expected expected) {

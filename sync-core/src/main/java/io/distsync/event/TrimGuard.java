@@ -1,7 +1,7 @@
 package io.distsync.event;
 
-import io.distsync.InternalRawMap;
 import io.distsync.error.RejectedException;
+import io.distsync.internal.service.RawTopic;
 import io.distsync.log.Text;
 import io.distsync.version.Version;
 import java.util.LinkedHashMap;
@@ -20,7 +20,7 @@ final class TrimGuard {
 
     private static final int SNAPSHOTS_PER_READ = 32;
 
-    private final InternalRawMap topic;
+    private final RawTopic topic;
     private final Deciders deciders;
 
     /**
@@ -39,7 +39,7 @@ final class TrimGuard {
         }
     }
 
-    TrimGuard(InternalRawMap topic, Deciders deciders) {
+    TrimGuard(RawTopic topic, Deciders deciders) {
         this.topic = topic;
         this.deciders = deciders;
     }

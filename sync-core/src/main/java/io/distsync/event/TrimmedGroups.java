@@ -1,12 +1,12 @@
 package io.distsync.event;
 
 import io.distsync.CommitBuilder;
-import io.distsync.InternalRawMap;
 import io.distsync.MapEntry;
 import io.distsync.MapPage;
 import io.distsync.SyncMap;
 import io.distsync.Versioned;
 import io.distsync.backend.Selection;
+import io.distsync.internal.service.RawTopic;
 import io.distsync.version.Limits;
 import io.distsync.version.Version;
 import java.util.HashMap;
@@ -29,7 +29,7 @@ final class TrimmedGroups {
     }
 
     /** Keeps the group of the last trimmed event, because readers need that chunk for their anchor. */
-    static void remove(InternalRawMap topic) {
+    static void remove(RawTopic topic) {
         SyncMap<byte[]> map = topic.map();
         String after = null;
         MapPage<byte[]> marks;
@@ -52,7 +52,7 @@ final class TrimmedGroups {
     }
 
     /** The commit conflicts if the group has grown, or if another trim runs and will remove the group. */
-    private static void removeIfTrimmed(InternalRawMap topic, Group group, Versioned<byte[]> trimMark) {
+    private static void removeIfTrimmed(RawTopic topic, Group group, Versioned<byte[]> trimMark) {
         Version trimmed = TrimMark.of(trimMark).position();
         if (group.version().revision() > Chunk.revisionOf(trimmed)) {
             return;

@@ -2,10 +2,10 @@ package io.distsync.event;
 
 import io.distsync.CommitBuilder;
 import io.distsync.CommitOutcome;
-import io.distsync.InternalRawMap;
 import io.distsync.Versioned;
 import io.distsync.error.NotAppliedException;
 import io.distsync.error.OutcomeUnknownException;
+import io.distsync.internal.service.RawTopic;
 import io.distsync.version.Version;
 import java.util.HashMap;
 import java.util.List;
@@ -21,7 +21,7 @@ final class Trimmer {
     /** An event needs up to four mutations: its chunk, the previous entry, an index entry and the mark of its group. */
     private static final int EVENTS_PER_COMMIT = 63;
 
-    private final InternalRawMap topic;
+    private final RawTopic topic;
     private final Version through;
     private final ProjectionRegistry projections;
     private final @Nullable TrimGuard guard;
@@ -29,7 +29,7 @@ final class Trimmer {
     private long trimmed;
 
     /** Prepares a trim. Without a guard, it may strand aggregates. */
-    Trimmer(InternalRawMap topic, Version through, ProjectionRegistry projections, @Nullable TrimGuard guard) {
+    Trimmer(RawTopic topic, Version through, ProjectionRegistry projections, @Nullable TrimGuard guard) {
         this.topic = topic;
         this.through = through;
         this.projections = projections;

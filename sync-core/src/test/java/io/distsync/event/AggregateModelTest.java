@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.annotation.JsonAlias;
-import io.distsync.InternalRawMap;
 import io.distsync.SyncService;
 import io.distsync.backend.TopicOptions;
 import io.distsync.backend.local.LocalSyncBackend;
@@ -14,6 +13,7 @@ import io.distsync.error.UndecodableStateException;
 import io.distsync.event.Accounts.Booked;
 import io.distsync.event.Accounts.Event;
 import io.distsync.event.States.Release;
+import io.distsync.internal.service.RawTopic;
 import io.distsync.testsupport.random.RandomTrials;
 import io.distsync.testsupport.random.RandomValues;
 import io.distsync.version.Version;
@@ -109,8 +109,7 @@ class AggregateModelTest {
     private final class History {
         private final RandomValues random;
         private final String name = UUID.randomUUID().toString();
-        private final InternalRawMap topic =
-                new InternalRawMap(service, "events:" + name, TopicOptions.Retention.changes(20_000));
+        private final RawTopic topic = new RawTopic(service, "events:" + name, TopicOptions.Retention.changes(20_000));
         private final Map<String, Account> accounts = new HashMap<>();
         private Version trimmed = Version.ABSENT;
 

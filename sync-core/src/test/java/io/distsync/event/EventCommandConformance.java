@@ -6,12 +6,12 @@ import static io.distsync.event.Accounts.fill;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.distsync.InternalRawMap;
 import io.distsync.MapEntry;
 import io.distsync.Together;
 import io.distsync.error.RejectedException;
 import io.distsync.event.Accounts.Event;
 import io.distsync.event.Accounts.Noted;
+import io.distsync.internal.service.RawTopic;
 import io.distsync.version.Version;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -138,7 +138,7 @@ abstract class EventCommandConformance extends EventTestBase {
     void invalidSnapshots() {
         Node node = new Node();
         Version last = node.book("a", 1, 2);
-        InternalRawMap topic = node.topic();
+        RawTopic topic = node.topic();
         for (Aggregate<Long> invalid :
                 List.of(new Aggregate<>(99L, 3, last), new Aggregate<>(99L, 2, inOtherHistory(last)))) {
             topic.map().put(Keys.snapshot("a"), new byte[] {1, 2, 3});

@@ -5,7 +5,6 @@ import static io.distsync.event.Accounts.fill;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.distsync.InternalRawMap;
 import io.distsync.SyncService;
 import io.distsync.backend.Commit;
 import io.distsync.backend.CommitResult;
@@ -17,6 +16,7 @@ import io.distsync.backend.local.LocalSyncBackend;
 import io.distsync.error.OutcomeUnknownException;
 import io.distsync.error.RejectedException;
 import io.distsync.event.Accounts.Event;
+import io.distsync.internal.service.RawTopic;
 import io.distsync.version.Version;
 import java.time.Duration;
 import java.util.List;
@@ -214,7 +214,7 @@ class EventRacesTest {
 
             node.aggregates(WITH_SNAPSHOTS).saveSnapshot("a");
 
-            var topic = new InternalRawMap(others, "events:" + other.name(), TopicOptions.Retention.changes(20_000));
+            var topic = new RawTopic(others, "events:" + other.name(), TopicOptions.Retention.changes(20_000));
             assertThat(Origin.read(topic.map(), "a").holdsState()).isEqualTo(!interrupted);
         });
     }

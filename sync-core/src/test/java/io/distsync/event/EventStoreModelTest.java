@@ -4,13 +4,13 @@ import static io.distsync.event.Accounts.booked;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.distsync.InternalRawMap;
 import io.distsync.SyncMap;
 import io.distsync.SyncService;
 import io.distsync.backend.Selection;
 import io.distsync.backend.TopicOptions;
 import io.distsync.backend.local.LocalSyncBackend;
 import io.distsync.event.Accounts.Event;
+import io.distsync.internal.service.RawTopic;
 import io.distsync.testsupport.random.RandomTrials;
 import io.distsync.testsupport.random.RandomValues;
 import io.distsync.testsupport.tier.FullBuildTest;
@@ -65,8 +65,7 @@ class EventStoreModelTest {
             for (int round = 0; round < rounds; round++) {
                 gate.append(store, streams(streams), stream -> booked(new long[eventsPerAppend]));
             }
-            SyncMap<byte[]> map =
-                    new InternalRawMap(service, "events:full", TopicOptions.Retention.changes(20_000)).map();
+            SyncMap<byte[]> map = new RawTopic(service, "events:full", TopicOptions.Retention.changes(20_000)).map();
             assertThat(map.read(Selection.first("g", 1_000)).entries()).hasSizeGreaterThan(GroupRule.FULL_CHUNKS);
             List<RecordedEvent<Event>> all = store.readAll(Version.ABSENT, 100_000);
             List<RecordedEvent<Event>> backwards = new ArrayList<>(store.readBackwards("s3", Long.MAX_VALUE, 1_000));

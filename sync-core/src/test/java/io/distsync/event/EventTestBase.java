@@ -3,7 +3,6 @@ package io.distsync.event;
 import static io.distsync.event.Accounts.booked;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.distsync.InternalRawMap;
 import io.distsync.RecipeConformance;
 import io.distsync.RecipeNodes;
 import io.distsync.SyncTracing;
@@ -11,6 +10,7 @@ import io.distsync.backend.TopicOptions;
 import io.distsync.election.CandidateOptions;
 import io.distsync.election.SyncElections;
 import io.distsync.event.Accounts.Event;
+import io.distsync.internal.service.RawTopic;
 import io.distsync.version.Version;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -58,8 +58,8 @@ abstract class EventTestBase extends RecipeConformance {
         }
 
         /** Opens the event topic for inspection and damage. */
-        InternalRawMap topic() {
-            return new InternalRawMap(service(), topicName(), TopicOptions.Retention.changes(20_000));
+        RawTopic topic() {
+            return new RawTopic(service(), topicName(), TopicOptions.Retention.changes(20_000));
         }
 
         List<RecordedEvent<Event>> all() {

@@ -6,13 +6,13 @@ import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
-import io.distsync.InternalRawMap;
 import io.distsync.SyncMap;
 import io.distsync.backend.Selection;
 import io.distsync.backend.TopicOptions;
 import io.distsync.error.RejectedException;
 import io.distsync.event.Accounts.Event;
 import io.distsync.event.ProjectionStatus.State;
+import io.distsync.internal.service.RawTopic;
 import io.distsync.lease.FencingToken;
 import io.distsync.version.Version;
 import java.sql.SQLException;
@@ -262,7 +262,7 @@ abstract class ProjectionConformance extends ProjectionTestBase {
         assertThat(projection.whenProcessed(end)).succeedsWithin(BOUND);
         projection.rebuild();
 
-        SyncMap<byte[]> stored = new InternalRawMap(
+        SyncMap<byte[]> stored = new RawTopic(
                         node.service(),
                         "readmodel:" + nodes.unique("rows"),
                         TopicOptions.defaults().retention())

@@ -6,10 +6,10 @@ import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
-import io.distsync.InternalRawMap;
 import io.distsync.SyncService;
 import io.distsync.backend.TopicOptions;
 import io.distsync.event.Accounts.Event;
+import io.distsync.internal.service.RawTopic;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -48,7 +48,7 @@ class RefusedSnapshotsTest {
 
     @Test
     void refusalRemovesUncheckedSnapshotThatEarlierReleaseWouldUse() {
-        var topic = new InternalRawMap(service, "events:accounts", TopicOptions.Retention.changes(20_000));
+        var topic = new RawTopic(service, "events:accounts", TopicOptions.Retention.changes(20_000));
         States.storeUnchecked(topic, "a", store.append("a", Expected.any(), Accounts.booked(1)), "{\"1\":1}");
 
         States.RAW_HISTOGRAM.on(store, 1).handle("a", 1L);

@@ -3,8 +3,8 @@ package io.distsync.event;
 import com.fasterxml.jackson.annotation.JsonAlias;
 import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import com.fasterxml.jackson.annotation.JsonInclude;
-import io.distsync.InternalRawMap;
 import io.distsync.event.Accounts.Event;
+import io.distsync.internal.service.RawTopic;
 import java.lang.reflect.Type;
 import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
@@ -113,7 +113,7 @@ final class States {
     }
 
     /** Stores a snapshot as release 7b9415ca does. */
-    static void storeUnchecked(InternalRawMap topic, String stream, AppendResult last, String json) {
+    static void storeUnchecked(RawTopic topic, String stream, AppendResult last, String json) {
         byte[] state = json.getBytes(StandardCharsets.UTF_8);
         topic.map()
                 .put(

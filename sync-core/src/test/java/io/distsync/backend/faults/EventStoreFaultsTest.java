@@ -7,7 +7,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertAll;
 
-import io.distsync.InternalRawMap;
 import io.distsync.SyncService;
 import io.distsync.backend.Selection;
 import io.distsync.backend.TopicOptions;
@@ -29,6 +28,7 @@ import io.distsync.event.NewEvent;
 import io.distsync.event.Projection;
 import io.distsync.event.ProjectionStatus.State;
 import io.distsync.event.RecordedEvent;
+import io.distsync.internal.service.RawTopic;
 import io.distsync.testsupport.net.FaultProxy;
 import io.distsync.testsupport.redis.RedisServer;
 import io.distsync.testsupport.redis.RedisServer.Durability;
@@ -315,7 +315,7 @@ class EventStoreFaultsTest {
                                     .start(client.elections)
                                     .whenProcessed(end))
                             .succeedsWithin(BOUND);
-                    InternalRawMap topic = new InternalRawMap(
+                    RawTopic topic = new RawTopic(
                             client.service,
                             "readmodel:" + name,
                             TopicOptions.defaults().retention());

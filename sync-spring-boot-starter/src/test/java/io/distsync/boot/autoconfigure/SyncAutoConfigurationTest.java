@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.annotation.JsonProperty;
 import io.distsync.DistributedSync;
-import io.distsync.InternalRawMap;
 import io.distsync.SyncService;
 import io.distsync.Topic;
 import io.distsync.backend.History;
@@ -19,6 +18,7 @@ import io.distsync.codec.Codec;
 import io.distsync.codec.JacksonCodec;
 import io.distsync.concurrent.AdaptiveYield;
 import io.distsync.error.ServiceClosedException;
+import io.distsync.internal.service.RawTopic;
 import io.distsync.time.TimeSource;
 import io.distsync.version.Version;
 import jakarta.annotation.PreDestroy;
@@ -101,8 +101,7 @@ class SyncAutoConfigurationTest {
     }
 
     private static boolean mayYield(SyncService service) {
-        InternalRawMap map =
-                new InternalRawMap(service, "raw", TopicOptions.defaults().retention());
+        RawTopic map = new RawTopic(service, "raw", TopicOptions.defaults().retention());
         return !map.newYield().equals(AdaptiveYield.NEVER);
     }
 

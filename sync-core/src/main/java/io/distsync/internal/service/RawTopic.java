@@ -1,5 +1,11 @@
-package io.distsync;
+package io.distsync.internal.service;
 
+import io.distsync.CommitBuilder;
+import io.distsync.CommitOutcome;
+import io.distsync.SyncMap;
+import io.distsync.SyncService;
+import io.distsync.SyncTracing;
+import io.distsync.Topic;
 import io.distsync.backend.BackendInfo;
 import io.distsync.backend.PayloadFormat;
 import io.distsync.backend.TopicOptions;
@@ -24,14 +30,14 @@ import org.jspecify.annotations.Nullable;
  * A map of byte arrays for a recipe that keeps values of several types in one topic. The recipe encodes, batches and
  * traces its own calls, so this class also provides the service's codec, dispatcher and tracing.
  */
-public final class InternalRawMap {
+public final class RawTopic {
 
     private final RecipeMap<byte[]> map;
     private final ServiceContext context;
     private final Map<Type, ExactFormat<?>> exactFormats = new ConcurrentHashMap<>();
 
     /** Opens the topic. Its log records keys only, so the store keeps each value once. */
-    public InternalRawMap(SyncService service, String topic, TopicOptions.Retention retention) {
+    public RawTopic(SyncService service, String topic, TopicOptions.Retention retention) {
         map = RecipeMap.of(service.map(Topic.<byte[]>ofGeneric(topic, RawFormat.class)
                 .withKeysOnlyLog()
                 .withRetention(retention)));
