@@ -143,7 +143,8 @@ final class DefaultSyncMap<V> implements RecipeMap<V> {
     @Override
     @Deprecated
     public CompletableFuture<CommitOutcome<V>> commitAsync(Consumer<CommitBuilder<V>> commit, Executor executor) {
-        return commitOn(Objects.requireNonNull(executor, "executor"), commit);
+        Objects.requireNonNull(executor, "executor");
+        return commitOn(executor, commit);
     }
 
     @Override
@@ -173,7 +174,8 @@ final class DefaultSyncMap<V> implements RecipeMap<V> {
     @Override
     @Deprecated
     public CompletableFuture<MapPage<V>> readAsync(Selection selection, Executor executor) {
-        return readOn(Objects.requireNonNull(executor, "executor"), selection);
+        Objects.requireNonNull(executor, "executor");
+        return readOn(executor, selection);
     }
 
     @Override
@@ -199,7 +201,8 @@ final class DefaultSyncMap<V> implements RecipeMap<V> {
     @Override
     @Deprecated
     public CompletableFuture<List<Lease>> keepAliveAsync(Collection<Lease> leases, Executor executor) {
-        return keepAliveOn(Objects.requireNonNull(executor, "executor"), leases);
+        Objects.requireNonNull(executor, "executor");
+        return keepAliveOn(executor, leases);
     }
 
     @Override

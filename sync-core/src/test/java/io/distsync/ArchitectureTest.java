@@ -1,6 +1,7 @@
 package io.distsync;
 
 import static com.tngtech.archunit.base.DescribedPredicate.describe;
+import static com.tngtech.archunit.base.DescribedPredicate.not;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.belongToAnyOf;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPackage;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
@@ -20,6 +21,10 @@ import com.tngtech.archunit.lang.ArchRule;
 import com.tngtech.archunit.library.dependencies.SliceAssignment;
 import com.tngtech.archunit.library.dependencies.SliceIdentifier;
 import io.distsync.ArchitectureTest.WithoutTestSupport;
+import io.distsync.internal.read.TopicViews;
+import io.distsync.internal.service.RawTopic;
+import io.distsync.internal.service.RecipeMap;
+import io.distsync.internal.write.TopicCalls;
 import java.time.Clock;
 import java.time.ZoneId;
 import java.util.Map;
@@ -85,6 +90,46 @@ class ArchitectureTest {
             .should()
             .beFreeOfCycles()
             .because("a reader must be able to follow a call from the top down");
+
+    @ArchTest
+    static final ArchRule rootPackageShowsTheApi = classes()
+            .that()
+            .resideInAPackage(ROOT)
+            .and()
+            .areTopLevelClasses()
+            .and()
+            .doNotBelongToAnyOf(DefaultSyncMap.class)
+            .and()
+            .doNotHaveSimpleName("package-info")
+            .should()
+            .bePublic()
+            .because("the implementation belongs in the engine's packages");
+
+    @ArchTest
+    static final ArchRule writingAndReadingHaveOneEntryEach = classes()
+            .that()
+            .resideInAnyPackage(WRITE, READ)
+            .and()
+            .areTopLevelClasses()
+            .and()
+            .doNotBelongToAnyOf(TopicCalls.class, TopicViews.class)
+            .should()
+            .bePackagePrivate()
+            .because("their rules for threads hold only if all calls pass through the entry");
+
+    @ArchTest
+    static final ArchRule writingAndReadingDoNotKnowEachOther = slices().matching("io.distsync.internal.(write|read)")
+            .should()
+            .notDependOnEachOther()
+            .because("TopicRuntime connects them");
+
+    @ArchTest
+    static final ArchRule recipesUseTheEngineThroughTwoTypes = noClasses()
+            .that()
+            .resideInAnyPackage(RECIPES)
+            .should()
+            .dependOnClassesThat(resideInAnyPackage(ENGINE).and(not(belongToAnyOf(RecipeMap.class, RawTopic.class))))
+            .because("a recipe is built on the API, and must not depend on how the engine works");
 
     @ArchTest
     static final ArchRule spiDependsOnLeavesOnly = classes()

@@ -50,8 +50,8 @@ public final class SharedFormats {
         }
 
         /**
-         * Test-encodes the first value of the type, or every value in a strict service, for a backend that stores objects unencoded. Without this check, an
-         * application that is tested in local mode could fail only in production.
+         * Test-encodes the first value of the type, or every value in a strict service, for a backend that stores objects
+         * unencoded. Without this check, an application that is tested in local mode could fail only in production.
          *
          * @throws IllegalArgumentException if the value cannot be encoded and the service is strict
          */

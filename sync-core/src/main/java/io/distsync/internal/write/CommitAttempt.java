@@ -288,7 +288,7 @@ final class CommitAttempt<T> {
         }
     }
 
-    /** Handles an unexpected exception, for example from a codec or a meter. The cache may be half updated and is dropped. */
+    /** Handles an unexpected exception, for example from a codec or a meter. Failing the batch also drops the cache. */
     private void onInternalError(Throwable error) {
         state = CommitState.ABANDONED;
         LogEvent.PIPELINE_FAILED

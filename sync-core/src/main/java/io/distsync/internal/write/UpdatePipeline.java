@@ -79,7 +79,8 @@ final class UpdatePipeline<T> {
         if (client.isTraced()) {
             operation.startSpan(client.context().tracing());
         }
-        if (operation.isBlocking() && !client.isRemote() ? lock.tryLockSpinning() : lock.tryLock()) {
+        boolean maySpin = operation.isBlocking() && !client.isRemote();
+        if (maySpin ? lock.tryLockSpinning() : lock.tryLock()) {
             operation.confine();
             combine(new CommitAttempt<>(client, planner, lock, List.of(operation)));
         } else {
