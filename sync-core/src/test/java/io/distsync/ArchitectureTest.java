@@ -56,6 +56,8 @@ class ArchitectureTest {
     private static final String[] ENGINE = {CONTEXT, WRITE, READ, SERVICE};
     private static final String[] BACKENDS = {LOCAL, REDIS, KAFKA};
     private static final String[] RECIPES = {
+        "io.distsync.internal.recipe..",
+        "io.distsync.internal.lease..",
         "io.distsync.lease..",
         "io.distsync.queue..",
         "io.distsync.lock..",

@@ -13,15 +13,6 @@ class PublicApiTest {
     private static final Set<String> INTERNAL_PACKAGES =
             Set.of("io.distsync.concurrent", "io.distsync.queue", "io.distsync.log", "io.distsync.internal.backend");
 
-    /** Likewise; by name, because they may go away. */
-    private static final Set<String> INTERNAL_TYPES = Set.of(
-            "io.distsync.lease.LeaseKeeper",
-            "io.distsync.lease.KeptLease",
-            "io.distsync.lease.LeasedEntry",
-            "io.distsync.lease.EntryCommitter",
-            "io.distsync.lease.Callbacks",
-            "io.distsync.lease.CloseAwaiter");
-
     @Test
     void everythingRecordedIsStillThere() {
         PublicApi api = PublicApi.ofModule(SyncService.class, PublicApiTest::isForUsers);
@@ -31,10 +22,6 @@ class PublicApiTest {
     }
 
     private static boolean isForUsers(Class<?> type) {
-        Class<?> outermost = type;
-        while (outermost.getEnclosingClass() != null) {
-            outermost = outermost.getEnclosingClass();
-        }
-        return !INTERNAL_PACKAGES.contains(outermost.getPackageName()) && !INTERNAL_TYPES.contains(outermost.getName());
+        return !INTERNAL_PACKAGES.contains(type.getPackageName());
     }
 }

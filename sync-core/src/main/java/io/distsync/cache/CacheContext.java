@@ -2,7 +2,7 @@ package io.distsync.cache;
 
 import io.distsync.backend.CacheStore;
 import io.distsync.error.ServiceClosedException;
-import io.distsync.lease.Callbacks;
+import io.distsync.internal.recipe.Callbacks;
 import io.distsync.time.Scheduler;
 import io.distsync.time.TimeSource;
 import java.time.Duration;

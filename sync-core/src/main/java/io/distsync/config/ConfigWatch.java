@@ -7,7 +7,7 @@ import io.distsync.backend.FeedState;
 import io.distsync.backend.Subscription;
 import io.distsync.concurrent.Backoff;
 import io.distsync.error.SyncException;
-import io.distsync.lease.Callbacks;
+import io.distsync.internal.recipe.Callbacks;
 import io.distsync.log.LogEvent;
 import io.distsync.time.Scheduler;
 import io.distsync.version.Version;

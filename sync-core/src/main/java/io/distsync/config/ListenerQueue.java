@@ -1,7 +1,7 @@
 package io.distsync.config;
 
 import io.distsync.concurrent.Mailbox;
-import io.distsync.lease.Callbacks;
+import io.distsync.internal.recipe.Callbacks;
 import io.distsync.log.LogEvent;
 import java.util.ArrayDeque;
 import java.util.Queue;

@@ -1,7 +1,7 @@
 package io.distsync.election;
 
+import io.distsync.internal.lease.LeasedEntry;
 import io.distsync.lease.FencingToken;
-import io.distsync.lease.LeasedEntry;
 import io.distsync.lease.LossReason;
 import io.distsync.log.Text;
 import java.time.Duration;

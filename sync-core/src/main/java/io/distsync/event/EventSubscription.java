@@ -3,7 +3,7 @@ package io.distsync.event;
 import io.distsync.backend.Subscription;
 import io.distsync.concurrent.Backoff;
 import io.distsync.error.UndecodableStateException;
-import io.distsync.lease.Callbacks;
+import io.distsync.internal.recipe.Callbacks;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Objects;

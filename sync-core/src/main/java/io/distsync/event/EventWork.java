@@ -1,7 +1,7 @@
 package io.distsync.event;
 
 import io.distsync.backend.Subscription;
-import io.distsync.lease.CloseAwaiter;
+import io.distsync.internal.recipe.CloseAwaiter;
 import java.util.HashSet;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;

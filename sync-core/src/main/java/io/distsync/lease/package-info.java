@@ -1,4 +1,4 @@
-/** Leased entries and their renewal, shared by locks, semaphores, elections, registrations and leased counters. */
+/** The fencing tokens, outcomes and metrics of the recipes that hold a lease. */
 @NullMarked
 package io.distsync.lease;
 

@@ -1,7 +1,7 @@
 package io.distsync.queue;
 
 import io.distsync.concurrent.HelpingWaiter;
-import io.distsync.lease.CloseAwaiter;
+import io.distsync.internal.recipe.CloseAwaiter;
 import io.distsync.lease.FencingToken;
 import io.distsync.lease.LossReason;
 import io.distsync.lease.Release;

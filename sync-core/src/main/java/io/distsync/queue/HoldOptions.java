@@ -1,6 +1,6 @@
 package io.distsync.queue;
 
-import io.distsync.lease.LeaseKeeper;
+import io.distsync.internal.lease.LeaseKeeper;
 import io.distsync.log.Text;
 import io.distsync.version.Limits;
 import java.time.Duration;

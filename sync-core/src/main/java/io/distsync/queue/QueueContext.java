@@ -1,7 +1,7 @@
 package io.distsync.queue;
 
-import io.distsync.lease.Callbacks;
-import io.distsync.lease.LeaseKeeper;
+import io.distsync.internal.lease.LeaseKeeper;
+import io.distsync.internal.recipe.Callbacks;
 import io.distsync.log.Text;
 import io.distsync.time.Scheduler;
 import io.distsync.time.TimeSource;

@@ -1,6 +1,6 @@
 package io.distsync.registry;
 
-import io.distsync.lease.Callbacks;
+import io.distsync.internal.recipe.Callbacks;
 import io.distsync.log.LogEvent;
 import io.distsync.log.Text;
 import io.distsync.time.Scheduler;

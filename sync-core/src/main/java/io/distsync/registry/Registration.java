@@ -3,7 +3,7 @@ package io.distsync.registry;
 import io.distsync.SyncMap;
 import io.distsync.backend.Subscription;
 import io.distsync.error.RejectedException;
-import io.distsync.lease.CloseAwaiter;
+import io.distsync.internal.recipe.CloseAwaiter;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;

@@ -2,7 +2,7 @@ package io.distsync.registry;
 
 import io.distsync.backend.Subscription;
 import io.distsync.concurrent.Mailbox;
-import io.distsync.lease.Callbacks;
+import io.distsync.internal.recipe.Callbacks;
 import io.distsync.log.LogEvent;
 import java.time.Duration;
 import java.util.List;

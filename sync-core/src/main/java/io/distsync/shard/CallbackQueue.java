@@ -1,6 +1,6 @@
 package io.distsync.shard;
 
-import io.distsync.lease.Callbacks;
+import io.distsync.internal.recipe.Callbacks;
 import io.distsync.time.Scheduler;
 import java.time.Duration;
 import java.util.Queue;

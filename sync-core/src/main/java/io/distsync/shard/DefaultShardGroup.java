@@ -1,6 +1,6 @@
 package io.distsync.shard;
 
-import io.distsync.lease.CloseAwaiter;
+import io.distsync.internal.recipe.CloseAwaiter;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Objects;

@@ -7,7 +7,7 @@ import io.distsync.MapReplica;
 import io.distsync.SyncMap;
 import io.distsync.Versioned;
 import io.distsync.concurrent.Mailbox;
-import io.distsync.lease.Callbacks;
+import io.distsync.internal.recipe.Callbacks;
 import io.distsync.version.Version;
 import java.util.List;
 import java.util.Objects;

@@ -1,8 +1,8 @@
 package io.distsync.shard;
 
 import io.distsync.CommitBuilder;
+import io.distsync.internal.lease.LeasedEntry;
 import io.distsync.lease.FencingToken;
-import io.distsync.lease.LeasedEntry;
 import io.distsync.log.LogEvent;
 import io.distsync.log.Text;
 import io.distsync.shard.OwnershipRule.Claim;

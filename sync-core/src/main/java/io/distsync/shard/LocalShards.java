@@ -3,7 +3,7 @@ package io.distsync.shard;
 import io.distsync.concurrent.Backoff;
 import io.distsync.concurrent.Mailbox;
 import io.distsync.concurrent.Timers;
-import io.distsync.lease.LeasedEntry;
+import io.distsync.internal.lease.LeasedEntry;
 import io.distsync.log.LogEvent;
 import io.distsync.log.Text;
 import io.distsync.shard.OwnershipRule.Claim;

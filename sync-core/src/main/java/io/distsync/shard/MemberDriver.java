@@ -2,8 +2,8 @@ package io.distsync.shard;
 
 import io.distsync.concurrent.Mailbox;
 import io.distsync.concurrent.Timers;
+import io.distsync.internal.lease.LeasedEntry;
 import io.distsync.lease.FencingToken;
-import io.distsync.lease.LeasedEntry;
 import io.distsync.lease.LossReason;
 import io.distsync.log.LogEvent;
 import io.distsync.shard.GroupState.ShardEntry;

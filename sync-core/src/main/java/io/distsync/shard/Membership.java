@@ -1,6 +1,6 @@
 package io.distsync.shard;
 
-import io.distsync.lease.LeasedEntry;
+import io.distsync.internal.lease.LeasedEntry;
 import io.distsync.lease.LossReason;
 import java.time.Duration;
 import java.util.List;

@@ -1,6 +1,6 @@
 package io.distsync.shard;
 
-import io.distsync.lease.LeaseKeeper;
+import io.distsync.internal.lease.LeaseKeeper;
 import io.distsync.time.Scheduler;
 import io.distsync.time.TimeSource;
 import java.util.function.Consumer;

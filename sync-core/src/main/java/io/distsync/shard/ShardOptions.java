@@ -1,7 +1,7 @@
 package io.distsync.shard;
 
 import io.distsync.Topic;
-import io.distsync.lease.LeaseKeeper;
+import io.distsync.internal.lease.LeaseKeeper;
 import io.distsync.log.Text;
 import io.distsync.version.Limits;
 import java.time.Duration;

@@ -3,7 +3,7 @@ package io.distsync.config;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.distsync.lease.Callbacks;
+import io.distsync.internal.recipe.Callbacks;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;

@@ -19,7 +19,7 @@ import io.distsync.backend.Subscription;
 import io.distsync.backend.SyncBackend;
 import io.distsync.backend.local.LocalSyncBackend;
 import io.distsync.error.ServiceClosedException;
-import io.distsync.lease.Callbacks;
+import io.distsync.internal.recipe.Callbacks;
 import io.distsync.time.VirtualTime;
 import io.distsync.version.Version;
 import java.time.Duration;

@@ -6,7 +6,7 @@ import static org.awaitility.Awaitility.await;
 import io.distsync.NothingLeftBehind;
 import io.distsync.SyncService;
 import io.distsync.backend.local.LocalSyncBackend;
-import io.distsync.lease.Callbacks;
+import io.distsync.internal.recipe.Callbacks;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;

@@ -8,7 +8,7 @@ import com.sun.net.httpserver.HttpServer;
 import io.distsync.NothingLeftBehind;
 import io.distsync.SyncService;
 import io.distsync.backend.local.LocalSyncBackend;
-import io.distsync.lease.Callbacks;
+import io.distsync.internal.recipe.Callbacks;
 import io.distsync.time.VirtualTime;
 import java.io.IOException;
 import java.io.OutputStream;

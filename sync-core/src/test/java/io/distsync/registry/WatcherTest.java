@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.distsync.NothingLeftBehind;
-import io.distsync.lease.Callbacks;
+import io.distsync.internal.recipe.Callbacks;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;

@@ -5,7 +5,7 @@ import io.distsync.election.SyncElections;
 import io.distsync.event.EventProcessing;
 import io.distsync.event.EventStore;
 import io.distsync.event.Projection;
-import io.distsync.lease.CloseAwaiter;
+import io.distsync.internal.recipe.CloseAwaiter;
 import io.distsync.log.Text;
 import java.time.Duration;
 import java.util.List;

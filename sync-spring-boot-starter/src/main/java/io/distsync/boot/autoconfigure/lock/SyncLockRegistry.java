@@ -1,7 +1,7 @@
 package io.distsync.boot.autoconfigure.lock;
 
 import io.distsync.error.NotAppliedException;
-import io.distsync.lease.LeaseKeeper;
+import io.distsync.internal.lease.LeaseKeeper;
 import io.distsync.lease.Release;
 import io.distsync.lock.LockGrant;
 import io.distsync.lock.LockOptions;

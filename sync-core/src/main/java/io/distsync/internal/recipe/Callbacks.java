@@ -1,4 +1,4 @@
-package io.distsync.lease;
+package io.distsync.internal.recipe;
 
 import io.distsync.log.LogEvent;
 import java.util.concurrent.ExecutorService;

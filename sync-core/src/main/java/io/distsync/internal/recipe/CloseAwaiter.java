@@ -1,4 +1,4 @@
-package io.distsync.lease;
+package io.distsync.internal.recipe;
 
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;

@@ -1,7 +1,8 @@
-package io.distsync.lease;
+package io.distsync.internal.lease;
 
 import io.distsync.SyncMap;
 import io.distsync.backend.Lease;
+import io.distsync.lease.LossReason;
 import java.time.Duration;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;

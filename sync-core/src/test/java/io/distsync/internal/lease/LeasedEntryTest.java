@@ -1,4 +1,4 @@
-package io.distsync.lease;
+package io.distsync.internal.lease;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
@@ -11,7 +11,8 @@ import io.distsync.SyncService;
 import io.distsync.Topic;
 import io.distsync.backend.local.LocalSyncBackend;
 import io.distsync.error.ServiceClosedException;
-import io.distsync.lease.LeasedEntry.Write;
+import io.distsync.internal.lease.LeasedEntry.Write;
+import io.distsync.lease.LossReason;
 import io.distsync.time.VirtualTime;
 import java.time.Duration;
 import java.util.ArrayList;

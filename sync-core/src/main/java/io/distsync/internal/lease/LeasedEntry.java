@@ -1,10 +1,11 @@
-package io.distsync.lease;
+package io.distsync.internal.lease;
 
 import io.distsync.CommitBuilder;
 import io.distsync.CommitOutcome.Written;
 import io.distsync.LeaseOptions;
 import io.distsync.SyncMap;
 import io.distsync.backend.Lease;
+import io.distsync.lease.LossReason;
 import io.distsync.version.Version;
 import java.time.Duration;
 import java.util.UUID;

@@ -1,4 +1,4 @@
-package io.distsync.lease;
+package io.distsync.internal.recipe;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

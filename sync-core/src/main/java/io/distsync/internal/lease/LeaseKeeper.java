@@ -1,8 +1,9 @@
-package io.distsync.lease;
+package io.distsync.internal.lease;
 
 import io.distsync.SyncMap;
 import io.distsync.backend.Lease;
 import io.distsync.internal.service.RecipeMap;
+import io.distsync.lease.LossReason;
 import io.distsync.log.LogEvent;
 import io.distsync.log.Text;
 import io.distsync.time.Scheduler;

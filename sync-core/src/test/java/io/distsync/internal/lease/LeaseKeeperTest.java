@@ -1,4 +1,4 @@
-package io.distsync.lease;
+package io.distsync.internal.lease;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -12,6 +12,7 @@ import io.distsync.backend.DelegatingBackend;
 import io.distsync.backend.Lease;
 import io.distsync.backend.SyncBackend;
 import io.distsync.backend.local.LocalSyncBackend;
+import io.distsync.lease.LossReason;
 import io.distsync.time.VirtualTime;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -1,4 +1,4 @@
-package io.distsync.lease;
+package io.distsync.internal.lease;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -1,9 +1,9 @@
-package io.distsync.lease;
+package io.distsync.internal.lease;
 
 import io.distsync.CommitBuilder;
 import io.distsync.CommitOutcome;
 import io.distsync.CommitOutcome.Committed;
-import io.distsync.lease.LeasedEntry.Write;
+import io.distsync.internal.lease.LeasedEntry.Write;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;

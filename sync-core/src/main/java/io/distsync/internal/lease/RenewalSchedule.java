@@ -1,4 +1,4 @@
-package io.distsync.lease;
+package io.distsync.internal.lease;
 
 /**
  * The timing of one lease. Locks, semaphores, elections, registrations and leased counters all use this schedule.
