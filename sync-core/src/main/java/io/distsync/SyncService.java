@@ -276,6 +276,11 @@ public final class SyncService implements AutoCloseable {
         return context.settings().timeout();
     }
 
+    /** Returns how long a {@code close()} method waits for running callbacks. See {@link Builder#shutdownGrace}. */
+    public Duration shutdownGrace() {
+        return context.settings().shutdownGrace();
+    }
+
     /** Returns the codec that converts values to bytes. See {@link Builder#codec}. */
     public Codec codec() {
         return codec;

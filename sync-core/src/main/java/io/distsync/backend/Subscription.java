@@ -6,7 +6,8 @@ public interface Subscription extends AutoCloseable {
 
     /**
      * Ends the subscription. No callback starts after this method returns. The method waits for a running callback,
-     * unless that callback is the caller. Closing a closed subscription has no effect.
+     * unless that callback is the caller. The service and the recipes wait at most for the shutdown grace.
+     * Closing a closed subscription has no effect.
      */
     @Override
     void close();

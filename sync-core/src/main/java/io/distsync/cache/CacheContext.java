@@ -2,7 +2,7 @@ package io.distsync.cache;
 
 import io.distsync.backend.CacheStore;
 import io.distsync.error.ServiceClosedException;
-import io.distsync.internal.recipe.Callbacks;
+import io.distsync.internal.recipe.RecipeRuntime;
 import io.distsync.time.Scheduler;
 import io.distsync.time.TimeSource;
 import java.time.Duration;
@@ -35,9 +35,8 @@ final class CacheContext {
     private final CacheStore store;
     private final TimeSource time;
     private final long originNanos;
-    private final Scheduler scheduler;
+    private final RecipeRuntime runtime;
     private final ForkJoinPool workers;
-    private final Callbacks loaders = new Callbacks("distsync-caches-loader");
     private final Set<CompletableFuture<Void>> delays = ConcurrentHashMap.newKeySet();
     private final HitClock hitClock = new HitClock();
     private final FeedStates feed;
@@ -46,10 +45,10 @@ final class CacheContext {
     private final ConcurrentHashMap<Invalidations, Boolean> undelivered = new ConcurrentHashMap<>();
     private volatile boolean closed;
 
-    CacheContext(CacheStore store, TimeSource time, Scheduler scheduler) {
+    CacheContext(CacheStore store, RecipeRuntime runtime) {
         this.store = store;
-        this.time = time;
-        this.scheduler = scheduler;
+        this.runtime = runtime;
+        time = runtime.time();
         feed = new FeedStates(store.stripes());
         originNanos = time.nanos();
         ClassLoader classes = Thread.currentThread().getContextClassLoader();
@@ -121,7 +120,7 @@ final class CacheContext {
     }
 
     void executeBlocking(Runnable task) {
-        loaders.run(task);
+        runtime.callbacks().execute(task);
     }
 
     /** Runs an asynchronous operation with the calling thread as its executor, and returns its result. */
@@ -136,7 +135,7 @@ final class CacheContext {
     }
 
     Scheduler.Cancellable schedule(Duration delay, Runnable task) {
-        return scheduler.schedule(task, delay);
+        return runtime.scheduler().schedule(task, delay);
     }
 
     void repeat(Duration interval, Runnable task) {
@@ -180,8 +179,7 @@ final class CacheContext {
 
     void close() {
         store.close();
-        scheduler.close();
+        runtime.close();
         workers.shutdown();
-        loaders.close();
     }
 }

@@ -149,7 +149,7 @@ final class OpenCaches implements CacheStore.Listener {
         firstAttempt.complete(null);
         Map<String, CompletableFuture<Void>> deliveries = new HashMap<>();
         byStoredName.values().forEach(cache -> deliveries.put(cache.name(), cache.close()));
-        CloseAwaiter.await(CompletableFuture.allOf(deliveries.values().toArray(CompletableFuture[]::new)));
+        CloseAwaiter.await(CloseAwaiter.all(deliveries.values().stream()));
         deliveries.forEach((name, delivery) -> {
             if (!delivery.isDone() || delivery.isCompletedExceptionally()) {
                 LogEvent.CACHE_INVALIDATIONS_LOST

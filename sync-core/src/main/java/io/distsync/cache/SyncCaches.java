@@ -4,6 +4,8 @@ import io.distsync.SyncService;
 import io.distsync.backend.CacheStore;
 import io.distsync.backend.PayloadFormat;
 import io.distsync.internal.text.TopicName;
+import io.distsync.internal.recipe.Callbacks;
+import io.distsync.internal.recipe.RecipeRuntime;
 import io.distsync.log.Text;
 import io.distsync.time.Scheduler;
 import io.distsync.time.TimeSource;
@@ -28,10 +30,9 @@ public final class SyncCaches implements AutoCloseable {
 
     /* Threads. The monitor orders opening and closing. Finding an open cache takes no lock. */
 
+    private final RecipeRuntime runtime;
     private final SyncService service;
     private final @Nullable CacheStore givenStore;
-    private final TimeSource time;
-    private final @Nullable Scheduler givenScheduler;
     private final Map<String, Definition> definitions = new ConcurrentSkipListMap<>();
     private final Map<Class<?>, PayloadFormat<?>> formats = new ConcurrentHashMap<>();
     private final List<Consumer<? super SyncCache<?, ?>>> observers = new CopyOnWriteArrayList<>();
@@ -42,10 +43,9 @@ public final class SyncCaches implements AutoCloseable {
     private record Definition(SyncCache<?, ?> cache, Object values) {}
 
     private SyncCaches(Builder builder) {
-        service = builder.service;
+        runtime = builder.runtime.build();
+        service = runtime.service();
         givenStore = builder.store;
-        time = builder.time;
-        givenScheduler = builder.scheduler;
     }
 
     /** Creates caches on the backend of the service. The caller closes the caches first and then the service. */
@@ -53,9 +53,9 @@ public final class SyncCaches implements AutoCloseable {
         return builder(service).build();
     }
 
-    /** Returns a builder for caches on the backend of the service. */
+    /** Returns a builder for caches that use the service. */
     public static Builder builder(SyncService service) {
-        return new Builder(Objects.requireNonNull(service, "service"));
+        return new Builder(service);
     }
 
     /** Returns the cache with the given name and default options. */
@@ -126,8 +126,7 @@ public final class SyncCaches implements AutoCloseable {
         OpenCaches caches = started;
         if (caches == null) {
             CacheStore store = givenStore == null ? service.openCacheStore() : givenStore;
-            caches = new OpenCaches(
-                    new CacheContext(store, time, Scheduler.givenOrThreaded(givenScheduler, "distsync-caches")));
+            caches = new OpenCaches(new CacheContext(store, runtime));
             caches.start();
             started = caches;
         }
@@ -173,13 +172,12 @@ public final class SyncCaches implements AutoCloseable {
     /** A builder for {@link SyncCaches}. */
     public static final class Builder {
 
-        private final SyncService service;
+        private final RecipeRuntime.Builder runtime;
         private @Nullable CacheStore store;
-        private TimeSource time = TimeSource.system();
-        private @Nullable Scheduler scheduler;
 
         private Builder(SyncService service) {
-            this.service = service;
+            runtime = RecipeRuntime.builder(service, "caches")
+                    .callbackPool(() -> Callbacks.growingPool("distsync-caches-loader"));
         }
 
         /** Sets a store other than that of the backend, such as a separate Redis. The caches close it. */
@@ -190,16 +188,17 @@ public final class SyncCaches implements AutoCloseable {
 
         /** Sets the clock that measures the age of entries in memory. */
         public Builder time(TimeSource value) {
-            time = Objects.requireNonNull(value, "time");
+            runtime.time(value);
             return this;
         }
 
         /** Sets the scheduler for timers, which the caller must close. The default is a dedicated thread. */
         public Builder scheduler(Scheduler value) {
-            scheduler = Objects.requireNonNull(value, "scheduler");
+            runtime.scheduler(value);
             return this;
         }
 
+        /** Creates the caches, which the caller closes before the service. Does not access the store. */
         public SyncCaches build() {
             return new SyncCaches(this);
         }

@@ -7,15 +7,14 @@ import io.distsync.backend.FeedState;
 import io.distsync.backend.Subscription;
 import io.distsync.concurrent.Backoff;
 import io.distsync.error.SyncException;
-import io.distsync.internal.recipe.Callbacks;
+import io.distsync.internal.recipe.Listeners;
+import io.distsync.internal.recipe.RecipeRuntime;
 import io.distsync.log.LogEvent;
-import io.distsync.time.Scheduler;
 import io.distsync.version.Version;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
-import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -31,17 +30,20 @@ final class ConfigWatch<T> implements LiveConfig<T>, MapListener<StoredDocument>
      * with the addition of a listener. Readers take no lock.
      */
 
+    /** The number of objects that wait for a slow listener. */
+    static final int MAX_BACKLOG = 256;
+
+    private static final int MAX_CAUSES = 10;
     private static final Logger log = LoggerFactory.getLogger(ConfigWatch.class);
     private static final Backoff RETRIES = new Backoff(Duration.ofMillis(100), Duration.ofSeconds(30));
 
     private final DocumentStore store;
     private final List<String> profiles;
     private final Function<ConfigSnapshot, T> binder;
-    private final Callbacks callbacks;
-    private final Scheduler scheduler;
-    private final Consumer<LiveConfig<T>> onClose;
+    private final RecipeRuntime runtime;
+    private final Consumer<ConfigWatch<T>> onClose;
     private final ReentrantLock binding = new ReentrantLock();
-    private final Set<ListenerQueue<T>> listeners = ConcurrentHashMap.newKeySet();
+    private final Listeners<T> listeners;
 
     private DocumentStore.State stored;
 
@@ -61,14 +63,13 @@ final class ConfigWatch<T> implements LiveConfig<T>, MapListener<StoredDocument>
             DocumentStore store,
             ConfigSnapshot initial,
             Function<ConfigSnapshot, T> binder,
-            Callbacks callbacks,
-            Scheduler scheduler,
-            Consumer<LiveConfig<T>> onClose) {
+            RecipeRuntime runtime,
+            Consumer<ConfigWatch<T>> onClose) {
         this.store = store;
         this.profiles = initial.profiles();
         this.binder = Objects.requireNonNull(binder, "binder");
-        this.callbacks = callbacks;
-        this.scheduler = scheduler;
+        this.runtime = runtime;
+        this.listeners = new Listeners<>(runtime, this, MAX_BACKLOG, ConfigWatch::logListenerFailure);
         this.onClose = onClose;
         this.stored = DocumentStore.State.of(profiles, List.of());
         this.status = new ConfigStatus(initial, initial, List.of(), FeedState.RESYNCING, 0, 0);
@@ -94,13 +95,22 @@ final class ConfigWatch<T> implements LiveConfig<T>, MapListener<StoredDocument>
         if (closed) {
             throw new IllegalStateException("the configuration is closed");
         }
-        ListenerQueue<T> queue = new ListenerQueue<>(Objects.requireNonNull(listener, "listener"), callbacks);
-        listeners.add(queue);
-        queue.add(value);
-        return () -> {
-            listeners.remove(queue);
-            queue.cancelAndWait();
-        };
+        return listeners.add(Objects.requireNonNull(listener, "listener"));
+    }
+
+    private static void logListenerFailure(Throwable failure) {
+        LogEvent.CONFIG_LISTENER_FAILED
+                .on(log)
+                .setCause(withoutMessages(failure, MAX_CAUSES))
+                .log("A configuration listener failed; the stack trace omits messages, which may contain values");
+    }
+
+    private static Throwable withoutMessages(Throwable failure, int causes) {
+        Throwable cause = failure.getCause();
+        Throwable copy = new Throwable(
+                failure.getClass().getName(), cause == null || causes == 0 ? null : withoutMessages(cause, causes - 1));
+        copy.setStackTrace(failure.getStackTrace());
+        return copy;
     }
 
     @Override
@@ -164,7 +174,8 @@ final class ConfigWatch<T> implements LiveConfig<T>, MapListener<StoredDocument>
                 retryScheduled = false;
                 reconcile(retry + 1);
             };
-            scheduler.schedule(() -> callbacks.run(() -> exclusively(task)), RETRIES.delay(retry));
+            runtime.scheduler()
+                    .schedule(() -> runtime.callbacks().execute(() -> exclusively(task)), RETRIES.delay(retry));
         }
     }
 
@@ -207,7 +218,7 @@ final class ConfigWatch<T> implements LiveConfig<T>, MapListener<StoredDocument>
             value = next;
             status = nextStatus;
             if (changed) {
-                listeners.forEach(listener -> listener.add(next));
+                listeners.publish();
             }
         }
         LogEvent.CONFIG_APPLIED.on(log).log("Applied configuration {}", nextStatus.active());
@@ -237,12 +248,17 @@ final class ConfigWatch<T> implements LiveConfig<T>, MapListener<StoredDocument>
 
     @Override
     public void close() {
+        runtime.awaitCallbacks(stop());
+    }
+
+    /** Closes the watch. The future completes when its running listeners have returned. */
+    CompletableFuture<Void> stop() {
         synchronized (this) {
             closed = true;
-            listeners.forEach(ListenerQueue::cancel);
-            listeners.clear();
         }
+        CompletableFuture<Void> returned = listeners.removeAll();
         subscription.close();
         onClose.accept(this);
+        return returned;
     }
 }

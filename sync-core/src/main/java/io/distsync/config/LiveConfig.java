@@ -23,7 +23,11 @@ public interface LiveConfig<T> extends Supplier<T>, AutoCloseable {
      */
     Subscription onChange(Consumer<? super T> listener);
 
-    /** Stops following the store, without waiting for running listeners. {@link #get()} keeps the last object. */
+    /**
+     * Stops following the store and removes all listeners. Waits at most the {@linkplain
+     * io.distsync.SyncService#shutdownGrace() shutdown grace} for running listeners, except for the listener that calls
+     * this method. {@link #get()} keeps the last object.
+     */
     @Override
     void close();
 }

@@ -5,9 +5,10 @@ import io.distsync.SyncService;
 import io.distsync.error.ConflictException;
 import io.distsync.error.RejectedException;
 import io.distsync.internal.recipe.Callbacks;
+import io.distsync.internal.recipe.CloseAwaiter;
+import io.distsync.internal.recipe.RecipeRuntime;
 import io.distsync.internal.text.TopicName;
 import io.distsync.log.Text;
-import io.distsync.time.Scheduler;
 import io.distsync.time.TimeSource;
 import java.util.List;
 import java.util.Objects;
@@ -29,20 +30,18 @@ public final class SyncConfig implements AutoCloseable {
 
     private final DocumentStore store;
     private final ConfigPolicy policy;
-    private final TimeSource time;
-    private final Callbacks callbacks = new Callbacks("distsync-config-callback");
-    private final Scheduler scheduler = Scheduler.threaded("distsync-config");
-    private final Set<LiveConfig<?>> watches = ConcurrentHashMap.newKeySet();
+    private final RecipeRuntime runtime;
+    private final Set<ConfigWatch<?>> watches = ConcurrentHashMap.newKeySet();
 
     private SyncConfig(Builder builder) {
-        store = new DocumentStore(builder.service, builder.application);
+        runtime = builder.runtime.build();
+        store = new DocumentStore(runtime.service(), builder.application);
         policy = builder.policy;
-        time = builder.time;
     }
 
     /** Returns a builder for the configuration of the named application. */
     public static Builder builder(SyncService service, String application) {
-        return new Builder(Objects.requireNonNull(service, "service"), TopicName.require(application));
+        return new Builder(service, TopicName.require(application));
     }
 
     /** Reads the current document of a profile. A profile that was never written has the empty version 0. */
@@ -141,7 +140,8 @@ public final class SyncConfig implements AutoCloseable {
     }
 
     private ConfigResult.Applied plan(ConfigChange change, ConfigSnapshot current) {
-        ConfigDocument next = change.applyTo(base(change, current), policy, time.instant());
+        ConfigDocument next =
+                change.applyTo(base(change, current), policy, runtime.time().instant());
         ConfigSnapshot candidate = current.with(next);
         if (!change.isForced()) {
             try {
@@ -172,31 +172,29 @@ public final class SyncConfig implements AutoCloseable {
      * @throws InvalidConfigException if the binder rejects the initial snapshot
      */
     public <T> LiveConfig<T> watch(ConfigSnapshot initial, Function<ConfigSnapshot, T> binder) {
-        ConfigWatch<T> watch = new ConfigWatch<>(store, initial, binder, callbacks, scheduler, watches::remove);
+        ConfigWatch<T> watch = new ConfigWatch<>(store, initial, binder, runtime, watches::remove);
         watch.start();
         watches.add(watch);
         return watch;
     }
 
-    /** Closes all watches. The stored documents remain. */
+    /** Closes all watches in parallel; see {@link LiveConfig#close()}. The stored documents remain. */
     @Override
     public void close() {
-        watches.forEach(LiveConfig::close);
+        runtime.awaitCallbacks(CloseAwaiter.all(watches.stream().map(ConfigWatch::stop)));
         store.close();
-        scheduler.close();
-        callbacks.close();
+        runtime.close();
     }
 
     /** Configures and creates a {@link SyncConfig}. */
     public static final class Builder {
 
-        private final SyncService service;
+        private final RecipeRuntime.Builder runtime;
         private final String application;
         private ConfigPolicy policy = new ConfigPolicy() {};
-        private TimeSource time = TimeSource.system();
 
         private Builder(SyncService service, String application) {
-            this.service = service;
+            runtime = RecipeRuntime.builder(service, "config");
             this.application = application;
         }
 
@@ -208,10 +206,11 @@ public final class SyncConfig implements AutoCloseable {
 
         /** Sets the clock for the history. The default is the system clock. */
         public Builder time(TimeSource value) {
-            time = Objects.requireNonNull(value, "time");
+            runtime.time(value);
             return this;
         }
 
+        /** Creates the configuration, which the caller closes before the service. Does not access the store. */
         public SyncConfig build() {
             return new SyncConfig(this);
         }

@@ -6,14 +6,13 @@ import io.distsync.backend.Subscription;
 import io.distsync.concurrent.Mailbox;
 import io.distsync.error.ServiceClosedException;
 import io.distsync.internal.lease.EntryCommitter;
-import io.distsync.internal.lease.LeaseKeeper;
 import io.distsync.internal.lease.LeasedEntry;
 import io.distsync.internal.lease.LeasedEntry.Write;
 import io.distsync.internal.recipe.Callbacks;
 import io.distsync.internal.recipe.CloseAwaiter;
+import io.distsync.internal.recipe.RecipeRuntime;
 import io.distsync.log.Text;
 import io.distsync.time.Scheduler;
-import io.distsync.time.TimeSource;
 import io.distsync.version.Limits;
 import io.distsync.version.Version;
 import java.time.Duration;
@@ -53,7 +52,7 @@ public final class LeasedCounter implements AutoCloseable {
     private final String name;
     private final SyncMap<Long> map;
     private final Settings settings;
-    private final LeaseKeeper keeper;
+    private final Scheduler scheduler;
     private final Mailbox mailbox = Mailbox.direct(Callbacks::logFailure);
     private final LeasedEntry.Context<Long> entries;
     private final EntryCommitter<Long> committer;
@@ -72,7 +71,7 @@ public final class LeasedCounter implements AutoCloseable {
     private volatile long localTotal;
     private boolean closed;
 
-    record Settings(Duration lease, Duration interval, TimeSource time, Scheduler scheduler) {}
+    record Settings(Duration lease, Duration interval) {}
 
     /** This node's contribution to one key. */
     private final class Share {
@@ -103,12 +102,12 @@ public final class LeasedCounter implements AutoCloseable {
         }
     }
 
-    LeasedCounter(String name, SyncMap<Long> map, Settings settings) {
+    LeasedCounter(String name, SyncMap<Long> map, RecipeRuntime runtime, Settings settings) {
         this.name = name;
         this.map = map;
         this.settings = settings;
-        keeper = new LeaseKeeper(settings.time(), settings.scheduler());
-        entries = new LeasedEntry.Context<>(map, keeper, mailbox::post);
+        scheduler = runtime.scheduler();
+        entries = new LeasedEntry.Context<>(map, runtime.keeper(), mailbox::post);
         committer = new EntryCommitter<>(entries);
         subscription = map.follow(Scope.entries(), Version.ABSENT, remoteShares);
     }
@@ -153,7 +152,7 @@ public final class LeasedCounter implements AutoCloseable {
 
     private synchronized void scheduleFlush(Duration delay) {
         if (flushTimer == null) {
-            flushTimer = settings.scheduler().schedule(() -> mailbox.post(this::flush), delay);
+            flushTimer = scheduler.schedule(() -> mailbox.post(this::flush), delay);
         }
     }
 
@@ -268,8 +267,9 @@ public final class LeasedCounter implements AutoCloseable {
         return lastFlush;
     }
 
+    /** Stops renewing the shares that the store still has, so that they expire. */
     void finishClose() {
-        keeper.close();
+        mailbox.post(() -> shares.values().forEach(share -> share.entry.release()));
         subscription.close();
         map.close();
     }

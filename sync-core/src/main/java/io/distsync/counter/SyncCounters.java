@@ -8,14 +8,12 @@ import io.distsync.error.ServiceClosedException;
 import io.distsync.internal.lease.LeaseKeeper;
 import io.distsync.internal.recipe.CloseAwaiter;
 import io.distsync.internal.text.TopicName;
+import io.distsync.internal.recipe.RecipeRuntime;
 import io.distsync.log.Text;
 import io.distsync.time.Scheduler;
 import io.distsync.time.TimeSource;
 import java.time.Duration;
-import java.util.Objects;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Provides cluster-wide counters of past events ({@link SyncCounter}) and of current activity ({@link LeasedCounter}).
@@ -35,19 +33,15 @@ public final class SyncCounters implements AutoCloseable {
         TopicOwner.declare(DEFAULT_PREFIX + LEASED, Trait.UNTRACED);
     }
 
-    private final SyncService service;
-    private final String prefix;
+    private final RecipeRuntime runtime;
     private final LeasedCounter.Settings settings;
-    private final Scheduler scheduler;
     private volatile boolean closed;
     private final ConcurrentHashMap<String, SyncCounter> counters = new ConcurrentHashMap<>();
     private final ConcurrentHashMap<String, LeasedCounter> leased = new ConcurrentHashMap<>();
 
     private SyncCounters(Builder builder) {
-        service = builder.service;
-        prefix = builder.prefix;
-        scheduler = Scheduler.givenOrThreaded(builder.scheduler, "distsync-counters");
-        settings = new LeasedCounter.Settings(builder.lease, builder.interval, builder.time, scheduler);
+        runtime = builder.runtime.build();
+        settings = new LeasedCounter.Settings(builder.lease, builder.interval);
     }
 
     /** Creates counters with default settings. The caller closes the counters first and then the service. */
@@ -57,7 +51,7 @@ public final class SyncCounters implements AutoCloseable {
 
     /** Returns a builder for counters that use the service. */
     public static Builder builder(SyncService service) {
-        return new Builder(Objects.requireNonNull(service, "service"));
+        return new Builder(service);
     }
 
     /**
@@ -67,11 +61,12 @@ public final class SyncCounters implements AutoCloseable {
      */
     public SyncCounter counter(String name) {
         return counters.computeIfAbsent(
-                name, same -> new SyncCounter(name, service.map(Topic.of(topicOf(name), Long.class))));
+                name, same -> new SyncCounter(name, runtime.service().map(Topic.of(topicOf(name), Long.class))));
     }
 
     /** Returns the topic name, with a digest if it would otherwise collide with the topic of a leased counter. */
     private String topicOf(String name) {
+        String prefix = runtime.prefix();
         return name.startsWith(LEASED) ? TopicName.withDigest(prefix, name) : TopicName.of(prefix, name);
     }
 
@@ -87,7 +82,10 @@ public final class SyncCounters implements AutoCloseable {
         LeasedCounter counter = leased.computeIfAbsent(
                 name,
                 same -> new LeasedCounter(
-                        name, service.map(Topic.of(TopicName.of(prefix + LEASED, name), Long.class)), settings));
+                        name,
+                        runtime.service().map(Topic.of(TopicName.of(runtime.prefix() + LEASED, name), Long.class)),
+                        runtime,
+                        settings));
         if (closed) { // A concurrent close() may have missed the counter.
             counter.close();
             requireOpen(name);
@@ -105,31 +103,26 @@ public final class SyncCounters implements AutoCloseable {
     @Override
     public void close() {
         closed = true;
-        CompletableFuture<?>[] closing =
-                leased.values().stream().map(LeasedCounter::startClose).toArray(CompletableFuture[]::new);
-        CloseAwaiter.await(CompletableFuture.allOf(closing));
+        CloseAwaiter.await(CloseAwaiter.all(leased.values().stream().map(LeasedCounter::startClose)));
         leased.values().forEach(LeasedCounter::finishClose);
         counters.values().forEach(SyncCounter::close);
-        scheduler.close();
+        runtime.close();
     }
 
     /** A builder for {@link SyncCounters}. */
     public static final class Builder {
 
-        private final SyncService service;
-        private String prefix = DEFAULT_PREFIX;
+        private final RecipeRuntime.Builder runtime;
         private Duration lease = Duration.ofSeconds(15);
         private Duration interval = Duration.ofMillis(100);
-        private TimeSource time = TimeSource.system();
-        private @Nullable Scheduler scheduler;
 
         private Builder(SyncService service) {
-            this.service = service;
+            runtime = RecipeRuntime.builder(service, "counters").prefix(DEFAULT_PREFIX);
         }
 
         /** Sets the prefix of the topic names. The default is {@code counter:}. */
         public Builder prefix(String value) {
-            prefix = Objects.requireNonNull(value, "prefix");
+            runtime.prefix(value);
             return this;
         }
 
@@ -159,16 +152,17 @@ public final class SyncCounters implements AutoCloseable {
 
         /** Sets the clock that measures leases. */
         public Builder time(TimeSource value) {
-            time = Objects.requireNonNull(value, "time");
+            runtime.time(value);
             return this;
         }
 
         /** Sets the scheduler for timers, which the caller must close. The default is a dedicated thread. */
         public Builder scheduler(Scheduler value) {
-            scheduler = Objects.requireNonNull(value, "scheduler");
+            runtime.scheduler(value);
             return this;
         }
 
+        /** Creates the counters, which the caller closes before the service. Does not access the store. */
         public SyncCounters build() {
             return new SyncCounters(this);
         }

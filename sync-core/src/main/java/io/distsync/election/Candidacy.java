@@ -32,7 +32,8 @@ public interface Candidacy extends AutoCloseable {
 
     /**
      * Ends the current term, if any, and leaves the election, so the next candidate is elected as soon as {@code
-     * revoked} has returned. Waits at most five seconds for {@code revoked} and for the store. A call from this
+     * revoked} has returned. Waits for the listener and for the store, at most for the {@linkplain
+     * io.distsync.SyncService#shutdownGrace() shutdown grace} or five seconds, whichever is longer. A call from this
      * candidacy's listener does not wait. This method is idempotent and never throws.
      */
     @Override

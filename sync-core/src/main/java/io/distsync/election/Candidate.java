@@ -13,7 +13,6 @@ import io.distsync.election.ElectionRule.Self;
 import io.distsync.election.ElectionRule.Step;
 import io.distsync.election.ElectionRule.Vacate;
 import io.distsync.internal.lease.LeasedEntry;
-import io.distsync.internal.recipe.CloseAwaiter;
 import io.distsync.lease.LossReason;
 import io.distsync.log.LogEvent;
 import io.distsync.time.Scheduler;
@@ -78,8 +77,8 @@ final class Candidate implements Candidacy {
         this.elections = elections;
         this.name = name;
         this.options = options;
-        timers = new Timers(mailbox, elections.scheduler());
-        topic = new ElectionTopic(elections, mailbox, map, options.lease(), this::step, this::stop);
+        timers = new Timers(mailbox, elections.runtime().scheduler());
+        topic = new ElectionTopic(elections.runtime(), mailbox, map, options.lease(), this::step, this::stop);
         notifier = new LeadershipNotifier(elections, name, listener, mailbox);
         health = options.health() == null
                 ? null
@@ -138,9 +137,13 @@ final class Candidate implements Candidacy {
     @Override
     public void close() {
         CompletableFuture<Void> left = leave();
-        if (!notifier.isListenerThread()) {
-            CloseAwaiter.await(left);
+        if (!isListenerThread()) {
+            elections.runtime().awaitHandOver(left);
         }
+    }
+
+    boolean isListenerThread() {
+        return notifier.isListenerThread();
     }
 
     /** Ends the term and leaves the queue. The future completes after the store has deleted the entry. */
@@ -173,7 +176,7 @@ final class Candidate implements Candidacy {
         if (term != null || (succession != null && succession.leader() != null && !succession.isLedBy(id))) {
             decided.complete(null);
         }
-        perform(ElectionRule.next(self(), succession, elections.now()));
+        perform(ElectionRule.next(self(), succession, elections.runtime().time().nanos()));
     }
 
     private Self self() {
@@ -241,7 +244,7 @@ final class Candidate implements Candidacy {
     }
 
     private Member member() {
-        return options.member(id, elections.owner(), elections.epochMillis());
+        return options.member(id, elections.owner(), elections.runtime().time().epochMillis());
     }
 
     private void releaseQueueEntry() {

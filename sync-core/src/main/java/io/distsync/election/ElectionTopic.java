@@ -17,6 +17,7 @@ import io.distsync.error.UndecodableStateException;
 import io.distsync.internal.lease.EntryCommitter;
 import io.distsync.internal.lease.LeasedEntry;
 import io.distsync.internal.lease.LeasedEntry.Write;
+import io.distsync.internal.recipe.RecipeRuntime;
 import io.distsync.internal.text.TopicName;
 import io.distsync.lease.LossReason;
 import io.distsync.log.LogEvent;
@@ -46,7 +47,7 @@ final class ElectionTopic {
     private static final Logger log = LoggerFactory.getLogger(ElectionTopic.class);
     private static final Duration RETRY_DELAY = Duration.ofMillis(100);
 
-    private final SyncElections elections;
+    private final RecipeRuntime runtime;
     private final Mailbox mailbox;
     private final Timers timers;
     private final SyncMap<Member> map;
@@ -72,20 +73,20 @@ final class ElectionTopic {
 
     /** @param onChange runs when the entries have changed or the next commit may be sent */
     ElectionTopic(
-            SyncElections elections,
+            RecipeRuntime runtime,
             Mailbox mailbox,
             SyncMap<Member> map,
             Duration lease,
             Runnable onChange,
             Runnable onServiceClosed) {
-        this.elections = elections;
+        this.runtime = runtime;
         this.mailbox = mailbox;
         this.map = map;
         this.lease = lease;
         this.onChange = onChange;
         this.onServiceClosed = onServiceClosed;
-        timers = new Timers(mailbox, elections.scheduler());
-        entries = new LeasedEntry.Context<>(map, elections.keeper(), mailbox::post);
+        timers = new Timers(mailbox, runtime.scheduler());
+        entries = new LeasedEntry.Context<>(map, runtime.keeper(), mailbox::post);
         committer = new EntryCommitter<>(entries);
         replica = map.replica();
         printableName = Text.printable(TopicName.given(map.topic().name()));
@@ -157,7 +158,7 @@ final class ElectionTopic {
         read(() -> map.readAllAsync(""), page -> {
             polledHead = page.head();
             requiredHead = polledHead;
-            succession.replace(page.entries(), polledHead, elections.now());
+            succession.replace(page.entries(), polledHead, runtime.time().nanos());
             onChange.run();
         });
     }
@@ -184,7 +185,7 @@ final class ElectionTopic {
             mailbox.post(() -> {
                 if (awaitingSnapshot || head.isNewerThan(succession.head())) {
                     awaitingSnapshot = false;
-                    succession.replace(snapshot, head, elections.now());
+                    succession.replace(snapshot, head, runtime.time().nanos());
                     onChange.run();
                 }
             });
@@ -193,7 +194,7 @@ final class ElectionTopic {
         @Override
         public void onChanges(List<MapChange<Member>> changes) {
             mailbox.post(() -> {
-                succession.apply(changes, elections.now());
+                succession.apply(changes, runtime.time().nanos());
                 if (changes.stream().anyMatch(ElectionTopic::removesLeader)) {
                     endBackoff(); // An undecodable leader entry may have caused the back-off.
                 }

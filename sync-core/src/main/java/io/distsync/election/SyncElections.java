@@ -6,10 +6,9 @@ import io.distsync.Topic;
 import io.distsync.TopicOwner;
 import io.distsync.TopicOwner.Trait;
 import io.distsync.error.ServiceClosedException;
-import io.distsync.internal.lease.LeaseKeeper;
-import io.distsync.internal.recipe.Callbacks;
 import io.distsync.internal.recipe.CloseAwaiter;
 import io.distsync.internal.text.TopicName;
+import io.distsync.internal.recipe.RecipeRuntime;
 import io.distsync.log.LogEvent;
 import io.distsync.log.Text;
 import io.distsync.time.Scheduler;
@@ -22,7 +21,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import org.jspecify.annotations.Nullable;
+import java.util.concurrent.ExecutorService;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -57,27 +56,17 @@ public final class SyncElections implements AutoCloseable {
 
     private static final Duration IDLE_EXPIRY = Duration.ofHours(1);
 
-    private final SyncService service;
-    private final String prefix;
+    private final RecipeRuntime runtime;
     private final String owner;
     private final CandidateOptions defaults;
-    private final TimeSource time;
-    private final Scheduler scheduler;
-    private final LeaseKeeper keeper;
-    private final Callbacks callbacks;
     private final Set<Candidate> candidates = ConcurrentHashMap.newKeySet();
     private final Set<DefaultElectionView> views = ConcurrentHashMap.newKeySet();
     private volatile boolean closed;
 
     private SyncElections(Builder builder) {
-        service = builder.service;
-        prefix = builder.prefix;
+        runtime = builder.runtime.build();
         owner = builder.owner;
         defaults = builder.defaults;
-        time = builder.time;
-        scheduler = Scheduler.givenOrThreaded(builder.scheduler, "distsync-elections");
-        keeper = new LeaseKeeper(time, scheduler);
-        callbacks = builder.callbacks == null ? new Callbacks("distsync-elections-callback") : builder.callbacks;
     }
 
     /** Creates elections with default settings. The caller closes the elections first and then the service. */
@@ -87,7 +76,7 @@ public final class SyncElections implements AutoCloseable {
 
     /** Returns a builder for elections that use the service. */
     public static Builder builder(SyncService service) {
-        return new Builder(Objects.requireNonNull(service, "service"));
+        return new Builder(service);
     }
 
     /** Calls {@link #join(String, CandidateOptions, LeadershipListener)} with the default options. */
@@ -140,36 +129,31 @@ public final class SyncElections implements AutoCloseable {
     }
 
     /**
-     * Ends all terms and leaves all elections, so successors are elected immediately. Waits at most five seconds for
-     * the {@code revoked} callbacks and for the store. Then abandons the remaining candidacies, which takes at most
-     * five more seconds. Never throws.
+     * Ends all terms and leaves all elections in parallel; see {@link Candidacy#close()}. Then abandons the remaining
+     * candidacies, which takes at most five more seconds. A call from a {@link LeadershipListener} does not wait. Never
+     * throws.
      */
     @Override
     public void close() {
-        synchronized (this) {
-            if (closed) {
-                return;
-            }
-            closed = true;
+        closed = true;
+        CompletableFuture<Void> left = CloseAwaiter.all(candidates.stream().map(Candidate::leave));
+        if (candidates.stream().anyMatch(Candidate::isListenerThread)) {
+            runtime.callbacks().execute(this::close);
+            return;
         }
-        CloseAwaiter.await(all(candidates.stream().map(Candidate::leave).toList()));
-        CloseAwaiter.await(all(candidates.stream().map(Candidate::abandon).toList()));
+        runtime.awaitHandOver(left);
+        CloseAwaiter.await(CloseAwaiter.all(candidates.stream().map(Candidate::abandon)));
         Set.copyOf(views).forEach(DefaultElectionView::close);
-        keeper.close();
-        scheduler.close();
-        callbacks.close();
-    }
-
-    private static CompletableFuture<?> all(List<CompletableFuture<Void>> futures) {
-        return CompletableFuture.allOf(futures.toArray(CompletableFuture[]::new));
+        runtime.close();
     }
 
     private SyncMap<Member> open(String name) {
-        Topic<Member> topic = Topic.of(TopicName.of(prefix, name), Member.class).withIdleExpiry(IDLE_EXPIRY);
+        Topic<Member> topic =
+                Topic.of(TopicName.of(runtime.prefix(), name), Member.class).withIdleExpiry(IDLE_EXPIRY);
         if (closed) {
             throw closedException(name);
         }
-        return service.map(topic);
+        return runtime.service().map(topic);
     }
 
     private static ServiceClosedException closedException(String name) {
@@ -191,33 +175,21 @@ public final class SyncElections implements AutoCloseable {
         return closed;
     }
 
-    LeaseKeeper keeper() {
-        return keeper;
+    RecipeRuntime runtime() {
+        return runtime;
     }
 
     String owner() {
         return owner;
     }
 
-    long now() {
-        return time.nanos();
-    }
-
-    long epochMillis() {
-        return time.epochMillis();
-    }
-
-    Scheduler scheduler() {
-        return scheduler;
-    }
-
     /**
-     * Runs a task that may call application code on a callback thread, or on the calling thread after close. Returns
-     * false if the task will not run because the JVM cannot create a thread.
+     * Runs a task that may call application code on a callback thread. Returns false if the task will not run because
+     * the JVM cannot create a thread, so that the candidate can step down in favour of another node.
      */
     boolean runCallback(Runnable task) {
         try {
-            callbacks.run(task);
+            runtime.callbacks().executeOrFail(task);
             return true;
         } catch (Throwable e) {
             LogEvent.ELECTION_NO_THREAD
@@ -231,21 +203,17 @@ public final class SyncElections implements AutoCloseable {
     /** A builder for {@link SyncElections}. */
     public static final class Builder {
 
-        private final SyncService service;
-        private String prefix = OWNER.prefix();
+        private final RecipeRuntime.Builder runtime;
         private String owner = "";
         private CandidateOptions defaults = CandidateOptions.defaults();
-        private TimeSource time = TimeSource.system();
-        private @Nullable Scheduler scheduler;
-        private @Nullable Callbacks callbacks;
 
         private Builder(SyncService service) {
-            this.service = service;
+            runtime = RecipeRuntime.builder(service, "elections").prefix(OWNER.prefix());
         }
 
         /** Sets the prefix of the topic names. The default is {@code election:}. */
         public Builder prefix(String value) {
-            prefix = Objects.requireNonNull(value, "prefix");
+            runtime.prefix(value);
             return this;
         }
 
@@ -263,22 +231,23 @@ public final class SyncElections implements AutoCloseable {
 
         /** Sets the clock that measures leases. */
         public Builder time(TimeSource value) {
-            time = Objects.requireNonNull(value, "time");
+            runtime.time(value);
             return this;
         }
 
         /** Sets the scheduler for timers, which the caller must close. The default is a dedicated thread. */
         public Builder scheduler(Scheduler value) {
-            scheduler = Objects.requireNonNull(value, "scheduler");
+            runtime.scheduler(value);
             return this;
         }
 
         /** Sets the callback pool for a test. The elections close the pool. */
-        Builder callbacks(Callbacks value) {
-            callbacks = value;
+        Builder callbackPool(ExecutorService value) {
+            runtime.callbackPool(() -> value);
             return this;
         }
 
+        /** Creates the elections, which the caller closes before the service. Does not access the store. */
         public SyncElections build() {
             return new SyncElections(this);
         }

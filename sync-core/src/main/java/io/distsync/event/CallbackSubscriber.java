@@ -1,53 +1,51 @@
 package io.distsync.event;
 
 import io.distsync.backend.Subscription;
+import io.distsync.internal.recipe.CallbackGate;
+import io.distsync.internal.recipe.RecipeRuntime;
 import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Flow;
 import java.util.function.Consumer;
-import org.jspecify.annotations.Nullable;
 
 /** Adapts two callbacks to a subscriber with unlimited demand. */
 final class CallbackSubscriber<T> implements Flow.Subscriber<T>, Subscription {
 
-    /* Threads. The callbacks run under the monitor, so close() waits for a running callback. */
+    /* Threads. The publisher calls onSubscribe before any thread can call close(), and its calls never overlap. */
 
+    private final RecipeRuntime runtime;
+    private final CallbackGate gate = new CallbackGate();
     private final Consumer<? super T> onEvent;
     private final Consumer<? super Throwable> onError;
-    private Flow.@Nullable Subscription subscription;
-    private volatile boolean closed;
+    private volatile Runnable cancel = () -> {};
 
-    CallbackSubscriber(Consumer<? super T> onEvent, Consumer<? super Throwable> onError) {
+    CallbackSubscriber(RecipeRuntime runtime, Consumer<? super T> onEvent, Consumer<? super Throwable> onError) {
+        this.runtime = runtime;
         this.onEvent = Objects.requireNonNull(onEvent, "onEvent");
         this.onError = Objects.requireNonNull(onError, "onError");
     }
 
     @Override
-    public synchronized void onSubscribe(Flow.Subscription started) {
-        subscription = started;
-        if (closed) {
-            started.cancel();
-        } else {
-            started.request(Long.MAX_VALUE);
-        }
+    public void onSubscribe(Flow.Subscription subscription) {
+        cancel = subscription::cancel;
+        subscription.request(Long.MAX_VALUE);
     }
 
     @Override
-    public synchronized void onNext(T event) {
+    public void onNext(T event) {
         try {
-            if (!closed) {
-                onEvent.accept(event);
-            }
+            gate.run(() -> onEvent.accept(event));
         } catch (RuntimeException e) {
             onError(e);
         }
     }
 
     @Override
-    public synchronized void onError(Throwable failure) {
-        if (!closed) {
+    public void onError(Throwable failure) {
+        gate.run(() -> {
             close();
             onError.accept(failure);
-        }
+        });
     }
 
     @Override
@@ -55,11 +53,8 @@ final class CallbackSubscriber<T> implements Flow.Subscriber<T>, Subscription {
 
     @Override
     public void close() {
-        closed = true;
-        synchronized (this) {
-            if (subscription != null) {
-                subscription.cancel();
-            }
-        }
+        CompletableFuture<Void> returned = gate.close();
+        cancel.run();
+        runtime.awaitCallbacks(returned);
     }
 }

@@ -10,6 +10,7 @@ import io.distsync.error.ServiceClosedException;
 import io.distsync.internal.recipe.Callbacks;
 import io.distsync.internal.recipe.CloseAwaiter;
 import io.distsync.internal.service.RawTopic;
+import io.distsync.internal.recipe.RecipeRuntime;
 import io.distsync.log.Text;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -18,11 +19,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.ThreadPoolExecutor;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiFunction;
 import java.util.function.Function;
@@ -50,8 +48,8 @@ final class EventLog<E> {
     private final Supplier<Map<String, String>> callerMetadata;
     private final RawTopic topic;
     private final long maxBytes;
-    private final Callbacks threads = new Callbacks("distsync-events");
-    private final Callbacks readThreads = new Callbacks(readPool());
+    private final RecipeRuntime runtime;
+    private final Callbacks readThreads;
     private final EventWork work = new EventWork();
     private final Appender appender;
     private final AppendWatch watch;
@@ -73,20 +71,15 @@ final class EventLog<E> {
         this.callerMetadata = callerMetadata;
         this.topic = new RawTopic(service, OWNER.topicName(name), RETENTION);
         this.maxBytes = maxBytes == null ? defaultMaxBytes(topic.limits().name()) : maxBytes;
-        this.appender = new Appender(name, topic, this.maxBytes, idempotencyWindow, threads::run);
+        this.runtime = RecipeRuntime.builder(service, "events")
+                .scheduler(topic.timer())
+                .callbackPool(() -> Callbacks.growingPool("distsync-events"))
+                .build();
+        this.readThreads =
+                new Callbacks(Callbacks.limitedPool("distsync-events-read", READ_THREADS), runtime.scheduler());
+        this.appender = new Appender(name, topic, this.maxBytes, idempotencyWindow, runtime.callbacks());
         this.watch = new AppendWatch(topic);
-        this.streamWatch = new StreamWatch(topic.map(), readThreads::run);
-    }
-
-    private static ExecutorService readPool() {
-        ThreadPoolExecutor pool = new ThreadPoolExecutor(
-                READ_THREADS, READ_THREADS, 1, TimeUnit.MINUTES, new LinkedBlockingQueue<>(), task -> {
-                    Thread thread = new Thread(task, "distsync-events-read");
-                    thread.setDaemon(true);
-                    return thread;
-                });
-        pool.allowCoreThreadTimeOut(true);
-        return pool;
+        this.streamWatch = new StreamWatch(topic.map(), readThreads);
     }
 
     private static long defaultMaxBytes(String mode) {
@@ -204,13 +197,17 @@ final class EventLog<E> {
         return topic.map();
     }
 
+    RecipeRuntime runtime() {
+        return runtime;
+    }
+
     Executor threads() {
-        return threads::run;
+        return runtime.callbacks();
     }
 
     /** Returns the threads for tasks that read from the store and call no application code. */
     Executor readThreads() {
-        return readThreads::run;
+        return readThreads;
     }
 
     EventWork work() {
@@ -239,14 +236,24 @@ final class EventLog<E> {
         }
     }
 
+    /** Waits until projections have stopped and left their elections, unless the caller is a handler. */
+    void awaitHandOver(CompletableFuture<Void> left) {
+        if (!work.isHandlerThread()) {
+            runtime.awaitHandOver(left);
+        }
+    }
+
     void close() {
         synchronized (this) {
             closed = true;
         }
         CloseAwaiter.await(appender.flush());
         topic.map().close();
-        work.await(work.suspend());
+        CompletableFuture<Void> delivered = work.suspend();
+        if (!work.isHandlerThread()) {
+            runtime.awaitCallbacks(delivered);
+        }
         readThreads.close();
-        threads.close();
+        runtime.close();
     }
 }

@@ -6,6 +6,7 @@ import io.distsync.backend.Selection;
 import io.distsync.backend.Subscription;
 import io.distsync.error.RejectedException;
 import io.distsync.error.UndecodableStateException;
+import io.distsync.internal.recipe.CloseAwaiter;
 import io.distsync.log.Text;
 import io.distsync.time.Scheduler;
 import io.distsync.version.Limits;
@@ -273,7 +274,7 @@ public final class EventStore<E> implements AutoCloseable {
     public Subscription subscribe(
             Version after, Consumer<? super RecordedEvent<E>> onEvent, Consumer<? super Throwable> onError) {
         log.requireOpen();
-        CallbackSubscriber<RecordedEvent<E>> subscriber = new CallbackSubscriber<>(onEvent, onError);
+        CallbackSubscriber<RecordedEvent<E>> subscriber = new CallbackSubscriber<>(log.runtime(), onEvent, onError);
         publisher(after).subscribe(subscriber);
         return subscriber;
     }
@@ -417,10 +418,15 @@ public final class EventStore<E> implements AutoCloseable {
         return log.work();
     }
 
-    /** Closes the projections and ends the subscriptions. Waits up to five seconds each for pending appends and running callbacks. */
+    /**
+     * Closes the projections in parallel; see {@link Projection#close()}. Then ends the subscriptions, and waits at most
+     * five seconds for pending appends and the {@linkplain SyncService#shutdownGrace() shutdown grace} for running
+     * subscribers.
+     */
     @Override
     public void close() {
-        var unused = log.work().suspend(); // All projections stop at once, although they close one by one.
+        var unused = log.work().suspend();
+        log.awaitHandOver(CloseAwaiter.all(projections.all().stream().map(Projection::leave)));
         projections.close();
         log.close();
     }
@@ -471,6 +477,7 @@ public final class EventStore<E> implements AutoCloseable {
             return this;
         }
 
+        /** Opens the event store, which the caller closes before the service. Does not access the store. */
         public EventStore<E> build() {
             return new EventStore<>(
                     new EventLog<>(service, name, types, metadata, maxBytes, idempotencyWindow), scheduler);

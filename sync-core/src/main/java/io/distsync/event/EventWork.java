@@ -1,7 +1,6 @@
 package io.distsync.event;
 
 import io.distsync.backend.Subscription;
-import io.distsync.internal.recipe.CloseAwaiter;
 import java.util.HashSet;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -91,14 +90,8 @@ final class EventWork implements EventProcessing {
         }
     }
 
-    /** Waits up to five seconds for stopping work, unless the caller is a handler, which could wait for itself. */
-    void await(CompletableFuture<Void> stopped) {
-        if (!isHandlerThread()) {
-            CloseAwaiter.await(stopped);
-        }
-    }
-
-    private synchronized boolean isHandlerThread() {
+    /** Returns whether the current thread runs a handler, and therefore must not wait for the handlers. */
+    synchronized boolean isHandlerThread() {
         return threads.contains(Thread.currentThread());
     }
 }

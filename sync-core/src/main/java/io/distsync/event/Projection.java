@@ -168,13 +168,22 @@ public final class Projection implements AutoCloseable {
     }
 
     /**
-     * Ends this node's participation, so another node can become the owner. Waits up to five seconds for the current
-     * event. If its handler takes longer, this node remains the owner until the handler returns.
+     * Ends this node's participation, so another node can become the owner. Waits for the current event, at most
+     * for the {@linkplain io.distsync.SyncService#shutdownGrace() shutdown grace} or five seconds, whichever is longer.
+     * If its handler takes longer, this node remains the owner until the handler returns. A call from a handler does
+     * not wait.
      */
     @Override
     public void close() {
         closed = true;
-        work().await(leave());
+        definition.events().awaitHandOver(leave());
+        release();
+    }
+
+    /** Closes the projection without waiting for its handler. */
+    void release() {
+        closed = true;
+        var unused = leave();
         synchronized (this) {
             while (!resources.isEmpty()) {
                 resources.pop().close();
@@ -183,7 +192,8 @@ public final class Projection implements AutoCloseable {
         control.failWaiters(closedException());
     }
 
-    private synchronized CompletableFuture<Void> leave() {
+    /** Stops the run. The future completes when its handler has returned and this node has left the election. */
+    synchronized CompletableFuture<Void> leave() {
         ProjectionRun<?> current = run;
         if (current != null) {
             run = null;

@@ -88,8 +88,9 @@ final class ProjectionRegistry {
         });
     }
 
+    /** Closes the projections, without waiting for their handlers. */
     void close() {
-        all().forEach(Projection::close);
+        all().forEach(Projection::release);
         records.close();
     }
 }

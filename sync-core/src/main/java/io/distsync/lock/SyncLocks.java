@@ -4,6 +4,7 @@ import io.distsync.SyncService;
 import io.distsync.TopicOwner;
 import io.distsync.TopicOwner.Trait;
 import io.distsync.error.NotAppliedException;
+import io.distsync.internal.recipe.RecipeRuntime;
 import io.distsync.lease.HeldAction;
 import io.distsync.lease.HeldCall;
 import io.distsync.lease.HoldMetrics;
@@ -19,7 +20,6 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Fair, cluster-wide locks. Each name has at most one exclusive holder at a time, and requests are granted in arrival
@@ -58,10 +58,7 @@ public final class SyncLocks implements AutoCloseable {
     private final LockOptions defaults;
 
     private SyncLocks(Builder builder) {
-        queues = new LeaseQueues(
-                new LeaseQueues.Settings(
-                        builder.service, "lock", builder.prefix, IDLE, builder.time, builder.scheduler),
-                builder.metrics);
+        queues = new LeaseQueues(builder.runtime.build(), "lock", IDLE, builder.metrics);
         owner = builder.owner;
         defaults = builder.defaults;
     }
@@ -73,7 +70,7 @@ public final class SyncLocks implements AutoCloseable {
 
     /** Returns a builder for locks on the given service. */
     public static Builder builder(SyncService service) {
-        return new Builder(Objects.requireNonNull(service, "service"));
+        return new Builder(service);
     }
 
     /** Calls {@link #tryLock(String, Duration, LockOptions)} with the default options. */
@@ -197,21 +194,18 @@ public final class SyncLocks implements AutoCloseable {
     /** A builder for {@link SyncLocks}. */
     public static final class Builder {
 
-        private final SyncService service;
-        private String prefix = OWNER.prefix();
+        private final RecipeRuntime.Builder runtime;
         private String owner = "";
         private LockOptions defaults = LockOptions.defaults();
-        private TimeSource time = TimeSource.system();
         private HoldMetrics metrics = HoldMetrics.NONE;
-        private @Nullable Scheduler scheduler;
 
         private Builder(SyncService service) {
-            this.service = service;
+            runtime = RecipeRuntime.builder(service, "locks").prefix(OWNER.prefix());
         }
 
         /** Sets the prefix that turns a lock name into a topic name. The default is {@code lock:}. */
         public Builder prefix(String value) {
-            prefix = Objects.requireNonNull(value, "prefix");
+            runtime.prefix(value);
             return this;
         }
 
@@ -232,7 +226,7 @@ public final class SyncLocks implements AutoCloseable {
 
         /** Sets the clock that measures leases. The default is the system clock. */
         public Builder time(TimeSource value) {
-            time = Objects.requireNonNull(value, "time");
+            runtime.time(value);
             return this;
         }
 
@@ -247,10 +241,11 @@ public final class SyncLocks implements AutoCloseable {
          * thread.
          */
         public Builder scheduler(Scheduler value) {
-            scheduler = Objects.requireNonNull(value, "scheduler");
+            runtime.scheduler(value);
             return this;
         }
 
+        /** Creates the locks, which the caller closes before the service. Does not access the store. */
         public SyncLocks build() {
             return new SyncLocks(this);
         }

@@ -20,6 +20,10 @@ public enum LogEvent {
             "sync.callback.failed",
             Level.ERROR,
             "an application's callback for a lock, permit or other leased resource threw, or a step of a registration or counter failed"),
+    CALLBACK_OUTLASTED_CLOSE(
+            "sync.callback.outlasted_close",
+            Level.WARN,
+            "a listener of a configuration or an event store did not return within the shutdown grace"),
     LEASE_LOSS_CALLBACK_FAILED("sync.lease.loss_untold", Level.ERROR, "a callback for a lost lease threw"),
     PIPELINE_FORESIGHT_FAILED(
             "sync.pipeline.foresight_failed",

@@ -34,7 +34,7 @@ final class Hold {
     private Hold(LocalQueue queue, QueueEntry entry) {
         this.queue = queue;
         this.entry = entry;
-        this.since = queue.context().time().instant();
+        this.since = queue.runtime().time().instant();
     }
 
     static Hold start(LocalQueue queue, QueueEntry entry, @Nullable Duration maximumHold) {
@@ -93,7 +93,7 @@ final class Hold {
         }
         cancelTimer();
         maximumHoldTimer =
-                queue.context().scheduler().schedule(() -> entry.leased().lose(LossReason.MAXIMUM_HOLD), maximumHold);
+                queue.runtime().scheduler().schedule(() -> entry.leased().lose(LossReason.MAXIMUM_HOLD), maximumHold);
         return true;
     }
 
@@ -114,7 +114,7 @@ final class Hold {
     }
 
     void onLost(Consumer<LossReason> callback) {
-        var unused = lost.thenAccept(reason -> queue.context().callbacks().run(() -> callback.accept(reason)));
+        var unused = lost.thenAccept(reason -> queue.runtime().callbacks().execute(() -> callback.accept(reason)));
     }
 
     void notifyLost(LossReason reason) {

@@ -77,7 +77,7 @@ public final class HoldHandle {
     /** Releases this handle without blocking. The future completes on a callback thread. */
     public CompletableFuture<Release> releaseAsync() {
         return releaseOnce(null)
-                .thenApplyAsync(outcome -> outcome, hold.queue().context().callbacks()::run);
+                .thenApplyAsync(outcome -> outcome, hold.queue().runtime().callbacks());
     }
 
     private CompletableFuture<Release> releaseOnce(@Nullable Executor caller) {

@@ -1,11 +1,12 @@
 package io.distsync.queue;
 
-import io.distsync.SyncService;
+import io.distsync.SyncMap;
 import io.distsync.Topic;
 import io.distsync.concurrent.HelpingWaiter;
 import io.distsync.error.NotAppliedException;
 import io.distsync.error.ServiceClosedException;
 import io.distsync.internal.recipe.CloseAwaiter;
+import io.distsync.internal.recipe.RecipeRuntime;
 import io.distsync.internal.text.TopicName;
 import io.distsync.lease.HoldMetrics;
 import io.distsync.lease.HoldStatus;
@@ -22,7 +23,6 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The queues of one recipe on this node. Each queue is a topic, which stays open while it has unfinished local requests. */
@@ -35,40 +35,13 @@ public final class LeaseQueues implements AutoCloseable {
 
     private static final Duration MAX_WAIT = Duration.ofDays(365);
 
-    private final Settings settings;
-    private final QueueContext context;
+    private final RecipeRuntime runtime;
+    private final String kind;
+    private final @Nullable Duration idleExpiry;
     private final RequestObserver observer;
     private final ConcurrentHashMap<String, OpenQueue> queues = new ConcurrentHashMap<>();
     private final Set<LockRequest> requests = ConcurrentHashMap.newKeySet();
     private final AtomicBoolean closed = new AtomicBoolean();
-
-    /**
-     * The settings of the queues.
-     *
-     * @param service the service, which the caller closes after the queues
-     * @param kind {@code lock} or {@code semaphore}, for messages and thread names
-     * @param prefix the prefix that turns a queue name into a topic name
-     * @param idleExpiry the time after which the store may drop an unused queue, or {@code null} to keep it
-     * @param scheduler a scheduler that the caller closes, or {@code null} to start a thread
-     */
-    public record Settings(
-            SyncService service,
-            String kind,
-            String prefix,
-            @Nullable Duration idleExpiry,
-            TimeSource time,
-            @Nullable Scheduler scheduler) {
-
-        /**
-         * Returns the topic of the named queue.
-         *
-         * @throws IllegalArgumentException if the name is empty
-         */
-        public Topic<Contender> topic(String name) {
-            Topic<Contender> topic = Topic.of(TopicName.of(prefix, name), Contender.class);
-            return idleExpiry == null ? topic : topic.withIdleExpiry(idleExpiry);
-        }
-    }
 
     private record OpenQueue(LocalQueue queue, int requestCount) {
 
@@ -77,10 +50,27 @@ public final class LeaseQueues implements AutoCloseable {
         }
     }
 
-    public LeaseQueues(Settings settings, HoldMetrics metrics) {
-        this.settings = settings;
-        this.context = QueueContext.create(settings);
-        this.observer = new RequestObserver(settings.time(), metrics);
+    /**
+     * Creates the queues, which close the runtime.
+     *
+     * @param kind {@code lock} or {@code semaphore}, for messages
+     * @param idleExpiry the time after which the store may drop an unused queue, or {@code null} to keep it
+     */
+    public LeaseQueues(RecipeRuntime runtime, String kind, @Nullable Duration idleExpiry, HoldMetrics metrics) {
+        this.runtime = runtime;
+        this.kind = kind;
+        this.idleExpiry = idleExpiry;
+        this.observer = new RequestObserver(runtime.time(), metrics);
+    }
+
+    /**
+     * Opens the map of the named queue. The caller closes the map.
+     *
+     * @throws IllegalArgumentException if the name is empty
+     */
+    public SyncMap<Contender> openMap(String name) {
+        Topic<Contender> topic = Topic.of(TopicName.of(runtime.prefix(), name), Contender.class);
+        return runtime.service().map(idleExpiry == null ? topic : topic.withIdleExpiry(idleExpiry));
     }
 
     /**
@@ -101,7 +91,7 @@ public final class LeaseQueues implements AutoCloseable {
                     "wait must be from 0 to " + Text.of(MAX_WAIT) + ", but is " + Text.of(wait));
         }
         LocalQueue queue = retainQueue(name);
-        Deadlines deadlines = Deadlines.of(wait, settings.service().timeout(), queue.now());
+        Deadlines deadlines = Deadlines.of(wait, runtime.service().timeout(), queue.now());
         LockRequest request = new LockRequest(queue, contender, options, deadlines, waiterFactory);
         observer.observe(request);
         requests.add(request);
@@ -138,7 +128,7 @@ public final class LeaseQueues implements AutoCloseable {
         request.start(null);
         CompletableFuture<Optional<G>> future = new CompletableFuture<>();
         var unused = request.result()
-                .whenComplete((result, failure) -> context.callbacks().run(() -> {
+                .whenComplete((result, failure) -> runtime.callbacks().execute(() -> {
                     if (failure != null) {
                         future.completeExceptionally(failure);
                     } else if (!future.complete(result.map(HoldHandle::new).map(grantFactory))) {
@@ -176,8 +166,8 @@ public final class LeaseQueues implements AutoCloseable {
                 .filter(request -> request.queue().name().equals(name))
                 .map(LockRequest::hold)
                 .anyMatch(hold -> hold != null && hold.isHeldBy(caller));
-        return context.describe(name) + " was held by " + (heldByCaller ? "the calling thread itself" : "others")
-                + " for the whole wait of " + Text.of(wait);
+        return LocalQueue.describe(kind, name) + " was held by "
+                + (heldByCaller ? "the calling thread itself" : "others") + " for the whole wait of " + Text.of(wait);
     }
 
     /** Returns the local holders and waiters of each queue. This method does not contact the store. */
@@ -195,12 +185,9 @@ public final class LeaseQueues implements AutoCloseable {
             return;
         }
         List<LockRequest> unfinished = List.copyOf(requests);
-        boolean unused = CloseAwaiter.await(allOf(unfinished.stream().map(LockRequest::close)));
-        var unusedToo = allOf(unfinished.stream().map(LockRequest::finished)).thenRun(context::close);
-    }
-
-    private static CompletableFuture<Void> allOf(Stream<CompletableFuture<Void>> futures) {
-        return CompletableFuture.allOf(futures.toArray(CompletableFuture[]::new));
+        boolean unused = CloseAwaiter.await(CloseAwaiter.all(unfinished.stream().map(LockRequest::close)));
+        var unusedToo =
+                CloseAwaiter.all(unfinished.stream().map(LockRequest::finished)).thenRun(runtime::close);
     }
 
     private LocalQueue retainQueue(String name) {
@@ -212,7 +199,7 @@ public final class LeaseQueues implements AutoCloseable {
         if (closed.get()) {
             throw closedException(name);
         }
-        return new OpenQueue(new LocalQueue(context, name, settings.service().map(settings.topic(name))), 1);
+        return new OpenQueue(new LocalQueue(runtime, kind, name, openMap(name)), 1);
     }
 
     private void releaseQueue(String name) {
@@ -226,6 +213,6 @@ public final class LeaseQueues implements AutoCloseable {
     }
 
     private ServiceClosedException closedException(String name) {
-        return new ServiceClosedException("closed; " + context.describe(name) + " was not requested");
+        return new ServiceClosedException("closed; " + LocalQueue.describe(kind, name) + " was not requested");
     }
 }

@@ -4,7 +4,9 @@ import io.distsync.MapEntry;
 import io.distsync.SyncMap;
 import io.distsync.concurrent.HelpingWaiter;
 import io.distsync.internal.service.RecipeMap;
+import io.distsync.internal.recipe.RecipeRuntime;
 import io.distsync.log.LogEvent;
+import io.distsync.log.Text;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
@@ -20,14 +22,16 @@ public final class LocalQueue {
 
     private static final Logger log = LoggerFactory.getLogger(LocalQueue.class);
 
-    private final QueueContext context;
+    private final RecipeRuntime runtime;
+    private final String kind;
     private final String name;
     private final RecipeMap<Contender> map;
     private final QueueCommitBatcher batcher;
     private final Map<String, QueueEntry> entriesByKey = new ConcurrentHashMap<>();
 
-    LocalQueue(QueueContext context, String name, SyncMap<Contender> map) {
-        this.context = context;
+    LocalQueue(RecipeRuntime runtime, String kind, String name, SyncMap<Contender> map) {
+        this.runtime = runtime;
+        this.kind = kind;
         this.name = name;
         this.map = RecipeMap.of(map);
         this.batcher = new QueueCommitBatcher(this);
@@ -65,15 +69,15 @@ public final class LocalQueue {
 
     /** Returns an executor that lets the current thread process replies while it blocks. */
     HelpingWaiter blockingCaller() {
-        return new HelpingWaiter(context.callbacks()::run, map.yielding());
+        return new HelpingWaiter(runtime.callbacks(), map.yielding());
     }
 
     String name() {
         return name;
     }
 
-    QueueContext context() {
-        return context;
+    RecipeRuntime runtime() {
+        return runtime;
     }
 
     QueueCommitBatcher batcher() {
@@ -81,7 +85,7 @@ public final class LocalQueue {
     }
 
     long now() {
-        return context.time().nanos();
+        return runtime.time().nanos();
     }
 
     void logUnexpected(Throwable failure) {
@@ -90,6 +94,11 @@ public final class LocalQueue {
 
     @Override
     public String toString() {
-        return context.describe(name);
+        return describe(kind, name);
+    }
+
+    /** Returns the name of a queue as it appears in messages. */
+    static String describe(String kind, String name) {
+        return kind + " '" + Text.printable(name) + "'";
     }
 }

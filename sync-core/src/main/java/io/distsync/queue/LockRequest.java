@@ -78,7 +78,7 @@ public final class LockRequest {
         this.options = options;
         this.deadlines = deadlines;
         this.waiterFactory = waiterFactory;
-        this.timers = new Timers(mailbox, queue.context().scheduler());
+        this.timers = new Timers(mailbox, queue.runtime().scheduler());
     }
 
     // --- called by any thread ---------------------------------------------------------------------------------------

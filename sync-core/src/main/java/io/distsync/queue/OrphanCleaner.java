@@ -104,7 +104,7 @@ final class OrphanCleaner {
         }
         searching = !suspects.isEmpty();
         if (searching) {
-            var unused = queue.context().scheduler().schedule(() -> mailbox.post(this::search), RETRY_DELAY);
+            var unused = queue.runtime().scheduler().schedule(() -> mailbox.post(this::search), RETRY_DELAY);
         }
     }
 }

@@ -58,7 +58,7 @@ public final class QueueEntry {
     QueueEntry(LockRequest request) {
         this.request = request;
         this.queue = request.queue();
-        this.leased = new LeasedEntry.Context<>(queue.map(), queue.context().keeper(), request::post)
+        this.leased = new LeasedEntry.Context<>(queue.map(), queue.runtime().keeper(), request::post)
                 .sequentialEntry(KEY_PREFIX, request.lease(), reason -> request.onLost(this, reason));
         this.put = leased.put(request.contender());
     }

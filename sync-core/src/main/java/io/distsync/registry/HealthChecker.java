@@ -1,6 +1,7 @@
 package io.distsync.registry;
 
 import io.distsync.internal.recipe.Callbacks;
+import io.distsync.internal.recipe.RecipeRuntime;
 import io.distsync.log.LogEvent;
 import io.distsync.log.Text;
 import io.distsync.time.Scheduler;
@@ -39,14 +40,13 @@ final class HealthChecker implements AutoCloseable {
             HealthCheckOptions options,
             Supplier<ServiceInstance> instance,
             Consumer<Boolean> onHealthChange,
-            Scheduler scheduler,
-            Callbacks callbacks) {
+            RecipeRuntime runtime) {
         this.check = check;
         this.options = options;
         this.instance = instance;
         this.onHealthChange = onHealthChange;
-        this.scheduler = scheduler;
-        this.callbacks = callbacks;
+        this.scheduler = runtime.scheduler();
+        this.callbacks = runtime.callbacks();
         this.health = Health.unknown(options);
     }
 
@@ -65,7 +65,7 @@ final class HealthChecker implements AutoCloseable {
                     options.timeout());
             timer = timeoutTimer;
         }
-        callbacks.run(() -> call(result, returned));
+        callbacks.execute(() -> call(result, returned));
         CompletableFuture<Void> recorded = result.handle((none, failure) -> {
             timeoutTimer.cancel();
             recordResult(failure);

@@ -16,6 +16,8 @@ import io.distsync.internal.lease.EntryCommitter;
 import io.distsync.internal.lease.LeasedEntry;
 import io.distsync.internal.lease.LeasedEntry.Write;
 import io.distsync.internal.recipe.Callbacks;
+import io.distsync.internal.recipe.Listeners;
+import io.distsync.internal.recipe.RecipeRuntime;
 import io.distsync.lease.LossReason;
 import io.distsync.log.LogEvent;
 import io.distsync.registry.RegistrationState.Next;
@@ -25,7 +27,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
@@ -62,7 +63,7 @@ final class Registrant {
     private final EntryCommitter<Stored> committer;
     private final @Nullable HealthChecker checker;
     private final PendingCallers callers = new PendingCallers();
-    private final List<Watcher<RegistrationStatus>> watchers = new CopyOnWriteArrayList<>();
+    private final Listeners<RegistrationStatus> listeners;
     private final CompletableFuture<Void> ended = new CompletableFuture<>();
     private final AtomicReference<RegistrationState> state = new AtomicReference<>(RegistrationState.NEW);
 
@@ -76,22 +77,23 @@ final class Registrant {
     private Scheduler.@Nullable Cancellable writeTimer;
     private volatile boolean healthy;
 
-    Registrant(SyncRegistry registry, SyncMap<Stored> map, ServiceInstance instance, RegistrationOptions options) {
+    Registrant(RecipeRuntime runtime, SyncMap<Stored> map, ServiceInstance instance, RegistrationOptions options) {
         this.map = map;
         this.options = options;
-        callbacks = registry.callbacks();
+        callbacks = runtime.callbacks();
+        listeners = new Listeners<>(runtime, this::status, 1, ListenerLog::failed);
         service = instance.service();
         id = instance.id();
         desired = new AtomicReference<>(instance);
-        timers = new Timers(mailbox, registry.scheduler());
-        var context = new LeasedEntry.Context<>(map, registry.keeper(), mailbox::post);
+        timers = new Timers(mailbox, runtime.scheduler());
+        var context = new LeasedEntry.Context<>(map, runtime.keeper(), mailbox::post);
         entry = context.entry(id, options.lease(), this::onLost);
         committer = new EntryCommitter<>(context);
         HealthCheck check = options.healthCheck();
         healthy = check == null;
         checker = check == null
                 ? null
-                : registry.checker(check, options.healthCheckOptions(), this::desired, this::onHealthChange);
+                : new HealthChecker(check, options.healthCheckOptions(), this::desired, this::onHealthChange, runtime);
     }
 
     CompletableFuture<RegistrationStatus> start() {
@@ -111,9 +113,7 @@ final class Registrant {
     }
 
     Subscription onStatus(Consumer<RegistrationStatus> listener) {
-        return new Watcher<RegistrationStatus>(
-                        callbacks, null, this::status, (before, after) -> listener.accept(after), watchers)
-                .start();
+        return listeners.add(listener);
     }
 
     CompletableFuture<RegistrationStatus> update(UnaryOperator<ServiceInstance> update) {
@@ -195,7 +195,7 @@ final class Registrant {
         RegistrationStatus before = state.getAndUpdate(event).status();
         mailbox.post(this::step);
         if (status() != before) {
-            watchers.forEach(Watcher::wake);
+            listeners.publish();
         }
     }
 
@@ -237,7 +237,7 @@ final class Registrant {
     }
 
     private void complete(List<CompletableFuture<RegistrationStatus>> futures, RegistrationStatus status) {
-        futures.forEach(future -> callbacks.run(() -> future.complete(status)));
+        futures.forEach(future -> callbacks.execute(() -> future.complete(status)));
     }
 
     private void end() {
@@ -340,7 +340,7 @@ final class Registrant {
             failed = callers.takeCurrent();
             transition(before -> before.writeFailed().due());
         }
-        failed.forEach(future -> callbacks.run(() -> future.completeExceptionally(failure)));
+        failed.forEach(future -> callbacks.execute(() -> future.completeExceptionally(failure)));
     }
 
     private void onConflict(@Nullable Versioned<Stored> current) {

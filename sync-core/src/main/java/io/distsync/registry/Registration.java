@@ -4,6 +4,7 @@ import io.distsync.SyncMap;
 import io.distsync.backend.Subscription;
 import io.distsync.error.RejectedException;
 import io.distsync.internal.recipe.CloseAwaiter;
+import io.distsync.internal.recipe.RecipeRuntime;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
@@ -20,11 +21,11 @@ import java.util.function.UnaryOperator;
 public final class Registration implements AutoCloseable {
 
     private final Registrant registrant;
-    private final SyncRegistry registry;
+    private final RecipeRuntime runtime;
 
-    Registration(SyncRegistry registry, SyncMap<Stored> map, ServiceInstance instance, RegistrationOptions options) {
-        this.registry = registry;
-        registrant = new Registrant(registry, map, instance, options);
+    Registration(RecipeRuntime runtime, SyncMap<Stored> map, ServiceInstance instance, RegistrationOptions options) {
+        this.runtime = runtime;
+        registrant = new Registrant(runtime, map, instance, options);
     }
 
     /** Returns the instance as the store has it or will have it. While health checks fail, DOWN replaces UP. */
@@ -92,7 +93,7 @@ public final class Registration implements AutoCloseable {
     public CompletableFuture<Void> closeAsync() {
         CompletableFuture<Void> closed = new CompletableFuture<>();
         registrant.close();
-        var unused = whenEnded().thenRun(() -> registry.callbacks().run(() -> closed.complete(null)));
+        var unused = whenEnded().thenRun(() -> runtime.callbacks().execute(() -> closed.complete(null)));
         return closed;
     }
 

@@ -9,6 +9,8 @@ import io.distsync.backend.FeedState;
 import io.distsync.backend.Scope;
 import io.distsync.backend.Subscription;
 import io.distsync.error.ServiceClosedException;
+import io.distsync.internal.recipe.Listeners;
+import io.distsync.internal.recipe.RecipeRuntime;
 import io.distsync.time.Scheduler;
 import io.distsync.version.Version;
 import java.time.Duration;
@@ -19,7 +21,6 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
@@ -41,11 +42,11 @@ public final class ServiceView {
      * "snapshot" and "status" are volatile, so readers need no lock.
      */
 
-    private final SyncRegistry registry;
+    private final RecipeRuntime runtime;
     private final String service;
     private final SyncMap<Stored> map;
     private final Subscription subscription;
-    private final List<Watcher<ServiceSnapshot>> watchers = new CopyOnWriteArrayList<>();
+    private final Listeners<ServiceSnapshot> listeners;
     private final List<CompletableFuture<ServiceView>> awaiting = new ArrayList<>();
     private final Roster roster = new Roster();
     private final ServiceSnapshot initialSnapshot;
@@ -58,14 +59,15 @@ public final class ServiceView {
     private Scheduler.@Nullable Cancellable timer;
     private boolean closed;
 
-    ServiceView(SyncRegistry registry, String service, SyncMap<Stored> map) {
-        this.registry = registry;
+    ServiceView(RecipeRuntime runtime, String service, SyncMap<Stored> map) {
+        this.runtime = runtime;
         this.service = service;
         this.map = map;
         initialSnapshot = ServiceSnapshot.of(service, List.of());
         snapshot = initialSnapshot;
-        outdatedSince = registry.instant();
+        outdatedSince = runtime.time().instant();
         status = new FeedStatus.Resyncing(outdatedSince);
+        listeners = new Listeners<>(runtime, this::snapshot, 1, ListenerLog::failed);
         subscription = map.follow(Scope.entries(), Version.ABSENT, new Feed());
     }
 
@@ -113,7 +115,7 @@ public final class ServiceView {
         synchronized (this) {
             if (closed) {
                 return CompletableFuture.failedFuture(
-                        registry.closedException("service '" + service + "' has no live view"));
+                        SyncRegistry.closedException("service '" + service + "' has no live view"));
             }
             if (outdatedSince != null) {
                 awaiting.add(future);
@@ -130,51 +132,51 @@ public final class ServiceView {
      * coalesced into one further call.
      */
     public Subscription onChange(BiConsumer<? super ServiceSnapshot, ? super ServiceSnapshot> listener) {
-        Objects.requireNonNull(listener, "listener");
-        return new Watcher<>(registry.callbacks(), initialSnapshot, this::snapshot, listener, watchers).start();
+        return listeners.add(initialSnapshot, Objects.requireNonNull(listener, "listener"));
     }
 
-    void close() {
+    /** Closes the view. The future completes when its running listeners have returned. */
+    CompletableFuture<Void> close() {
         List<CompletableFuture<ServiceView>> pending;
         synchronized (this) {
             closed = true;
-            status = new FeedStatus.Stale(outdatedSince == null ? registry.instant() : outdatedSince);
+            status = new FeedStatus.Stale(outdatedSince == null ? runtime.time().instant() : outdatedSince);
             cancelTimer();
             pending = List.copyOf(awaiting);
             awaiting.clear();
         }
         ServiceClosedException failure =
-                registry.closedException("service '" + service + "' no longer has a live view");
-        pending.forEach(future -> registry.callbacks().run(() -> future.completeExceptionally(failure)));
+                SyncRegistry.closedException("service '" + service + "' no longer has a live view");
+        pending.forEach(future -> runtime.callbacks().execute(() -> future.completeExceptionally(failure)));
         subscription.close();
-        watchers.forEach(Watcher::close);
         map.close();
+        return listeners.removeAll();
     }
 
     private final class Feed implements MapListener<Stored> {
 
         @Override
         public void onSnapshot(List<MapEntry<Stored>> entries, Version head) {
-            applyEvent(head, () -> roster.snapshot(entries, head, registry.now()));
+            applyEvent(head, () -> roster.snapshot(entries, head, runtime.time().nanos()));
         }
 
         @Override
         public void onChanges(List<MapChange<Stored>> changes) {
             Version head = changes.get(changes.size() - 1).versioned().version();
-            applyEvent(head, () -> roster.changes(changes, registry.now()));
+            applyEvent(head, () -> roster.changes(changes, runtime.time().nanos()));
         }
 
         @Override
         public void onState(FeedState state) {
             applyEvent(snapshot.version(), () -> {
-                roster.state(state, registry.now());
+                roster.state(state, runtime.time().nanos());
                 return false;
             });
         }
     }
 
     private void evictSuspects() {
-        applyEvent(snapshot.version(), () -> roster.evictSuspects(registry.now()));
+        applyEvent(snapshot.version(), () -> roster.evictSuspects(runtime.time().nanos()));
     }
 
     /** Applies an event to the roster and publishes the resulting snapshot and status. */
@@ -191,15 +193,15 @@ public final class ServiceView {
             }
             ready = updateStatus();
             cancelTimer();
-            OptionalLong wait = roster.nanosUntilEviction(registry.now());
+            OptionalLong wait = roster.nanosUntilEviction(runtime.time().nanos());
             if (wait.isPresent()) {
-                timer = registry.scheduler().schedule(this::evictSuspects, Duration.ofNanos(wait.getAsLong()));
+                timer = runtime.scheduler().schedule(this::evictSuspects, Duration.ofNanos(wait.getAsLong()));
             }
         }
         if (changed) {
-            watchers.forEach(Watcher::wake);
+            listeners.publish();
         }
-        ready.forEach(future -> registry.callbacks().run(() -> future.complete(this)));
+        ready.forEach(future -> runtime.callbacks().execute(() -> future.complete(this)));
     }
 
     /** Updates the status and returns the {@link #whenCurrent} futures that can complete. */
@@ -211,7 +213,7 @@ public final class ServiceView {
             awaiting.clear();
             return ready;
         }
-        Instant since = outdatedSince == null ? registry.instant() : outdatedSince;
+        Instant since = outdatedSince == null ? runtime.time().instant() : outdatedSince;
         outdatedSince = since;
         status = roster.state() == FeedState.STALE ? new FeedStatus.Stale(since) : new FeedStatus.Resyncing(since);
         return List.of();

@@ -9,16 +9,14 @@ import io.distsync.TopicOwner.Trait;
 import io.distsync.error.NotAppliedException;
 import io.distsync.error.OutcomeUnknownException;
 import io.distsync.error.ServiceClosedException;
-import io.distsync.internal.lease.LeaseKeeper;
-import io.distsync.internal.recipe.Callbacks;
 import io.distsync.internal.recipe.CloseAwaiter;
 import io.distsync.internal.text.TopicName;
+import io.distsync.internal.recipe.RecipeRuntime;
 import io.distsync.log.Text;
 import io.distsync.time.Scheduler;
 import io.distsync.time.TimeSource;
 import io.distsync.version.Limits;
 import java.net.URI;
-import java.time.Instant;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -29,9 +27,6 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
-import java.util.function.Consumer;
-import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
 
 /**
  * A cluster-wide service registry. An instance stays listed for as long as it renews its lease. Each node keeps an
@@ -62,24 +57,15 @@ public final class SyncRegistry implements AutoCloseable {
     /** The maximum total length of the keys and values of an instance's metadata, in characters. */
     public static final int MAX_METADATA = 65_536;
 
-    private final SyncService service;
-    private final String prefix;
+    private final RecipeRuntime runtime;
     private final RegistrationOptions defaults;
-    private final TimeSource time;
-    private final Scheduler scheduler;
-    private final LeaseKeeper keeper;
-    private final Callbacks callbacks = new Callbacks("distsync-registry-callback");
     private final ConcurrentHashMap<String, ServiceView> views = new ConcurrentHashMap<>();
     private final Set<Registration> registrations = ConcurrentHashMap.newKeySet();
     private volatile boolean closed;
 
     private SyncRegistry(Builder builder) {
-        service = builder.service;
-        prefix = builder.prefix;
+        runtime = builder.runtime.build();
         defaults = builder.defaults;
-        time = builder.time;
-        scheduler = Scheduler.givenOrThreaded(builder.scheduler, "distsync-registry");
-        keeper = new LeaseKeeper(time, scheduler);
     }
 
     /** Creates a registry with default settings. The caller closes the registry first and then the service. */
@@ -89,7 +75,7 @@ public final class SyncRegistry implements AutoCloseable {
 
     /** Returns a builder for a registry that uses the service. */
     public static Builder builder(SyncService service) {
-        return new Builder(Objects.requireNonNull(service, "service"));
+        return new Builder(service);
     }
 
     // --- registering ------------------------------------------------------------------------------------------------
@@ -155,7 +141,7 @@ public final class SyncRegistry implements AutoCloseable {
         Limits.checkKey(validate(instance, options).id());
         Topic<Stored> topic = topic(instance.service());
         requireOpen("instance '" + instance.id() + "' was not registered");
-        Registration registration = new Registration(this, service.map(topic), instance, options);
+        Registration registration = new Registration(runtime, runtime.service().map(topic), instance, options);
         registrations.add(registration);
         var unused = registration.whenEnded().thenRun(() -> registrations.remove(registration));
         if (closed) { // A concurrent close() may have missed the registration.
@@ -204,7 +190,9 @@ public final class SyncRegistry implements AutoCloseable {
         Topic<Stored> topic = topic(name);
         synchronized (views) {
             requireOpen("service '" + name + "' has no live view");
-            return views.computeIfAbsent(name, same -> new ServiceView(this, name, service.map(topic)));
+            return views.computeIfAbsent(
+                    name,
+                    same -> new ServiceView(runtime, name, runtime.service().map(topic)));
         }
     }
 
@@ -233,11 +221,11 @@ public final class SyncRegistry implements AutoCloseable {
     public CompletableFuture<ServiceSnapshot> fetchAsync(String name) {
         Topic<Stored> topic = topic(name);
         requireOpen("service '" + name + "' was not read");
-        SyncMap<Stored> map = service.map(topic);
+        SyncMap<Stored> map = runtime.service().map(topic);
         CompletableFuture<ServiceSnapshot> fetched = new CompletableFuture<>();
         var unused = map.readAllAsync("").whenComplete((stored, failure) -> {
             map.close();
-            callbacks.run(() -> {
+            runtime.callbacks().execute(() -> {
                 if (failure == null) {
                     fetched.complete(snapshot(name, stored));
                 } else {
@@ -255,14 +243,15 @@ public final class SyncRegistry implements AutoCloseable {
     }
 
     private Topic<Stored> topic(String name) {
-        return Topic.of(TopicName.of(prefix, name), Stored.class);
+        return Topic.of(TopicName.of(runtime.prefix(), name), Stored.class);
     }
 
     // --- closing ----------------------------------------------------------------------------------------------------
 
     /**
-     * Deregisters all instances of this registry. Waits at most five seconds for the store, and then at most five
-     * seconds for each running view listener. Views keep their last list and become stale. This method is idempotent.
+     * Deregisters all instances of this registry. Waits at most five seconds for the store, and then at most the
+     * {@linkplain SyncService#shutdownGrace() shutdown grace} for the running listeners of the views. Views keep their
+     * last list and become stale. This method is idempotent.
      */
     @Override
     public void close() {
@@ -272,12 +261,10 @@ public final class SyncRegistry implements AutoCloseable {
             }
             closed = true;
         }
-        CloseAwaiter.await(CompletableFuture.allOf(
-                registrations.stream().map(Registration::closeAsync).toArray(CompletableFuture[]::new)));
-        keeper.close();
-        views.values().forEach(ServiceView::close);
-        scheduler.close();
-        callbacks.close();
+        CloseAwaiter.await(CloseAwaiter.all(registrations.stream().map(Registration::closeAsync)));
+        runtime.keeper().close(); // An instance that could not be deleted must expire, even while a listener blocks.
+        runtime.awaitCallbacks(CloseAwaiter.all(views.values().stream().map(ServiceView::close)));
+        runtime.close();
     }
 
     private void requireOpen(String description) {
@@ -288,36 +275,8 @@ public final class SyncRegistry implements AutoCloseable {
 
     // --- for registrations and views --------------------------------------------------------------------------------
 
-    ServiceClosedException closedException(String description) {
+    static ServiceClosedException closedException(String description) {
         return new ServiceClosedException("the registry is closed; " + Text.printable(description));
-    }
-
-    LeaseKeeper keeper() {
-        return keeper;
-    }
-
-    Callbacks callbacks() {
-        return callbacks;
-    }
-
-    HealthChecker checker(
-            HealthCheck check,
-            HealthCheckOptions options,
-            Supplier<ServiceInstance> instance,
-            Consumer<Boolean> onHealthChange) {
-        return new HealthChecker(check, options, instance, onHealthChange, scheduler, callbacks);
-    }
-
-    long now() {
-        return time.nanos();
-    }
-
-    Instant instant() {
-        return time.instant();
-    }
-
-    Scheduler scheduler() {
-        return scheduler;
     }
 
     /** Waits for the result. The timeout of the service bounds the wait. */
@@ -339,19 +298,18 @@ public final class SyncRegistry implements AutoCloseable {
     /** A builder for {@link SyncRegistry}. */
     public static final class Builder {
 
-        private final SyncService service;
-        private String prefix = OWNER.prefix();
+        private final RecipeRuntime.Builder runtime;
         private RegistrationOptions defaults = RegistrationOptions.defaults();
-        private TimeSource time = TimeSource.system();
-        private @Nullable Scheduler scheduler;
 
         private Builder(SyncService service) {
-            this.service = service;
+            runtime = RecipeRuntime.builder(service, "registry")
+                    .prefix(OWNER.prefix())
+                    .onSlowCallback(ListenerLog::outlastedClose);
         }
 
         /** Sets the prefix of the topic names. The default is {@code registry:}. */
         public Builder prefix(String value) {
-            prefix = Objects.requireNonNull(value, "prefix");
+            runtime.prefix(value);
             return this;
         }
 
@@ -363,16 +321,17 @@ public final class SyncRegistry implements AutoCloseable {
 
         /** Sets the clock that measures leases. */
         public Builder time(TimeSource value) {
-            time = Objects.requireNonNull(value, "time");
+            runtime.time(value);
             return this;
         }
 
         /** Sets the scheduler for timers, which the caller must close. The default is a dedicated thread. */
         public Builder scheduler(Scheduler value) {
-            scheduler = Objects.requireNonNull(value, "scheduler");
+            runtime.scheduler(value);
             return this;
         }
 
+        /** Creates the registry, which the caller closes before the service. Does not access the store. */
         public SyncRegistry build() {
             return new SyncRegistry(this);
         }

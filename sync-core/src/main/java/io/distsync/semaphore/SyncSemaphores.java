@@ -1,10 +1,10 @@
 package io.distsync.semaphore;
 
-import io.distsync.SyncMap;
 import io.distsync.SyncService;
 import io.distsync.TopicOwner;
 import io.distsync.TopicOwner.Trait;
 import io.distsync.internal.lease.LeaseKeeper;
+import io.distsync.internal.recipe.RecipeRuntime;
 import io.distsync.lease.HoldMetrics;
 import io.distsync.lease.HoldStatus;
 import io.distsync.queue.Contender;
@@ -16,7 +16,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
-import org.jspecify.annotations.Nullable;
 
 /**
  * A factory for cluster-wide semaphores. This class is thread-safe.
@@ -45,15 +44,12 @@ public final class SyncSemaphores implements AutoCloseable {
     public static final int MAX_PERMITS = 500;
 
     private final LeaseQueues queues;
-    private final LeaseQueues.Settings settings;
     private final String owner;
     private final HoldOptions holdOptions;
     private final ConcurrentHashMap<String, SyncSemaphore> semaphores = new ConcurrentHashMap<>();
 
     private SyncSemaphores(Builder builder) {
-        settings = new LeaseQueues.Settings(
-                builder.service, "semaphore", builder.prefix, null, builder.time, builder.scheduler);
-        queues = new LeaseQueues(settings, builder.metrics);
+        queues = new LeaseQueues(builder.runtime.build(), "semaphore", null, builder.metrics);
         owner = builder.owner;
         holdOptions = new HoldOptions(builder.lease, null);
     }
@@ -65,7 +61,7 @@ public final class SyncSemaphores implements AutoCloseable {
 
     /** Returns a builder for semaphores on the given service. */
     public static Builder builder(SyncService service) {
-        return new Builder(Objects.requireNonNull(service, "service"));
+        return new Builder(service);
     }
 
     /**
@@ -77,10 +73,8 @@ public final class SyncSemaphores implements AutoCloseable {
      */
     public SyncSemaphore semaphore(String name, int permits) {
         requirePermits(permits, 1);
-        return semaphores.computeIfAbsent(name, same -> {
-            SyncMap<Contender> map = settings.service().map(settings.topic(name));
-            return new SyncSemaphore(queues, map, name, owner, permits, holdOptions);
-        });
+        return semaphores.computeIfAbsent(
+                name, same -> new SyncSemaphore(queues, queues.openMap(name), name, owner, permits, holdOptions));
     }
 
     static void requirePermits(int permits, int min) {
@@ -112,21 +106,18 @@ public final class SyncSemaphores implements AutoCloseable {
     /** A builder for {@link SyncSemaphores}. */
     public static final class Builder {
 
-        private final SyncService service;
-        private String prefix = OWNER.prefix();
+        private final RecipeRuntime.Builder runtime;
         private String owner = "";
         private Duration lease = Duration.ofSeconds(30);
-        private TimeSource time = TimeSource.system();
         private HoldMetrics metrics = HoldMetrics.NONE;
-        private @Nullable Scheduler scheduler;
 
         private Builder(SyncService service) {
-            this.service = service;
+            runtime = RecipeRuntime.builder(service, "semaphores").prefix(OWNER.prefix());
         }
 
         /** Sets the prefix that turns a semaphore name into a topic name. The default is {@code semaphore:}. */
         public Builder prefix(String value) {
-            prefix = Objects.requireNonNull(value, "prefix");
+            runtime.prefix(value);
             return this;
         }
 
@@ -152,7 +143,7 @@ public final class SyncSemaphores implements AutoCloseable {
 
         /** Sets the clock that measures leases. The default is the system clock. */
         public Builder time(TimeSource value) {
-            time = Objects.requireNonNull(value, "time");
+            runtime.time(value);
             return this;
         }
 
@@ -167,10 +158,11 @@ public final class SyncSemaphores implements AutoCloseable {
          * own thread.
          */
         public Builder scheduler(Scheduler value) {
-            scheduler = Objects.requireNonNull(value, "scheduler");
+            runtime.scheduler(value);
             return this;
         }
 
+        /** Creates the semaphores, which the caller closes before the service. Does not access the store. */
         public SyncSemaphores build() {
             return new SyncSemaphores(this);
         }

@@ -1,18 +1,20 @@
 package io.distsync.shard;
 
 import io.distsync.internal.recipe.CloseAwaiter;
+import io.distsync.internal.recipe.RecipeRuntime;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 
 /** The application's side of a member: queries, tasks and closing. {@link MemberDriver} makes all changes. */
 final class DefaultShardGroup implements ShardGroup {
 
     /* Threads. All methods run on the application's threads, except closeMaps(), which runs on a callback thread. */
 
-    private final ShardContext context;
+    private final Consumer<ShardView> onClosed;
     private final GroupView view;
     private final GroupSettings settings;
     private final MemberDriver driver;
@@ -20,11 +22,11 @@ final class DefaultShardGroup implements ShardGroup {
 
     private volatile boolean closeTimedOut;
 
-    DefaultShardGroup(ShardContext context, GroupView view, GroupSettings settings) {
-        this.context = context;
+    DefaultShardGroup(RecipeRuntime runtime, GroupView view, GroupSettings settings, Consumer<ShardView> onClosed) {
+        this.onClosed = onClosed;
         this.view = view;
         this.settings = settings;
-        this.driver = new MemberDriver(context, view, settings, this::closeMaps);
+        this.driver = new MemberDriver(runtime, view, settings, this::closeMaps);
     }
 
     void start() {
@@ -122,7 +124,7 @@ final class DefaultShardGroup implements ShardGroup {
         leave();
         if (!LocalShard.isInShardWork()
                 && !closeTimedOut
-                && !CloseAwaiter.await(closed, settings.options().stopTimeout())) {
+                && !CloseAwaiter.await(closed, settings.options().stopTimeout().plus(CloseAwaiter.STORE_TIMEOUT))) {
             closeTimedOut = true;
             if (driver.shards().isEmpty()) {
                 abandon();
@@ -138,7 +140,7 @@ final class DefaultShardGroup implements ShardGroup {
     private void closeMaps() {
         view.close();
         settings.fences().close();
-        context.onClosed().accept(this);
+        onClosed.accept(this);
         closed.complete(null);
     }
 }

@@ -12,21 +12,22 @@ import io.distsync.version.Version;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.Consumer;
 
 /** Keeps a {@link GroupState} current from the replica of the group's topic. It never writes. */
 final class GroupView implements ShardView {
 
     /* Threads. The mailbox applies all changes. A snapshot replaces the state, so readers never see it half loaded. */
 
-    private final ShardContext context;
+    private final Consumer<ShardView> onClosed;
     private final String name;
     private final SyncMap<Stored> map;
     private final MapReplica<Stored> replica;
     private final Mailbox mailbox = Mailbox.direct(Callbacks::logFailure);
     private volatile GroupState state = new GroupState();
 
-    GroupView(ShardContext context, String name, SyncMap<Stored> map) {
-        this.context = context;
+    GroupView(String name, SyncMap<Stored> map, Consumer<ShardView> onClosed) {
+        this.onClosed = onClosed;
         this.name = name;
         this.map = map;
         this.replica = map.replica();
@@ -101,6 +102,6 @@ final class GroupView implements ShardView {
     @Override
     public void close() {
         map.close();
-        context.onClosed().accept(this);
+        onClosed.accept(this);
     }
 }

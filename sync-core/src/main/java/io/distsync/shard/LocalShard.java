@@ -2,6 +2,7 @@ package io.distsync.shard;
 
 import io.distsync.CommitBuilder;
 import io.distsync.internal.lease.LeasedEntry;
+import io.distsync.internal.recipe.RecipeRuntime;
 import io.distsync.lease.FencingToken;
 import io.distsync.log.LogEvent;
 import io.distsync.log.Text;
@@ -31,7 +32,7 @@ final class LocalShard implements Shard {
      * @param onFinished receives a stopped shard once, after all its work has ended
      */
     record Host(
-            ShardContext context,
+            RecipeRuntime runtime,
             String group,
             int count,
             Fences fences,
@@ -111,7 +112,7 @@ final class LocalShard implements Shard {
         Stop current = stop;
         return current == null
                 ? Long.MAX_VALUE
-                : Math.max(0, current.deadlineNanos() - host.context().time().nanos());
+                : Math.max(0, current.deadlineNanos() - host.runtime().time().nanos());
     }
 
     @Override
@@ -121,7 +122,7 @@ final class LocalShard implements Shard {
 
     /** Calls the listener asynchronously, unless the shard stops first. */
     void start() {
-        host.context().callbacks().submit(() -> {
+        host.runtime().callbacks().execute(() -> {
             if (isValid() && enter()) {
                 listenerCalled = true;
                 if (!callListener(shard -> prepareAndRun())) {
@@ -157,7 +158,7 @@ final class LocalShard implements Shard {
         if (stop != null) {
             return false;
         }
-        stop = new Stop(reason, host.context().time().nanos() + timeout.toNanos());
+        stop = new Stop(reason, host.runtime().time().nanos() + timeout.toNanos());
         finishIfDrained();
         return true;
     }
@@ -188,7 +189,7 @@ final class LocalShard implements Shard {
     private void finishIfDrained() {
         Stop current = stop;
         if (current != null && runningTasks == 0) {
-            host.context().callbacks().submit(() -> {
+            host.runtime().callbacks().execute(() -> {
                 if (listenerCalled) {
                     callListener(shard -> host.listener().stopped(shard, current.reason()));
                 }

@@ -4,6 +4,7 @@ import io.distsync.concurrent.Backoff;
 import io.distsync.concurrent.Mailbox;
 import io.distsync.concurrent.Timers;
 import io.distsync.internal.lease.LeasedEntry;
+import io.distsync.internal.recipe.RecipeRuntime;
 import io.distsync.log.LogEvent;
 import io.distsync.log.Text;
 import io.distsync.shard.OwnershipRule.Claim;
@@ -50,13 +51,13 @@ final class LocalShards {
 
     private record Failure(int retry, long atNanos) {}
 
-    LocalShards(ShardContext context, GroupView view, GroupSettings settings, Runnable onChange) {
+    LocalShards(RecipeRuntime runtime, GroupView view, GroupSettings settings, Runnable onChange) {
         this.mailbox = view.mailbox();
-        this.timers = new Timers(mailbox, context.scheduler());
+        this.timers = new Timers(mailbox, runtime.scheduler());
         this.stopTimeout = settings.options().stopTimeout();
         this.onChange = onChange;
         this.host = new LocalShard.Host(
-                context,
+                runtime,
                 view.name(),
                 settings.member().count(),
                 settings.fences(),
@@ -156,7 +157,7 @@ final class LocalShards {
     }
 
     private int nextRetry(int index) {
-        long now = host.context().time().nanos();
+        long now = host.runtime().time().nanos();
         Failure last = lastFailures.get(index);
         int retry = last == null || now - last.atNanos() > FAILURE_MEMORY.toNanos() ? 0 : last.retry() + 1;
         lastFailures.put(index, new Failure(retry, now));

@@ -3,6 +3,8 @@ package io.distsync.shard;
 import io.distsync.concurrent.Mailbox;
 import io.distsync.concurrent.Timers;
 import io.distsync.internal.lease.LeasedEntry;
+import io.distsync.internal.recipe.CloseAwaiter;
+import io.distsync.internal.recipe.RecipeRuntime;
 import io.distsync.lease.FencingToken;
 import io.distsync.lease.LossReason;
 import io.distsync.log.LogEvent;
@@ -29,9 +31,8 @@ final class MemberDriver {
      */
 
     private static final Logger log = LoggerFactory.getLogger(MemberDriver.class);
-    private static final Duration LEAVE_TIMEOUT = Duration.ofSeconds(5);
 
-    private final ShardContext context;
+    private final RecipeRuntime runtime;
     private final GroupView view;
     private final Mailbox mailbox;
     private final Timers proposalTimer;
@@ -54,18 +55,18 @@ final class MemberDriver {
         TERMINATED
     }
 
-    MemberDriver(ShardContext context, GroupView view, GroupSettings settings, Runnable onTerminated) {
-        this.context = context;
+    MemberDriver(RecipeRuntime runtime, GroupView view, GroupSettings settings, Runnable onTerminated) {
+        this.runtime = runtime;
         this.view = view;
         this.onTerminated = onTerminated;
         member = settings.member();
         mailbox = view.mailbox();
-        proposalTimer = new Timers(mailbox, context.scheduler());
-        leaveTimer = new Timers(mailbox, context.scheduler());
-        var entries = new LeasedEntry.Context<>(view.map(), context.keeper(), mailbox::post);
-        writer = new GroupWriter(view, entries, context.scheduler(), this::requestStep, this::terminate);
+        proposalTimer = new Timers(mailbox, runtime.scheduler());
+        leaveTimer = new Timers(mailbox, runtime.scheduler());
+        var entries = new LeasedEntry.Context<>(view.map(), runtime.keeper(), mailbox::post);
+        writer = new GroupWriter(view, entries, runtime.scheduler(), this::requestStep, this::terminate);
         membership = new Membership(entries, writer, settings.options().lease(), this::onLeaseLost);
-        shards = new LocalShards(context, view, settings, this::requestStep);
+        shards = new LocalShards(runtime, view, settings, this::requestStep);
         proposals = new ProposalSchedule(settings.options());
     }
 
@@ -141,7 +142,7 @@ final class MemberDriver {
         stepRequested = false;
         if (phase == Phase.STOPPING_SHARDS && shards.isEmpty()) {
             phase = Phase.LEAVING;
-            leaveTimer.schedule(LEAVE_TIMEOUT, this::terminate);
+            leaveTimer.schedule(CloseAwaiter.STORE_TIMEOUT, this::terminate);
         }
         if (phase == Phase.TERMINATED || writer.isBusy()) {
             return;
@@ -180,7 +181,7 @@ final class MemberDriver {
         plan.stop().forEach(shards::stop);
         proposalTimer.cancelAll();
         Duration untilProposal =
-                proposals.remaining(state, membership.id(), context.time().nanos());
+                proposals.remaining(state, membership.id(), runtime.time().nanos());
         if (Duration.ZERO.equals(untilProposal)) {
             assign(Objects.requireNonNull(state.proposal()).assignment(), state);
         } else if (!plan.release().isEmpty()) {
@@ -244,7 +245,7 @@ final class MemberDriver {
             shards.abandon();
             proposalTimer.cancelAll();
             leaveTimer.cancelAll();
-            context.callbacks().submit(onTerminated);
+            runtime.callbacks().execute(onTerminated);
         }
     }
 }

@@ -10,6 +10,7 @@ import io.distsync.internal.lease.LeaseKeeper;
 import io.distsync.internal.recipe.Callbacks;
 import io.distsync.internal.text.TopicName;
 import io.distsync.internal.text.XxHash64;
+import io.distsync.internal.recipe.RecipeRuntime;
 import io.distsync.log.Text;
 import io.distsync.time.Scheduler;
 import io.distsync.time.TimeSource;
@@ -22,7 +23,6 @@ import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Divides work among processes. A group has a fixed number of shards, each key belongs to one shard, and each shard
@@ -55,23 +55,16 @@ public final class SyncShards implements AutoCloseable {
 
     private static final Duration IDLE_EXPIRY = Duration.ofHours(1);
 
-    private final SyncService service;
-    private final String prefix;
+    private final RecipeRuntime runtime;
     private final Supplier<String> owner;
     private final ShardOptions defaults;
-    private final ShardContext context;
     private final Set<ShardView> views = ConcurrentHashMap.newKeySet();
     private boolean closed;
 
     private SyncShards(Builder builder) {
-        service = builder.service;
-        prefix = builder.prefix;
+        runtime = builder.runtime.build();
         owner = builder.owner;
         defaults = builder.defaults;
-        Scheduler scheduler = Scheduler.givenOrThreaded(builder.scheduler, "distsync-shards");
-        CallbackQueue callbacks = new CallbackQueue(new Callbacks("distsync-shards-callback"), scheduler);
-        context = new ShardContext(
-                builder.time, scheduler, new LeaseKeeper(builder.time, scheduler), callbacks, views::remove);
     }
 
     /** Creates shards with default settings. The caller closes the shards first and then the service. */
@@ -81,7 +74,7 @@ public final class SyncShards implements AutoCloseable {
 
     /** Returns a builder for shards that use the service. */
     public static Builder builder(SyncService service) {
-        return new Builder(Objects.requireNonNull(service, "service"));
+        return new Builder(service);
     }
 
     /**
@@ -120,10 +113,12 @@ public final class SyncShards implements AutoCloseable {
         Topic<Stored> topic = topic(name);
         Fences fences = new Fences(
                 topic.name(),
-                options.fencedTopics().stream().<SyncMap<?>>map(service::map).toList());
-        GroupView view = new GroupView(context, name, service.map(topic));
-        DefaultShardGroup group =
-                new DefaultShardGroup(context, view, new GroupSettings(member, options, fences, listener));
+                options.fencedTopics().stream()
+                        .<SyncMap<?>>map(runtime.service()::map)
+                        .toList());
+        GroupView view = new GroupView(name, runtime.service().map(topic), views::remove);
+        DefaultShardGroup group = new DefaultShardGroup(
+                runtime, view, new GroupSettings(member, options, fences, listener), views::remove);
         views.add(group);
         group.start();
         return group;
@@ -136,7 +131,7 @@ public final class SyncShards implements AutoCloseable {
      * @throws ServiceClosedException if the shards or the service are closed
      */
     public synchronized ShardView observe(String name) {
-        GroupView view = new GroupView(context, name, service.map(topic(name)));
+        GroupView view = new GroupView(name, runtime.service().map(topic(name)), views::remove);
         view.start(() -> {});
         views.add(view);
         return view;
@@ -147,7 +142,7 @@ public final class SyncShards implements AutoCloseable {
             throw new ServiceClosedException(
                     "the shards are closed; '" + Text.quote(name) + "' was not joined or observed");
         }
-        return Topic.of(TopicName.of(prefix, name), Stored.class).withIdleExpiry(IDLE_EXPIRY);
+        return Topic.of(TopicName.of(runtime.prefix(), name), Stored.class).withIdleExpiry(IDLE_EXPIRY);
     }
 
     /** Returns the status of each open group and view, sorted by name. Performs no I/O. */
@@ -168,15 +163,13 @@ public final class SyncShards implements AutoCloseable {
             closed = true;
         }
         if (LocalShard.isInShardWork()) {
-            context.callbacks().submit(this::close);
+            runtime.callbacks().execute(this::close);
             return;
         }
         forEachGroup(DefaultShardGroup::leave);
         views.forEach(ShardView::close);
         forEachGroup(DefaultShardGroup::abandon);
-        context.keeper().close();
-        context.scheduler().close();
-        context.callbacks().close();
+        runtime.close();
     }
 
     private void forEachGroup(Consumer<DefaultShardGroup> action) {
@@ -190,20 +183,17 @@ public final class SyncShards implements AutoCloseable {
     /** A builder for {@link SyncShards}. */
     public static final class Builder {
 
-        private final SyncService service;
-        private String prefix = OWNER.prefix();
+        private final RecipeRuntime.Builder runtime;
         private Supplier<String> owner = () -> UUID.randomUUID().toString();
         private ShardOptions defaults = ShardOptions.defaults();
-        private TimeSource time = TimeSource.system();
-        private @Nullable Scheduler scheduler;
 
         private Builder(SyncService service) {
-            this.service = service;
+            runtime = RecipeRuntime.builder(service, "shards").prefix(OWNER.prefix());
         }
 
         /** Sets the prefix of the topic names. The default is {@code shards:}. */
         public Builder prefix(String value) {
-            prefix = Objects.requireNonNull(value, "prefix");
+            runtime.prefix(value);
             return this;
         }
 
@@ -230,16 +220,17 @@ public final class SyncShards implements AutoCloseable {
 
         /** Sets the clock that measures leases and delays. */
         public Builder time(TimeSource value) {
-            time = Objects.requireNonNull(value, "time");
+            runtime.time(value);
             return this;
         }
 
         /** Sets the scheduler for timers, which the caller must close. The default is a dedicated thread. */
         public Builder scheduler(Scheduler value) {
-            scheduler = Objects.requireNonNull(value, "scheduler");
+            runtime.scheduler(value);
             return this;
         }
 
+        /** Creates the shards, which the caller closes before the service. Does not access the store. */
         public SyncShards build() {
             return new SyncShards(this);
         }

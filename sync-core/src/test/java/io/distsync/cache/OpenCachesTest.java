@@ -8,6 +8,7 @@ import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
 import io.distsync.SyncService;
 import io.distsync.backend.CacheStore.State;
+import io.distsync.internal.recipe.RecipeRuntime;
 import io.distsync.time.VirtualTime;
 import java.time.Duration;
 import org.junit.jupiter.api.AfterEach;
@@ -21,7 +22,9 @@ class OpenCachesTest {
     private final ListAppender<ILoggingEvent> logged = new ListAppender<>();
     private final VirtualTime time = new VirtualTime();
     private final SyncService service = SyncService.local();
-    private final OpenCaches caches = new OpenCaches(new CacheContext(service.openCacheStore(), time, time));
+    private final OpenCaches caches = new OpenCaches(new CacheContext(
+            service.openCacheStore(),
+            RecipeRuntime.builder(service, "caches").time(time).scheduler(time).build()));
 
     @BeforeEach
     void open() {

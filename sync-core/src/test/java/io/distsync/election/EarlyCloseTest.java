@@ -19,12 +19,12 @@ import io.distsync.backend.Subscription;
 import io.distsync.backend.SyncBackend;
 import io.distsync.backend.local.LocalSyncBackend;
 import io.distsync.error.ServiceClosedException;
-import io.distsync.internal.recipe.Callbacks;
 import io.distsync.time.VirtualTime;
 import io.distsync.version.Version;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.function.Predicate;
 import org.awaitility.core.ConditionFactory;
@@ -137,11 +137,11 @@ class EarlyCloseTest {
     @Test
     void closedCandidateDoesNotStart() {
         CompletableFuture<Void> busy = new CompletableFuture<>();
-        Callbacks oneThread = new Callbacks(Executors.newSingleThreadExecutor());
-        oneThread.run(busy::join); // Delays the cleanup until after start().
+        ExecutorService oneThread = Executors.newSingleThreadExecutor();
+        oneThread.execute(busy::join); // Delays the cleanup until after start().
         try (SyncElections slow = SyncElections.builder(service)
                 .scheduler(timers)
-                .callbacks(oneThread)
+                .callbackPool(oneThread)
                 .build()) {
             Candidate candidate = new Candidate(slow, "x", OPTIONS, events, stored());
             CompletableFuture<Void> gone = candidate.leave();

@@ -6,7 +6,6 @@ import static org.awaitility.Awaitility.await;
 import io.distsync.NothingLeftBehind;
 import io.distsync.SyncService;
 import io.distsync.backend.local.LocalSyncBackend;
-import io.distsync.internal.recipe.Callbacks;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -35,7 +34,7 @@ class ThreadExhaustionTest {
     private final SyncService others = SyncService.using(nothingLeftBehind.watch(store));
     private final Threads threads = new Threads();
     private final SyncElections elections =
-            SyncElections.builder(service).callbacks(new Callbacks(threads)).build();
+            SyncElections.builder(service).callbackPool(threads).build();
     private final SyncElections otherElections = SyncElections.using(others);
     private final RecordingListener events = new RecordingListener();
     private final RecordingListener otherEvents = new RecordingListener();

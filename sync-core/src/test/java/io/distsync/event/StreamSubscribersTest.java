@@ -16,6 +16,7 @@ import io.distsync.backend.Subscription;
 import io.distsync.backend.local.LocalSyncBackend;
 import io.distsync.error.RejectedException;
 import io.distsync.event.Accounts.Event;
+import io.distsync.internal.recipe.RecipeRuntime;
 import io.distsync.version.Version;
 import java.time.Duration;
 import java.util.List;
@@ -54,6 +55,8 @@ class StreamSubscribersTest {
             SyncService.builder(new ObservedBackend()).timeout(BOUND).build();
     private final EventStore<Event> writer = EventStore.open(writing, "accounts", Accounts.TYPES);
     private final EventStore<Event> reader = EventStore.open(reading, "accounts", Accounts.TYPES);
+
+    private final RecipeRuntime runtime = RecipeRuntime.builder(writing, "test").build();
 
     @AfterEach
     void close() {
@@ -164,7 +167,7 @@ class StreamSubscribersTest {
     private BlockingQueue<Object> subscribe(String stream) {
         BlockingQueue<Object> received = new LinkedBlockingQueue<>();
         reader.publisher(stream, 0)
-                .subscribe(new CallbackSubscriber<>(event -> received.add(event.number()), received::add));
+                .subscribe(new CallbackSubscriber<>(runtime, event -> received.add(event.number()), received::add));
         return received;
     }
 

@@ -8,7 +8,7 @@ import com.sun.net.httpserver.HttpServer;
 import io.distsync.NothingLeftBehind;
 import io.distsync.SyncService;
 import io.distsync.backend.local.LocalSyncBackend;
-import io.distsync.internal.recipe.Callbacks;
+import io.distsync.internal.recipe.RecipeRuntime;
 import io.distsync.time.VirtualTime;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -27,6 +27,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.awaitility.core.ConditionFactory;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -177,15 +178,22 @@ class HealthCheckTest {
     // --- periodic checks --------------------------------------------------------------------------------------------
 
     private final VirtualTime time = new VirtualTime();
-    private final Callbacks callbacks = new Callbacks("distsync-test-callback");
+    private final SyncService unusedService = SyncService.local();
+    private final RecipeRuntime runtime =
+            RecipeRuntime.builder(unusedService, "test").scheduler(time).build();
     private final List<Boolean> healthChanges = new CopyOnWriteArrayList<>();
     private final HealthCheckOptions options = HealthCheckOptions.defaults()
             .withInterval(Duration.ofSeconds(10))
             .withTimeout(Duration.ofSeconds(2))
             .withThresholds(1, 1);
 
+    @AfterEach
+    void closeService() {
+        unusedService.close();
+    }
+
     private HealthChecker checker(HealthCheck check) {
-        return new HealthChecker(check, options, () -> at(1), healthChanges::add, time, callbacks);
+        return new HealthChecker(check, options, () -> at(1), healthChanges::add, runtime);
     }
 
     private static ConditionFactory eventually() {
@@ -195,7 +203,7 @@ class HealthCheckTest {
     @Test
     void checkWithoutAResultFailsAfterTheTimeout() {
         AtomicInteger calls = new AtomicInteger();
-        try (callbacks;
+        try (runtime;
                 HealthChecker checker = checker((instance, timeout) -> calls.incrementAndGet() == 1
                         ? CompletableFuture.completedFuture(null)
                         : new CompletableFuture<>())) {
@@ -216,7 +224,7 @@ class HealthCheckTest {
     void nextCheckWaitsUntilTheLastHasReturned() {
         AtomicInteger calls = new AtomicInteger();
         CountDownLatch gate = new CountDownLatch(1);
-        try (callbacks;
+        try (runtime;
                 HealthChecker checker = checker((instance, timeout) -> {
                     if (calls.incrementAndGet() == 2) {
                         gate.await();
@@ -241,7 +249,7 @@ class HealthCheckTest {
     @Test
     void checkThatThrowsHasFailed() {
         AtomicInteger calls = new AtomicInteger();
-        try (callbacks;
+        try (runtime;
                 HealthChecker checker = checker((instance, timeout) -> {
                     if (calls.incrementAndGet() == 2) {
                         throw new IllegalStateException("thrown by the check");

@@ -1,50 +1,122 @@
 package io.distsync.internal.recipe;
 
 import io.distsync.log.LogEvent;
+import io.distsync.time.Scheduler;
+import java.time.Duration;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs application callbacks on a thread pool that grows on demand, so a blocking callback delays nothing else. An idle
- * pool has no threads. Internal: not for applications.
+ * The threads that run the callbacks of a recipe. A blocked callback delays no other, while a burst of short callbacks
+ * shares a few threads. A thread for each callback would start a thousand threads for a thousand new shards.
+ *
+ * <p>A task never runs inline, because the caller may be inside a mailbox that the task waits for. After {@link
+ * #close()}, tasks run on temporary threads.
  */
-public final class Callbacks implements AutoCloseable {
+public final class Callbacks implements Executor, AutoCloseable {
 
-    /* Threads. The pool's threads are daemons with the given name. Each ends after one idle minute. */
+    /*
+     * Threads. Any thread may add a task. While tasks are queued, one spare worker is on its way. A worker requests the
+     * next spare before it runs a task, because that task may block.
+     */
 
     private static final Logger log = LoggerFactory.getLogger(Callbacks.class);
+    private static final Duration NO_THREAD_RETRY_DELAY = Duration.ofSeconds(1);
 
-    private final ExecutorService threads;
+    private final ExecutorService pool;
+    private final Scheduler scheduler;
+    private final Queue<Runnable> tasks = new ConcurrentLinkedQueue<>();
+    private final AtomicBoolean spareRequested = new AtomicBoolean();
 
-    public Callbacks(String threadName) {
-        this(Executors.newCachedThreadPool(task -> daemon(task, threadName)));
+    /**
+     * Creates callback threads from a pool, which {@link #close()} shuts down.
+     *
+     * @param scheduler retries the start of a thread while the process is at its thread limit
+     */
+    public Callbacks(ExecutorService pool, Scheduler scheduler) {
+        this.pool = pool;
+        this.scheduler = scheduler;
     }
 
-    /** @param threads an executor that provides a thread for each task; {@link #close()} shuts it down */
-    public Callbacks(ExecutorService threads) {
-        this.threads = threads;
+    /** Returns a pool without a limit. Its daemon threads end after one idle minute. */
+    public static ExecutorService growingPool(String threadName) {
+        return Executors.newCachedThreadPool(task -> daemon(task, threadName));
+    }
+
+    /** Returns a pool with a limit, for tasks that call no application code. Its threads also end when idle. */
+    public static ExecutorService limitedPool(String threadName, int maxThreads) {
+        ThreadPoolExecutor pool = new ThreadPoolExecutor(
+                maxThreads,
+                maxThreads,
+                1,
+                TimeUnit.MINUTES,
+                new LinkedBlockingQueue<>(),
+                task -> daemon(task, threadName));
+        pool.allowCoreThreadTimeOut(true);
+        return pool;
+    }
+
+    /** Runs the task asynchronously and logs its exception. At the thread limit, the task waits for a thread. */
+    @Override
+    public void execute(Runnable task) {
+        tasks.add(task);
+        requestSpare();
     }
 
     /**
-     * Runs the task asynchronously and logs any exception. After {@link #close()}, the task gets a temporary thread. It
-     * never runs inline, because the caller may be inside a mailbox that the task waits for.
+     * Runs the task like {@link #execute}, for a caller that must know whether the task has a thread.
+     *
+     * @throws OutOfMemoryError if the process cannot create a thread. The task does not run
      */
-    public void run(Runnable task) {
-        Runnable guarded = () -> {
-            try {
-                task.run();
-            } catch (RuntimeException e) {
-                logFailure(e);
-            }
-        };
+    public void executeOrFail(Runnable task) {
+        Runnable guarded = () -> run(task);
         try {
-            threads.execute(guarded);
+            pool.execute(guarded);
         } catch (RejectedExecutionException e) {
             log.trace("The callback pool is closed; running the callback on a temporary thread", e);
             daemon(guarded, "distsync-late-callback").start();
+        }
+    }
+
+    private void requestSpare() {
+        if (!tasks.isEmpty() && spareRequested.compareAndSet(false, true)) {
+            startWorker();
+        }
+    }
+
+    private void startWorker() {
+        try {
+            executeOrFail(this::work);
+        } catch (OutOfMemoryError noThread) {
+            logFailure(noThread);
+            scheduler.schedule(this::startWorker, NO_THREAD_RETRY_DELAY);
+        }
+    }
+
+    private void work() {
+        spareRequested.set(false);
+        for (Runnable task = tasks.poll(); task != null; task = tasks.poll()) {
+            requestSpare();
+            run(task);
+            Thread.interrupted(); // An interrupt of this task must not reach the next task.
+        }
+    }
+
+    private static void run(Runnable task) {
+        try {
+            task.run();
+        } catch (RuntimeException e) {
+            logFailure(e);
         }
     }
 
@@ -62,6 +134,6 @@ public final class Callbacks implements AutoCloseable {
     /** Shuts the pool down without waiting for running callbacks. */
     @Override
     public void close() {
-        threads.shutdown();
+        pool.shutdown();
     }
 }

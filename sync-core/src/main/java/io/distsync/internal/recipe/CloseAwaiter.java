@@ -1,21 +1,28 @@
 package io.distsync.internal.recipe;
 
+import io.distsync.time.TimeSource;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Waits a limited time for the final writes of a closing recipe. If a delete does not reach the store, the entry
- * expires with its lease. Internal: not for applications.
+ * The waits of closing recipes. Each wait has a time limit and never throws. An interrupt does not end it, and the
+ * interrupt flag is restored afterwards.
  */
 public final class CloseAwaiter {
 
+    /** The time for the final writes. If a delete does not reach the store, the entry expires with its lease. */
+    public static final Duration STORE_TIMEOUT = Duration.ofSeconds(5);
+
     private static final Logger log = LoggerFactory.getLogger(CloseAwaiter.class);
-    private static final Duration TIMEOUT = Duration.ofSeconds(5);
+
+    /** A thread blocks in real time, even if its recipe has another clock. */
+    private static final TimeSource REAL_TIME = TimeSource.system();
 
     private CloseAwaiter() {}
 
@@ -26,28 +33,37 @@ public final class CloseAwaiter {
         boolean await(CompletableFuture<?> future, long nanos) throws InterruptedException;
     }
 
-    /**
-     * Waits at most five seconds and returns whether the future completed normally. Never throws. An interrupt restarts
-     * the wait, and the interrupt flag is restored afterwards.
-     */
-    public static boolean await(CompletableFuture<?> future) {
-        return await(future, CloseAwaiter::block);
+    /** Returns a future that completes when all the given futures have completed. */
+    public static CompletableFuture<Void> all(Stream<? extends CompletableFuture<?>> futures) {
+        return CompletableFuture.allOf(futures.toArray(CompletableFuture[]::new));
     }
 
-    /** Waits like {@link #await(CompletableFuture)}, but longer by the given time. */
-    public static boolean await(CompletableFuture<?> future, Duration extra) {
-        return await(future, (awaited, nanos) -> block(awaited, nanos + extra.toNanos()));
+    /** Waits at most {@link #STORE_TIMEOUT} and returns whether the future completed normally. */
+    public static boolean await(CompletableFuture<?> future) {
+        return await(future, STORE_TIMEOUT);
+    }
+
+    /** Waits at most the given time and returns whether the future completed normally. */
+    public static boolean await(CompletableFuture<?> future, Duration timeout) {
+        return await(future, timeout, CloseAwaiter::block);
     }
 
     /** Waits like {@link #await(CompletableFuture)}, but with the given strategy. */
     public static boolean await(CompletableFuture<?> future, WaitStrategy strategy) {
+        return await(future, STORE_TIMEOUT, strategy);
+    }
+
+    private static boolean await(CompletableFuture<?> future, Duration timeout, WaitStrategy strategy) {
+        long remaining = timeout.toNanos();
+        long deadline = REAL_TIME.nanos() + remaining;
         boolean interrupted = false;
         try {
             while (true) {
                 try {
-                    return strategy.await(future, TIMEOUT.toNanos()) && !future.isCompletedExceptionally();
+                    return strategy.await(future, remaining) && !future.isCompletedExceptionally();
                 } catch (InterruptedException e) {
                     interrupted = true;
+                    remaining = Math.max(0, deadline - REAL_TIME.nanos());
                 }
             }
         } finally {
@@ -61,7 +77,7 @@ public final class CloseAwaiter {
         try {
             Object unused = future.get(nanos, TimeUnit.NANOSECONDS);
         } catch (ExecutionException | TimeoutException e) {
-            log.debug("The store did not confirm a write during close", e);
+            log.debug("A write or a callback did not complete during close", e);
         }
         return future.isDone();
     }

@@ -1,10 +1,11 @@
-package io.distsync.registry;
+package io.distsync.internal.recipe;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.distsync.NothingLeftBehind;
-import io.distsync.internal.recipe.Callbacks;
+import io.distsync.SyncService;
+import io.distsync.backend.Subscription;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
@@ -18,28 +19,35 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 @Timeout(60)
-class WatcherTest {
+class ListenersTest {
 
     @RegisterExtension
     final NothingLeftBehind nothingLeftBehind = new NothingLeftBehind();
 
-    private final Callbacks callbacks = new Callbacks("distsync-test-callback");
-    private final List<Watcher<String>> all = new CopyOnWriteArrayList<>();
+    private final SyncService service = SyncService.local();
+    private final RecipeRuntime runtime = RecipeRuntime.builder(service, "test").build();
     private final List<String> delivered = new CopyOnWriteArrayList<>();
+    private final List<Throwable> failures = new CopyOnWriteArrayList<>();
     private volatile String newest = "a";
+    private Listeners<String> listeners = withBacklog(1);
 
     @AfterEach
     void close() {
-        callbacks.close();
+        runtime.close();
+        service.close();
     }
 
-    private Watcher<String> watch(BiConsumer<String, String> listener) {
-        return new Watcher<>(callbacks, "", () -> newest, listener, all).start();
+    private Listeners<String> withBacklog(int maxBacklog) {
+        return new Listeners<>(runtime, () -> newest, maxBacklog, failures::add);
+    }
+
+    private Subscription watch(BiConsumer<String, String> listener) {
+        return listeners.add("", listener);
     }
 
     private void change(String to) {
         newest = to;
-        all.forEach(Watcher::wake);
+        listeners.publish();
     }
 
     private void awaitDelivered(String... pairs) {
@@ -50,7 +58,7 @@ class WatcherTest {
     @Test
     void changesDuringACallAreCoalesced() {
         CountDownLatch gate = new CountDownLatch(1);
-        Watcher<String> watcher = watch((before, after) -> {
+        Subscription watcher = watch((before, after) -> {
             delivered.add(before + ">" + after);
             awaitQuietly(gate);
         });
@@ -61,24 +69,47 @@ class WatcherTest {
         gate.countDown();
         awaitDelivered(">a", "a>d");
         watcher.close();
-        assertThat(all).isEmpty();
+    }
+
+    @Test
+    void laggingListenerSkipsTheOldestValues() {
+        listeners = withBacklog(3);
+        CountDownLatch gate = new CountDownLatch(1);
+        watch((before, after) -> {
+            delivered.add(before + ">" + after);
+            awaitQuietly(gate);
+        });
+        awaitDelivered(">a");
+        List.of("b", "c", "d", "e", "f").forEach(this::change);
+        gate.countDown();
+        awaitDelivered(">a", "a>d", "d>e", "e>f");
+    }
+
+    @Test
+    void sameObjectIsNotDeliveredTwiceInARow() {
+        listeners = withBacklog(3);
+        watch((before, after) -> delivered.add(after));
+        listeners.publish();
+        change("b");
+        awaitDelivered("a", "b");
     }
 
     @Test
     void listenerThatThrowsAnErrorReceivesTheNextChange() {
-        Watcher<String> watcher = watch((before, after) -> {
+        Subscription watcher = watch((before, after) -> {
             delivered.add(before + ">" + after);
             throw new AssertionError("thrown by the listener");
         });
         awaitDelivered(">a");
         change("b");
         awaitDelivered(">a", "a>b");
+        assertThat(failures).first().isInstanceOf(AssertionError.class);
         watcher.close();
     }
 
     @Test
     void listenerMayCloseItsOwnSubscription() {
-        AtomicReference<Watcher<String>> self = new AtomicReference<>();
+        AtomicReference<Subscription> self = new AtomicReference<>();
         CountDownLatch known = new CountDownLatch(1);
         self.set(watch((before, after) -> {
             awaitQuietly(known);
@@ -88,7 +119,6 @@ class WatcherTest {
         known.countDown();
         awaitDelivered("a");
         change("b");
-        assertThat(all).isEmpty();
         assertThat(delivered).containsExactly("a");
     }
 
@@ -96,13 +126,13 @@ class WatcherTest {
     void closeWaitsForTheRunningCall() {
         CountDownLatch called = new CountDownLatch(1);
         CountDownLatch gate = new CountDownLatch(1);
-        Watcher<String> watcher = watch((before, after) -> {
+        Subscription watcher = watch((before, after) -> {
             called.countDown();
             awaitQuietly(gate);
             delivered.add(after);
         });
         awaitQuietly(called);
-        callbacks.run(gate::countDown);
+        runtime.callbacks().execute(gate::countDown);
         watcher.close();
         assertThat(delivered).containsExactly("a");
     }
