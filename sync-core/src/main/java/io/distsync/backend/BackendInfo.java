@@ -24,6 +24,13 @@ public record BackendInfo(
         Map<String, String> details,
         @Nullable Broadcast broadcast) {
 
+    /**
+     * The key of the {@linkplain #details detail} by which a backend declares that the clock of its store can stand
+     * still, so that leases last longer than their time to live. The value says when, such as "while no member leads".
+     * A minimum hold of a lock then also ends by the clocks of the nodes, with a tolerance of 30 seconds.
+     */
+    public static final String CLOCK_PAUSES = "clockPauses";
+
     public BackendInfo {
         if (maxPayloadBytes < 1) {
             throw new IllegalArgumentException("maxPayloadBytes must be positive, but is " + maxPayloadBytes);

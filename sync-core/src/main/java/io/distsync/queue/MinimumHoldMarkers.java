@@ -8,6 +8,7 @@ import io.distsync.Topic;
 import io.distsync.TopicOwner;
 import io.distsync.TopicOwner.Trait;
 import io.distsync.Versioned;
+import io.distsync.backend.BackendInfo;
 import io.distsync.time.TimeSource;
 import io.distsync.version.Version;
 import java.time.Duration;
@@ -19,14 +20,15 @@ import java.time.format.DateTimeParseException;
  * most one marker. Only the holder of the lock may read or write its marker. All methods block.
  *
  * <p>The store ends a marker through a {@linkplain LeaseOptions#ttl fixed lease}, so the clocks of the nodes do not
- * matter. In Raft mode, the time of the store stands still while no member leads. The marker therefore also contains
- * its end by the clock of its writer, and in that mode a node ignores a marker that is overdue by its own clock.
+ * matter. But the clock of some stores {@linkplain BackendInfo#CLOCK_PAUSES can stand still}. The marker therefore also
+ * contains its end by the clock of its writer, and on such a store a node ignores a marker that is overdue by its own
+ * clock.
  */
 public final class MinimumHoldMarkers {
 
     private static final TopicOwner OWNER = TopicOwner.declare("held:", Trait.UNTRACED, Trait.SHARED_METERS);
 
-    /** In Raft mode, the clocks of two nodes may differ by this much without shortening a minimum hold. */
+    /** The clocks of two nodes may differ by this much without shortening a minimum hold. */
     private static final Duration CLOCK_TOLERANCE = Duration.ofSeconds(30);
 
     private static final String KEY = "at-least-for";
@@ -91,7 +93,7 @@ public final class MinimumHoldMarkers {
 
     private boolean hasEnded(Versioned<String> marker) {
         return isOverdue(marker.value(), time.instant())
-                && service.status().backend().name().equals("raft");
+                && service.status().backend().details().containsKey(BackendInfo.CLOCK_PAUSES);
     }
 
     private static boolean isOverdue(String end, Instant now) {

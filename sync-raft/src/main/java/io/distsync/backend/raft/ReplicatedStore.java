@@ -152,8 +152,13 @@ final class ReplicatedStore implements Store, TopicStateMachine.Observer, AutoCl
     @Override
     public BackendInfo info() {
         Liveness.Outage outage = liveness.outage();
-        Map<String, String> details =
-                Map.of("durability", "fsync on a majority of the voters", "member", settings.name());
+        Map<String, String> details = Map.of(
+                "durability",
+                "fsync on a majority of the voters",
+                "member",
+                settings.name(),
+                BackendInfo.CLOCK_PAUSES,
+                "while no member leads");
         return new BackendInfo(
                 "raft", true, settings.maxPayloadBytes(), outage == null ? null : outage.since(), details);
     }
