@@ -31,7 +31,6 @@ public final class SyncCaches implements AutoCloseable {
     /* Threads. The monitor orders opening and closing. Finding an open cache takes no lock. */
 
     private final RecipeRuntime runtime;
-    private final SyncService service;
     private final @Nullable CacheStore givenStore;
     private final Map<String, Definition> definitions = new ConcurrentSkipListMap<>();
     private final Map<Class<?>, PayloadFormat<?>> formats = new ConcurrentHashMap<>();
@@ -44,7 +43,6 @@ public final class SyncCaches implements AutoCloseable {
 
     private SyncCaches(Builder builder) {
         runtime = builder.runtime.build();
-        service = runtime.service();
         givenStore = builder.store;
     }
 
@@ -76,8 +74,8 @@ public final class SyncCaches implements AutoCloseable {
     /** Caches of one type share its format, which may be larger than an idle cache. */
     @SuppressWarnings("unchecked") // each format is stored under its type
     private <V> PayloadFormat<V> formatOf(Class<V> type) {
-        return (PayloadFormat<V>)
-                formats.computeIfAbsent(type, absent -> service.codec().format(type));
+        return (PayloadFormat<V>) formats.computeIfAbsent(
+                type, absent -> runtime.service().codec().format(type));
     }
 
     /**
@@ -105,7 +103,7 @@ public final class SyncCaches implements AutoCloseable {
     }
 
     private Definition open(String name, Object values, PayloadFormat<?> format, CacheOptions options) {
-        start().awaitFirstAttempt(service.timeout());
+        start().awaitFirstAttempt(runtime.service().timeout());
         synchronized (this) {
             OpenCaches caches = start();
             Definition existing = definitions.get(name);
@@ -125,7 +123,7 @@ public final class SyncCaches implements AutoCloseable {
         }
         OpenCaches caches = started;
         if (caches == null) {
-            CacheStore store = givenStore == null ? service.openCacheStore() : givenStore;
+            CacheStore store = givenStore == null ? runtime.service().openCacheStore() : givenStore;
             caches = new OpenCaches(new CacheContext(store, runtime));
             caches.start();
             started = caches;

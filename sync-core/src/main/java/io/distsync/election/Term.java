@@ -5,8 +5,7 @@ import io.distsync.lease.FencingToken;
 import io.distsync.lease.LossReason;
 import io.distsync.log.Text;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -14,17 +13,13 @@ import org.jspecify.annotations.Nullable;
 /** A term of a local candidate. */
 final class Term implements LeaderTerm {
 
-    /*
-     * Threads. Any thread may use the term, and the candidate's mailbox ends it. The monitor guards the reason and the
-     * callbacks, and is never held during a callback.
-     */
+    /* Threads. Any thread may use the term, and the candidate's mailbox ends it. */
 
     private final SyncElections elections;
     private final String election;
     private final LeasedEntry<Member> entry;
 
-    private volatile @Nullable RevocationReason endReason;
-    private final List<Consumer<RevocationReason>> callbacks = new ArrayList<>(0);
+    private final CompletableFuture<RevocationReason> ended = new CompletableFuture<>();
 
     /** Creates a term that becomes valid when the put of its {@link #entry} is applied. */
     Term(
@@ -47,19 +42,13 @@ final class Term implements LeaderTerm {
 
     /** Records the end of the term and starts the callbacks. Must be called only once. */
     void end(RevocationReason reason) {
-        List<Consumer<RevocationReason>> waiting;
-        synchronized (this) {
-            endReason = reason;
-            waiting = List.copyOf(callbacks);
-            callbacks.clear();
-        }
-        waiting.forEach(callback -> elections.runCallback(() -> callback.accept(reason)));
+        ended.complete(reason);
     }
 
     /** Returns the reason passed to {@link #end}, or {@code null} before that call. */
     @Nullable
     RevocationReason endReason() {
-        return endReason;
+        return ended.getNow(null);
     }
 
     @Override
@@ -74,25 +63,17 @@ final class Term implements LeaderTerm {
 
     @Override
     public boolean isValid() {
-        return entry.isValid() && endReason == null;
+        return entry.isValid() && !ended.isDone();
     }
 
     @Override
     public Duration remaining() {
-        return endReason == null ? entry.remaining() : Duration.ZERO;
+        return ended.isDone() ? Duration.ZERO : entry.remaining();
     }
 
     @Override
     public void onLost(Consumer<RevocationReason> callback) {
-        RevocationReason reason;
-        synchronized (this) {
-            reason = endReason;
-            if (reason == null) {
-                callbacks.add(callback);
-                return;
-            }
-        }
-        elections.runCallback(() -> callback.accept(reason));
+        var unused = ended.thenAccept(reason -> elections.runCallback(() -> callback.accept(reason)));
     }
 
     @Override

@@ -72,6 +72,7 @@ final class EventLog<E> {
         this.topic = new RawTopic(service, OWNER.topicName(name), RETENTION);
         this.maxBytes = maxBytes == null ? defaultMaxBytes(topic.limits().name()) : maxBytes;
         this.runtime = RecipeRuntime.builder(service, "events")
+                .time(topic.time())
                 .scheduler(topic.timer())
                 .callbackPool(() -> Callbacks.growingPool("distsync-events"))
                 .build();

@@ -183,7 +183,7 @@ public final class Projection implements AutoCloseable {
     /** Closes the projection without waiting for its handler. */
     void release() {
         closed = true;
-        var unused = leave();
+        var unused = leave(); // A container may have resumed the work during the wait.
         synchronized (this) {
             while (!resources.isEmpty()) {
                 resources.pop().close();

@@ -70,7 +70,9 @@ public final class HoldHandle {
     public Release release() {
         try (HelpingWaiter caller = hold.queue().blockingCaller()) {
             CompletableFuture<Release> outcome = releaseOnce(caller);
-            return CloseAwaiter.await(outcome, caller::await) ? outcome.join() : Release.RELEASED;
+            return CloseAwaiter.await(outcome, CloseAwaiter.STORE_TIMEOUT, caller::await)
+                    ? outcome.join()
+                    : Release.RELEASED;
         }
     }
 

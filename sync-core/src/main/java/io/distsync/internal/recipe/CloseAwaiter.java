@@ -48,12 +48,8 @@ public final class CloseAwaiter {
         return await(future, timeout, CloseAwaiter::block);
     }
 
-    /** Waits like {@link #await(CompletableFuture)}, but with the given strategy. */
-    public static boolean await(CompletableFuture<?> future, WaitStrategy strategy) {
-        return await(future, STORE_TIMEOUT, strategy);
-    }
-
-    private static boolean await(CompletableFuture<?> future, Duration timeout, WaitStrategy strategy) {
+    /** Waits like {@link #await(CompletableFuture, Duration)}, but with the given strategy. */
+    public static boolean await(CompletableFuture<?> future, Duration timeout, WaitStrategy strategy) {
         long remaining = timeout.toNanos();
         long deadline = REAL_TIME.nanos() + remaining;
         boolean interrupted = false;

@@ -24,62 +24,28 @@ import org.slf4j.LoggerFactory;
  * running callbacks, at most for the {@linkplain SyncService#shutdownGrace() shutdown grace}. It never waits for the
  * callback that calls it. An interrupt does not end the wait, and the interrupt flag stays set. {@link CallbackGate}
  * implements the first step, and {@link #awaitCallbacks} the wait.
+ *
+ * @param service the service, which the application closes after the recipe
+ * @param prefix the prefix of the recipe's topic names
+ * @param scheduler runs timers, which must neither block nor call the application
+ * @param callbacks runs the tasks that block or call the application
+ * @param onSlowCallback logs that a callback has outlasted the given shutdown grace
  */
-public final class RecipeRuntime implements AutoCloseable {
+public record RecipeRuntime(
+        SyncService service,
+        String prefix,
+        TimeSource time,
+        Scheduler scheduler,
+        Callbacks callbacks,
+        LeaseKeeper keeper,
+        Consumer<Duration> onSlowCallback)
+        implements AutoCloseable {
 
     private static final Logger log = LoggerFactory.getLogger(RecipeRuntime.class);
-
-    private final SyncService service;
-    private final String prefix;
-    private final TimeSource time;
-    private final Scheduler scheduler;
-    private final Callbacks callbacks;
-    private final LeaseKeeper keeper;
-    private final Consumer<Duration> onSlowCallback;
-
-    private RecipeRuntime(Builder builder) {
-        service = builder.service;
-        prefix = builder.prefix;
-        time = builder.time;
-        scheduler = Scheduler.givenOrThreaded(builder.scheduler, builder.threadName);
-        callbacks = new Callbacks(builder.callbackPool.get(), scheduler);
-        keeper = new LeaseKeeper(time, scheduler);
-        onSlowCallback = builder.onSlowCallback;
-    }
 
     /** Returns a builder whose threads are named {@code distsync-NAME} and {@code distsync-NAME-callback}. */
     public static Builder builder(SyncService service, String name) {
         return new Builder(Objects.requireNonNull(service, "service"), "distsync-" + name);
-    }
-
-    /** Returns the service, which the application closes after the recipe. */
-    public SyncService service() {
-        return service;
-    }
-
-    /** Returns the prefix of the recipe's topic names. */
-    public String prefix() {
-        return prefix;
-    }
-
-    /** Returns the clock. */
-    public TimeSource time() {
-        return time;
-    }
-
-    /** Returns the scheduler for timers. Its tasks must neither block nor call the application. */
-    public Scheduler scheduler() {
-        return scheduler;
-    }
-
-    /** Returns the threads for tasks that block or call the application. */
-    public Callbacks callbacks() {
-        return callbacks;
-    }
-
-    /** Returns the keeper that renews the recipe's leases. */
-    public LeaseKeeper keeper() {
-        return keeper;
     }
 
     /** Waits at most the shutdown grace for the end of running callbacks, and logs a warning if they outlast it. */
@@ -161,7 +127,10 @@ public final class RecipeRuntime implements AutoCloseable {
 
         /** Creates the runtime. Starts no thread. */
         public RecipeRuntime build() {
-            return new RecipeRuntime(this);
+            Scheduler timers = Scheduler.givenOrThreaded(scheduler, threadName);
+            Callbacks callbacks = new Callbacks(callbackPool.get(), timers);
+            return new RecipeRuntime(
+                    service, prefix, time, timers, callbacks, new LeaseKeeper(time, timers), onSlowCallback);
         }
     }
 }
