@@ -4,7 +4,6 @@ import io.distsync.CommitOutcome;
 import io.distsync.SyncService;
 import io.distsync.error.ConflictException;
 import io.distsync.error.RejectedException;
-import io.distsync.internal.recipe.Callbacks;
 import io.distsync.internal.recipe.CloseAwaiter;
 import io.distsync.internal.recipe.RecipeRuntime;
 import io.distsync.internal.text.TopicName;

@@ -11,8 +11,6 @@ import io.distsync.internal.text.TopicName;
 import io.distsync.lease.HoldMetrics;
 import io.distsync.lease.HoldStatus;
 import io.distsync.log.Text;
-import io.distsync.time.Scheduler;
-import io.distsync.time.TimeSource;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
