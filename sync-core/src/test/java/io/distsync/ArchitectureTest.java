@@ -54,6 +54,7 @@ class ArchitectureTest {
     private static final String READ = "io.distsync.internal.read";
     private static final String SERVICE = "io.distsync.internal.service";
     private static final String[] ENGINE = {CONTEXT, WRITE, READ, SERVICE};
+    private static final String LOGGING = "io.distsync.logging..";
     private static final String[] BACKENDS = {LOCAL, REDIS, KAFKA};
     private static final String[] RECIPES = {
         "io.distsync.internal.recipe..",
@@ -84,6 +85,7 @@ class ArchitectureTest {
             .should()
             .beFreeOfCycles()
             .ignoreDependency(FACADES, resideInAnyPackage(ENGINE))
+            .ignoreDependency("io.distsync.logging.SingleLineEvent", "io.distsync.log.Text") // Text is a leaf.
             .allowEmptyShould(true)
             .because("a package in a cycle can neither be understood nor moved to a module of its own");
 
@@ -211,9 +213,9 @@ class ArchitectureTest {
     @ArchTest
     static final ArchRule logIsALeaf = noClasses()
             .that()
-            .resideInAPackage(LOG)
+            .resideInAnyPackage(LOG, LOGGING)
             .should()
-            .dependOnClassesThat(LIBRARY.and(resideOutsideOfPackage(LOG)))
+            .dependOnClassesThat(LIBRARY.and(resideOutsideOfPackage(LOG)).and(resideOutsideOfPackage(LOGGING)))
             .because("everything logs, so a dependency would create a cycle");
 
     @ArchTest

@@ -1,9 +1,11 @@
 package io.distsync;
 
+import io.distsync.backend.support.Follower;
+import io.distsync.backend.support.TopicStore;
 import io.distsync.log.LogEvent;
 import io.distsync.testsupport.api.ApiFile;
 import io.distsync.testsupport.api.PublicApi;
-import java.util.Arrays;
+import io.distsync.testsupport.docs.DeclaredLogEvent;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
@@ -16,7 +18,7 @@ class PublicApiTest {
     @Test
     void everythingRecordedIsStillThere() {
         PublicApi api = PublicApi.ofModule(SyncService.class, PublicApiTest::isForUsers);
-        Arrays.stream(LogEvent.values()).forEach(event -> api.add("log event " + event.id()));
+        DeclaredLogEvent.all().forEach(event -> api.add("log event " + event.id()));
 
         ApiFile.of("sync-core").verify(api);
     }

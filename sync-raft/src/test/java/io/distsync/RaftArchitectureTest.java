@@ -28,6 +28,7 @@ class RaftArchitectureTest {
                     "io.distsync.concurrent",
                     "io.distsync.error",
                     "io.distsync.log",
+                    "io.distsync.logging",
                     "io.distsync.time",
                     "io.distsync.version")
             .because("a backend knows neither the service, the recipes nor another backend");

@@ -1,15 +1,10 @@
 package io.distsync.log;
 
-import org.slf4j.Logger;
+import io.distsync.logging.DocumentedLogEvent;
 import org.slf4j.event.Level;
-import org.slf4j.spi.LoggingEventBuilder;
-import org.slf4j.spi.NOPLoggingEventBuilder;
 
-/**
- * The events that the library logs. Each line carries the stable name of its event under {@value #KEY}, which
- * structured log formats write as a field. The table in docs/reference/log-events.md is generated from this enum.
- */
-public enum LogEvent {
+/** The events that the service, the recipes and the starter log. Each backend declares its own. */
+public enum LogEvent implements DocumentedLogEvent {
     DISPATCHER_FAILED("sync.dispatcher.failed", Level.ERROR, "a bug in the library"),
     LISTENERS_INTERRUPTED(
             "sync.listeners.interrupted",
@@ -63,57 +58,6 @@ public enum LogEvent {
     FOLLOWER_READ_FAILED(
             "sync.follower.read_failed", Level.WARN, "three reads in a row failed although the store is connected"),
     FOLLOWER_LISTENER_FAILED("sync.follower.listener_failed", Level.ERROR, "a listener of the SPI threw"),
-    STORE_CONNECTED("sync.store.connected", Level.INFO, "the connection to Redis is ready"),
-    STORE_REPLACED(
-            "sync.store.replaced",
-            Level.INFO,
-            "Redis was restarted or replaced; the next commit to each topic opens a new epoch"),
-    STORE_EVICTS("sync.store.evicts", Level.WARN, "the `maxmemory-policy` allows Redis to evict state"),
-    STORE_UNREACHABLE("sync.store.unreachable", Level.WARN, "connecting failed; logged once per outage"),
-    STORE_LOST("sync.store.lost", Level.WARN, "an established connection was lost"),
-    STORE_DEMOTED("sync.store.demoted", Level.INFO, "another master has taken over the hash slots of this server"),
-    STORE_SENTINEL(
-            "sync.store.sentinel",
-            Level.WARN,
-            "a sentinel does not respond or denies a command, so the node may notice a failover late"),
-    FEED_MESSAGE_FOREIGN("sync.feed.message_foreign", Level.WARN, "another client published on a distsync channel"),
-    FEED_ENTRY_FOREIGN("sync.feed.entry_foreign", Level.WARN, "another client wrote to the log of a topic"),
-    FEED_HEAD_FOREIGN("sync.feed.head_foreign", Level.WARN, "another client wrote to the state of a topic"),
-    SWEEP_TOPIC_FOREIGN("sync.sweep.topic_foreign", Level.WARN, "another client wrote to this distsync key"),
-    SWEEP_SLOT_FOREIGN("sync.sweep.slot_foreign", Level.WARN, "another client wrote to this distsync key"),
-    SWEEP_FAILED("sync.sweep.failed", Level.WARN, "expiry in this topic is delayed"),
-    OUTBOX_COMMIT_MISSING(
-            "sync.outbox.commit_missing",
-            Level.WARN,
-            "the commit was trimmed from the log and cannot be broadcast, or it was never applied, "
-                    + "which is harmless"),
-    OUTBOX_UNREADABLE("sync.outbox.unreadable", Level.WARN, "the next sweep retries"),
-    OUTBOX_OVERFLOWED("sync.outbox.overflowed", Level.WARN, "the oldest commits were dropped"),
-    OUTBOX_ENTRY_FOREIGN("sync.outbox.entry_foreign", Level.ERROR, "another client wrote to this distsync key"),
-    OUTBOX_COMMIT_FOREIGN("sync.outbox.commit_foreign", Level.ERROR, "the log entry of the commit is malformed"),
-    OUTBOX_READ_FAILED("sync.outbox.read_failed", Level.WARN, "the read is retried"),
-    BROADCAST_CONNECTED(
-            "sync.broadcast.connected", Level.INFO, "a broker responded for the first time, or after an outage"),
-    BROADCAST_UNREACHABLE("sync.broadcast.unreachable", Level.WARN, "no broker responds; logged once per outage"),
-    BROADCAST_TOPIC_CREATED("sync.broadcast.topic_created", Level.INFO, "the Kafka topic was missing"),
-    BROADCAST_TOPIC_CHANGED(
-            "sync.broadcast.topic_changed",
-            Level.INFO,
-            "a setting of the Kafka topic would have rejected or lost records"),
-    BROADCAST_TOPIC_UNUSABLE(
-            "sync.broadcast.topic_unusable", Level.ERROR, "a Kafka topic cannot be used; the line gives the reason"),
-    BROADCAST_HANDOVER_FAILED(
-            "sync.broadcast.handover_failed", Level.ERROR, "a bug in the library; the commit stays in the outbox"),
-    BROADCAST_FAILED("sync.broadcast.failed", Level.WARN, "the commit stays in the outbox"),
-    BROADCAST_READ_FAILED("sync.broadcast.read_failed", Level.WARN, "changes are read from Redis meanwhile"),
-    BROADCAST_READ_MOVED(
-            "sync.broadcast.read_moved", Level.INFO, "records were deleted or truncated before they were read"),
-    BROADCAST_READ_FORBIDDEN("sync.broadcast.read_forbidden", Level.WARN, "the Kafka user lacks a permission"),
-    BROADCAST_RECORD_FOREIGN(
-            "sync.broadcast.record_foreign", Level.WARN, "another producer wrote to a distsync Kafka topic"),
-    BROADCAST_NOT_CLOSED("sync.broadcast.not_closed", Level.WARN, "a Kafka client failed to close during shutdown"),
-    BROADCAST_UNRESOLVED("sync.broadcast.unresolved", Level.WARN, "none of the configured broker names resolves"),
-    BROADCAST_CLIENTS_FAILED("sync.broadcast.clients_failed", Level.ERROR, "the Kafka clients reject their settings"),
     QUEUE_EVENT_FAILED("sync.queue.answer_lost", Level.ERROR, "a bug in the library"),
     REGISTRY_REGISTERED("sync.registry.registered", Level.INFO, "the instance is listed for the first time"),
     REGISTRY_HEALTH_TURNED("sync.registry.health_turned", Level.INFO, "`up` or `down`"),
@@ -213,8 +157,6 @@ public enum LogEvent {
             "sync.cache.invalidations_lost",
             Level.ERROR,
             "a node closed before the store received its invalidations; clear the cache"),
-    CACHE_EVICTION_POLICY(
-            "sync.cache.eviction_policy", Level.WARN, "caches can fill the Redis that holds shared state"),
     CACHE_KEY_INEXACT(
             "sync.cache.key_inexact",
             Level.WARN,
@@ -246,89 +188,13 @@ public enum LogEvent {
     SHARDS_STOP_TIMED_OUT(
             "sync.shards.stop_timed_out",
             Level.WARN,
-            "the work on a shard outlasted the stop timeout; the shard moves unless its member is closing"),
-    RAFT_CLUSTER_FORMED(
-            "sync.raft.cluster_formed",
-            Level.INFO,
-            "a member with an empty directory formed or discovered its cluster"),
-    RAFT_LEADER_CHANGED("sync.raft.leader_changed", Level.INFO, "the cluster has a new leader"),
-    RAFT_MEMBERS_CHANGED("sync.raft.members_changed", Level.INFO, "the leader added, replaced or removed a member"),
-    RAFT_MAJORITY_LOST(
-            "sync.raft.majority_lost", Level.WARN, "the member reaches no majority; calls fail and views are stale"),
-    RAFT_CAUGHT_UP("sync.raft.caught_up", Level.INFO, "the member reaches a majority and is up to date"),
-    RAFT_WAITING(
-            "sync.raft.waiting",
-            Level.WARN,
-            "the member cannot form or join its cluster yet, or a configured member belongs to another cluster"),
-    RAFT_MEMBER_FAILED(
-            "sync.raft.member_failed",
-            Level.ERROR,
-            "the Raft server stopped, for example on a full disk; the member restarts it"),
-    RAFT_SNAPSHOT_FAILED(
-            "sync.raft.snapshot_failed",
-            Level.WARN,
-            "a snapshot could not be written; the Raft log grows until one succeeds"),
-    RAFT_SNAPSHOT_INSTALLED(
-            "sync.raft.snapshot_installed", Level.INFO, "the member replaced its state with the leader's snapshot"),
-    RAFT_SNAPSHOT_DAMAGED(
-            "sync.raft.snapshot_damaged",
-            Level.WARN,
-            "the leader found its snapshot file damaged while sending it, and writes a new one"),
-    RAFT_TRANSFER_FAILED(
-            "sync.raft.transfer_failed", Level.WARN, "the transfer of a snapshot failed; the leader repeats it"),
-    RAFT_REPLICATION_FAILED(
-            "sync.raft.replication_failed",
-            Level.WARN,
-            "the leader could not send its log to a member; it steps down, and the next leader continues"),
-    RAFT_DISK_STALLED(
-            "sync.raft.disk_stalled",
-            Level.ERROR,
-            "a write to the Raft log does not finish; a leader hands its role over"),
-    RAFT_DIRECTORY_DAMAGED(
-            "sync.raft.directory_damaged",
-            Level.WARN,
-            "the member set its damaged files aside and rejoins with an empty directory"),
-    RAFT_LOG_DISCARDED(
-            "sync.raft.log_discarded",
-            Level.WARN,
-            "the member discarded a damaged end of its log, as the operator requested"),
-    RAFT_OFFLINE_READ_INCOMPLETE(
-            "sync.raft.offline_read_incomplete",
-            Level.WARN,
-            "an offline read stopped at a damaged log entry and lacks the later changes"),
-    RAFT_HISTORY_TRIMMED(
-            "sync.raft.history_trimmed",
-            Level.WARN,
-            "the leader trims histories below their retention to stay within the quota"),
-    RAFT_STATE_LARGE("sync.raft.state_large", Level.WARN, "the state has reached 80 % of its quota"),
-    RAFT_STATE_DIFFERS(
-            "sync.raft.state_differs", Level.ERROR, "another member has a different state at the same log index"),
-    RAFT_FORMAT_PENDING(
-            "sync.raft.format_pending",
-            Level.INFO,
-            "a member is silent or runs an earlier release, so the log keeps its earlier format"),
-    RAFT_FORMAT_UPGRADED(
-            "sync.raft.format_upgraded",
-            Level.INFO,
-            "all members support the current format of the log, and the cluster now uses it"),
-    RAFT_CALLER_REJECTED(
-            "sync.raft.caller_rejected", Level.WARN, "a caller's certificate is trusted but names no member's host"),
-    RAFT_COMMAND_FAILED(
-            "sync.raft.command_failed",
-            Level.ERROR,
-            "a bug in the library; the outcome of the affected call is unknown");
+            "the work on a shard outlasted the stop timeout; the shard moves unless its member is closing");
 
-    /** The key of the event name, as defined by the Elastic Common Schema. */
-    public static final String KEY = "event.action";
-
-    private final String id;
-    private final Level level;
-    private final String meaning;
+    @SuppressWarnings("ImmutableEnumChecker") // The definition is immutable.
+    private final Definition definition;
 
     LogEvent(String id, Level level, String meaning) {
-        this.id = id;
-        this.level = level;
-        this.meaning = meaning;
+        this.definition = new Definition(id, level, meaning);
     }
 
     /** Returns whether the count is a power of two. Callers use this to rate-limit repeated warnings. */
@@ -336,26 +202,8 @@ public enum LogEvent {
         return Long.bitCount(count) == 1;
     }
 
-    /**
-     * Starts a log line for this event at its level. The arguments of the line are {@linkplain Text#printable escaped}.
-     */
-    public LoggingEventBuilder on(Logger log) {
-        return log.isEnabledForLevel(level)
-                ? new SingleLineEvent(log.atLevel(level)).addKeyValue(KEY, id)
-                : NOPLoggingEventBuilder.singleton();
-    }
-
-    /** Returns the stable name of the event. */
-    public String id() {
-        return id;
-    }
-
-    public Level level() {
-        return level;
-    }
-
-    /** Returns the explanation for the table in docs/reference/log-events.md. */
-    public String meaning() {
-        return meaning;
+    @Override
+    public Definition definition() {
+        return definition;
     }
 }

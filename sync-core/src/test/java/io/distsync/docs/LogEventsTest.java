@@ -7,9 +7,9 @@ import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
 import io.distsync.log.LogEvent;
+import io.distsync.testsupport.docs.DeclaredLogEvent;
 import io.distsync.testsupport.docs.LogStatement;
 import io.distsync.testsupport.docs.Repository;
-import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
@@ -27,25 +27,28 @@ class LogEventsTest {
     private static final Pattern UNNAMED_LOG_CALL = Pattern.compile(
             "\\blog\\s*\\.(?:error|warn|info|atError|atWarn|atInfo|atLevel|makeLoggingEventBuilder)\\(");
 
-    /** All events except the retired one, whose name stays reserved. */
-    private static final EnumSet<LogEvent> ACTIVE =
-            EnumSet.complementOf(EnumSet.of(LogEvent.PIPELINE_FORESIGHT_FAILED));
+    /** No statement logs this event, but its name stays reserved. */
+    private static final String RETIRED = "sync.pipeline.foresight_failed";
+
+    private final List<DeclaredLogEvent> events = DeclaredLogEvent.all();
 
     @Test
     void everyEventIsLoggedInOnePlaceAndDocumented() {
+        List<DeclaredLogEvent> active =
+                events.stream().filter(event -> !event.id().equals(RETIRED)).toList();
         Map<String, LogStatement> statements =
                 LogStatement.all().stream().collect(Collectors.toMap(LogStatement::event, Function.identity()));
         assertThat(statements.keySet())
                 .containsExactlyInAnyOrderElementsOf(
-                        ACTIVE.stream().map(Enum::name).toList());
+                        active.stream().map(DeclaredLogEvent::constant).toList());
 
         StringBuilder table = new StringBuilder("| event | level | line | meaning |\n|---|---|---|---|\n");
-        for (LogEvent event : ACTIVE) {
+        for (DeclaredLogEvent event : active) {
             table.append("| `%s` | %s | `%s` | %s |%n"
                     .formatted(
                             event.id(),
                             event.level(),
-                            statements.get(event.name()).format().replaceAll("(\\{})+", "…"),
+                            statements.get(event.constant()).format().replaceAll("(\\{})+", "…"),
                             event.meaning()));
         }
         Repository.compare("docs/reference/log-events.md", "log lines", table.toString());
@@ -53,10 +56,21 @@ class LogEventsTest {
 
     @Test
     void eventNamesAreUniqueAndWellFormed() {
-        assertThat(LogEvent.values())
-                .extracting(LogEvent::id)
+        assertThat(events)
+                .extracting(DeclaredLogEvent::id)
                 .doesNotHaveDuplicates()
                 .allMatch(id -> NAME.matcher(id).matches());
+    }
+
+    @Test
+    void sourcesYieldTheCompiledDefinitions() {
+        assertThat(LogEvent.values())
+                .extracting(event -> new DeclaredLogEvent(
+                        "LogEvent." + event.name(),
+                        event.definition().id(),
+                        event.definition().level().name(),
+                        event.definition().meaning()))
+                .isSubsetOf(events);
     }
 
     @Test
@@ -65,7 +79,7 @@ class LogEventsTest {
                 .filteredOn(source ->
                         UNNAMED_LOG_CALL.matcher(Repository.read(source)).find())
                 .extracting(source -> source.getFileName().toString())
-                .containsExactly("LogEvent.java");
+                .containsExactly("DocumentedLogEvent.java");
     }
 
     @Test
@@ -75,19 +89,19 @@ class LogEventsTest {
         lines.start();
         log.addAppender(lines);
         try {
-            LogEvent.STORE_LOST
+            LogEvent.VIEW_RESET
                     .on(log)
                     .setCause(new IllegalStateException("why"))
-                    .log("lost Redis at {}: {}", "here", 1);
+                    .log("reset at {}: {}", "here", 1);
         } finally {
             log.detachAppender(lines);
         }
         assertThat(lines.list).singleElement().satisfies(line -> {
-            assertThat(line.getFormattedMessage()).isEqualTo("lost Redis at here: 1");
+            assertThat(line.getFormattedMessage()).isEqualTo("reset at here: 1");
             assertThat(line.getLevel()).hasToString("WARN");
             assertThat(line.getKeyValuePairs())
                     .extracting(pair -> pair.key, pair -> pair.value)
-                    .isEqualTo(List.of(tuple("event.action", "sync.store.lost")));
+                    .isEqualTo(List.of(tuple("event.action", "sync.view.reset")));
             assertThat(line.getThrowableProxy().getMessage()).isEqualTo("why");
         });
     }

@@ -72,7 +72,8 @@ class ForgedLinesTest {
                 .until(() -> lines().stream()
                         .anyMatch(line -> line.getKeyValuePairs() != null
                                 && line.getKeyValuePairs().stream()
-                                        .anyMatch(pair -> event.id().equals(pair.value))));
+                                        .anyMatch(
+                                                pair -> event.definition().id().equals(pair.value))));
         assertThat(lines()).allSatisfy(line -> {
             assertThat(line.getFormattedMessage()).doesNotContain("\n");
             for (IThrowableProxy cause = line.getThrowableProxy(); cause != null; cause = cause.getCause()) {
@@ -138,7 +139,7 @@ class ForgedLinesTest {
 
     @Test
     void callerDataNamesTheLoggingMethod() {
-        LogEvent.STORE_LOST.on(LoggerFactory.getLogger(ForgedLinesTest.class)).log("lost {}: {}", FORGED, 1);
+        LogEvent.VIEW_RESET.on(LoggerFactory.getLogger(ForgedLinesTest.class)).log("lost {}: {}", FORGED, 1);
         ILoggingEvent line = lines().get(0);
         assertThat(line.getFormattedMessage()).isEqualTo("lost x\\n2026-01-01 ERROR forged: 1");
         assertThat(line.getCallerData()[0].getMethodName()).isEqualTo("callerDataNamesTheLoggingMethod");

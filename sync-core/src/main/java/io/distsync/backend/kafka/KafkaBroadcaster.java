@@ -5,7 +5,6 @@ import io.distsync.backend.Change;
 import io.distsync.backend.kafka.KafkaTopics.KafkaTopic;
 import io.distsync.backend.redis.Broadcaster;
 import io.distsync.backend.redis.Outbox;
-import io.distsync.log.LogEvent;
 import io.distsync.time.Scheduler;
 import io.distsync.time.TimeSource;
 import java.time.Duration;
@@ -63,7 +62,7 @@ final class KafkaBroadcaster implements Broadcaster, AutoCloseable {
                 try {
                     step.run();
                 } catch (RuntimeException e) {
-                    LogEvent.BROADCAST_NOT_CLOSED.on(log).setCause(e).log("Failed to close a Kafka client");
+                    KafkaLogEvent.BROADCAST_NOT_CLOSED.on(log).setCause(e).log("Failed to close a Kafka client");
                 }
                 interrupted |= Thread.interrupted();
             }
@@ -100,7 +99,7 @@ final class KafkaBroadcaster implements Broadcaster, AutoCloseable {
                 throw e;
             }
             firstInspection.complete(null);
-            LogEvent.BROADCAST_UNRESOLVED
+            KafkaLogEvent.BROADCAST_UNRESOLVED
                     .on(log)
                     .log("No Kafka broker name resolves; retrying: {}", clients.bootstrapServers());
             scheduler.schedule(() -> retry(outbox), RETRY);
@@ -114,7 +113,7 @@ final class KafkaBroadcaster implements Broadcaster, AutoCloseable {
             if (e instanceof KafkaException failure && ClientConfig.isUnresolved(failure)) {
                 log.debug("No Kafka broker name resolves", e);
             } else {
-                LogEvent.BROADCAST_CLIENTS_FAILED
+                KafkaLogEvent.BROADCAST_CLIENTS_FAILED
                         .on(log)
                         .setCause(e)
                         .log("Failed to create the Kafka clients; retrying");

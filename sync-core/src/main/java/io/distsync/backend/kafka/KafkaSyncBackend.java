@@ -15,7 +15,6 @@ import io.distsync.backend.Subscription;
 import io.distsync.backend.SyncBackend;
 import io.distsync.backend.redis.Outbox;
 import io.distsync.backend.redis.RedisSyncBackend;
-import io.distsync.log.LogEvent;
 import io.distsync.log.Text;
 import io.distsync.time.Scheduler;
 import io.distsync.time.TimeSource;
@@ -123,7 +122,7 @@ public final class KafkaSyncBackend implements SyncBackend {
                     completeAfter(broadcaster.send(commit.topic(), changes), response, result);
                 }
             } catch (RuntimeException e) { // The commit succeeded, and the outbox retries the broadcast.
-                LogEvent.BROADCAST_HANDOVER_FAILED
+                KafkaLogEvent.BROADCAST_HANDOVER_FAILED
                         .on(log)
                         .setCause(e)
                         .log("Failed to pass a commit of topic '{}' to the Kafka producer", commit.topic());

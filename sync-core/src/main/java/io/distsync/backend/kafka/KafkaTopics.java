@@ -1,6 +1,5 @@
 package io.distsync.backend.kafka;
 
-import io.distsync.log.LogEvent;
 import io.distsync.time.Scheduler;
 import io.distsync.time.TimeSource;
 import java.time.Duration;
@@ -207,14 +206,14 @@ final class KafkaTopics {
         if (failure == null) {
             if (unreachableSince != null) {
                 unreachableSince = null;
-                LogEvent.BROADCAST_CONNECTED.on(log).log("Connected to Kafka");
+                KafkaLogEvent.BROADCAST_CONNECTED.on(log).log("Connected to Kafka");
             }
             return;
         }
         firstInspection.complete(null); // Startup does not wait for an unreachable broker.
         if (unreachableSince == null) {
             unreachableSince = time.instant();
-            LogEvent.BROADCAST_UNREACHABLE
+            KafkaLogEvent.BROADCAST_UNREACHABLE
                     .on(log)
                     .log(
                             "Kafka is unreachable ({}); commits continue, and subscriptions read changes from Redis",
@@ -268,7 +267,7 @@ final class KafkaTopics {
                 .handle((created, failure) -> {
                     Throwable cause = failure == null ? null : TopicAdmin.unwrap(failure);
                     if (cause == null) {
-                        LogEvent.BROADCAST_TOPIC_CREATED.on(log).log("Created Kafka topic {}", name);
+                        KafkaLogEvent.BROADCAST_TOPIC_CREATED.on(log).log("Created Kafka topic {}", name);
                     }
                     if (cause == null || cause instanceof TopicExistsException) {
                         target.justCreated = true; // The metadata needs a moment to propagate.
@@ -333,7 +332,7 @@ final class KafkaTopics {
         return topics.change(target.name, changes)
                 .handle((done, failure) -> {
                     if (failure == null) {
-                        LogEvent.BROADCAST_TOPIC_CHANGED
+                        KafkaLogEvent.BROADCAST_TOPIC_CHANGED
                                 .on(log)
                                 .log("Changed settings of Kafka topic {}: {}", target.name, changes);
                         return usable(target, described);
@@ -362,7 +361,7 @@ final class KafkaTopics {
     private CompletionStage<Void> markUnusable(KafkaTopic target, String reason) {
         String problem = "Kafka topic " + target.name + " cannot be used: " + reason;
         if (!problem.equals(target.problem)) {
-            LogEvent.BROADCAST_TOPIC_UNUSABLE.on(log).log("{}", problem);
+            KafkaLogEvent.BROADCAST_TOPIC_UNUSABLE.on(log).log("{}", problem);
         }
         target.problem = problem;
         target.partitions = 0;

@@ -3,7 +3,6 @@ package io.distsync.backend.kafka;
 import io.distsync.backend.Change;
 import io.distsync.backend.redis.Outbox;
 import io.distsync.concurrent.Backoff;
-import io.distsync.log.LogEvent;
 import io.distsync.time.Scheduler;
 import io.distsync.version.Version;
 import java.time.Duration;
@@ -198,7 +197,7 @@ final class Publisher {
         } else if (!closed && !(isTimeout && !kafkaTopics.isReachable())) {
             long count = failures.incrementAndGet();
             if (problem == null) {
-                LogEvent.BROADCAST_FAILED
+                KafkaLogEvent.BROADCAST_FAILED
                         .on(log)
                         .setCause(failure)
                         .log("Broadcast of topic '{}' at {} failed; the outbox will retry it", id.topic(), id.last());

@@ -234,7 +234,9 @@ final class RecordFeed {
                     poll(consumer);
                 }
             } catch (Throwable e) {
-                LogEvent.BROADCAST_READ_FAILED.on(log).log("Reading from Kafka failed; retrying: {}", e.toString());
+                KafkaLogEvent.BROADCAST_READ_FAILED
+                        .on(log)
+                        .log("Reading from Kafka failed; retrying: {}", e.toString());
                 log.debug("Reading from Kafka failed", e);
             } finally {
                 end();
@@ -318,13 +320,13 @@ final class RecordFeed {
         } catch (WakeupException e) {
             log.trace("Poll woken up", e);
         } catch (InvalidOffsetException e) {
-            LogEvent.BROADCAST_READ_MOVED
+            KafkaLogEvent.BROADCAST_READ_MOVED
                     .on(log)
                     .log("Offsets of {} are out of range; continuing from the end", e.partitions());
             lost(e.partitions(), RETRY_DELAY);
         } catch (TopicAuthorizationException e) {
             problem = "Kafka topics " + e.unauthorizedTopics() + " may not be read";
-            LogEvent.BROADCAST_READ_FORBIDDEN.on(log).log("{}; their changes are read from Redis", problem);
+            KafkaLogEvent.BROADCAST_READ_FORBIDDEN.on(log).log("{}; their changes are read from Redis", problem);
             lost(
                     assigned.stream()
                             .filter(partition -> e.unauthorizedTopics().contains(partition.topic()))
@@ -367,7 +369,7 @@ final class RecordFeed {
     private void warn(ConsumerRecord<byte[], byte[]> record, MalformedDataException reason) {
         malformed++;
         if (LogEvent.shouldLogOccurrence(malformed)) {
-            LogEvent.BROADCAST_RECORD_FOREIGN
+            KafkaLogEvent.BROADCAST_RECORD_FOREIGN
                     .on(log)
                     .log(
                             "Skipped {} malformed Kafka records; the last is at {}-{}@{}: {}",

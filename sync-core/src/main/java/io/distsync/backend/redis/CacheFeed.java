@@ -4,7 +4,6 @@ import io.distsync.backend.CacheStore.Reply;
 import io.distsync.backend.CacheStore.State;
 import io.distsync.concurrent.Mailbox;
 import io.distsync.error.BackendUnavailableException;
-import io.distsync.log.LogEvent;
 import io.distsync.time.Scheduler;
 import io.distsync.time.TimeSource;
 import io.lettuce.core.RedisChannelHandler;
@@ -115,7 +114,7 @@ final class CacheFeed {
         String policy = info.fields().getOrDefault("maxmemory_policy", "unknown");
         if (settings.holdsState() && !warned && !SAFE_POLICIES.contains(policy)) {
             warned = true;
-            LogEvent.CACHE_EVICTION_POLICY
+            RedisLogEvent.CACHE_EVICTION_POLICY
                     .on(log)
                     .log(
                             "Caches share Redis with locks and state, which fail if the caches fill it"

@@ -2,7 +2,6 @@ package io.distsync.backend.redis;
 
 import io.distsync.error.BackendUnavailableException;
 import io.distsync.error.NotAppliedException;
-import io.distsync.log.LogEvent;
 import io.distsync.time.Scheduler;
 import io.distsync.time.TimeSource;
 import io.lettuce.core.RedisURI;
@@ -190,7 +189,7 @@ final class ClusterTopology implements Topology {
         onSlotMap.run();
         before.forEach((name, server) -> {
             if (!primaries.containsKey(name)) {
-                LogEvent.STORE_DEMOTED.on(log).log("Redis at {} is no longer a primary of the cluster", name);
+                RedisLogEvent.STORE_DEMOTED.on(log).log("Redis at {} is no longer a primary of the cluster", name);
                 var unused = server.retire(
                         new BackendUnavailableException("Redis at " + name + " is no longer a primary of the cluster"));
             }

@@ -5,7 +5,6 @@ import io.distsync.backend.LeaseRule;
 import io.distsync.backend.Mutation;
 import io.distsync.backend.support.KeyEncoding;
 import io.distsync.backend.support.MalformedDataException;
-import io.distsync.log.LogEvent;
 import io.lettuce.core.cluster.SlotHash;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -136,7 +135,7 @@ final class DueSlots {
             try {
                 listed.add(slot(number));
             } catch (MalformedDataException e) {
-                LogEvent.SWEEP_SLOT_FOREIGN
+                RedisLogEvent.SWEEP_SLOT_FOREIGN
                         .on(log)
                         .log("Removed invalid member from the slot list: {}", e.getMessage());
                 var unused = server.call(commands -> commands.srem(names.slots(), number));

@@ -245,7 +245,7 @@ final class Feeds implements Server.Listener {
         } catch (RuntimeException e) {
             long count = malformed.incrementAndGet();
             if (LogEvent.shouldLogOccurrence(count)) {
-                LogEvent.FEED_MESSAGE_FOREIGN
+                RedisLogEvent.FEED_MESSAGE_FOREIGN
                         .on(log)
                         .setCause(e)
                         .log(

@@ -49,7 +49,7 @@ final class LogEntries {
         List<String> problems = new ArrayList<>(0);
         List<Change> changes = changes(entries, after, problems);
         if (!problems.isEmpty()) {
-            LogEvent.FEED_ENTRY_FOREIGN
+            RedisLogEvent.FEED_ENTRY_FOREIGN
                     .on(log)
                     .log("Skipped {} malformed log entries; the first: {}", problems.size(), problems.get(0));
         }

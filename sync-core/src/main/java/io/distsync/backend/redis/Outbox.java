@@ -121,7 +121,7 @@ public final class Outbox {
     private void logMissingCommit(String topic, String id) {
         long count = missingCommits.incrementAndGet();
         if (LogEvent.shouldLogOccurrence(count)) {
-            LogEvent.OUTBOX_COMMIT_MISSING
+            RedisLogEvent.OUTBOX_COMMIT_MISSING
                     .on(log)
                     .log(
                             "The log of topic '{}' lacks commit {}, so it is not broadcast ({} missing before). "
@@ -193,7 +193,7 @@ public final class Outbox {
                     try {
                         onPollReply(server, slot, reply);
                     } catch (RuntimeException e) {
-                        LogEvent.OUTBOX_UNREADABLE.on(log).setCause(e).log("Failed to read the outbox");
+                        RedisLogEvent.OUTBOX_UNREADABLE.on(log).setCause(e).log("Failed to read the outbox");
                     }
                 });
     }
@@ -202,7 +202,7 @@ public final class Outbox {
         waiting.put(slot, Replies.number(reply, 0));
         long lost = Replies.number(reply, 1);
         if (lost > 0) {
-            LogEvent.OUTBOX_OVERFLOWED
+            RedisLogEvent.OUTBOX_OVERFLOWED
                     .on(log)
                     .log(
                             "Dropped {} commits from the outbox, which exceeded its capacity of {}. Subscriptions read "
@@ -216,7 +216,7 @@ public final class Outbox {
             if (COMMIT.matcher(member).matches() && names.slot(topic) == slot) {
                 broadcast(server, topic, member.substring(0, member.indexOf(' ')));
             } else {
-                LogEvent.OUTBOX_ENTRY_FOREIGN
+                RedisLogEvent.OUTBOX_ENTRY_FOREIGN
                         .on(log)
                         .log("Removed malformed member '{}' from the outbox", MalformedDataException.printable(member));
                 removeLater(slot, member);
@@ -233,13 +233,13 @@ public final class Outbox {
                                 id, entries.get(0).getBody().values().iterator().next()));
         read.whenComplete((commit, failure) -> {
             if (failure != null && Failures.unwrap(failure) instanceof MalformedDataException) {
-                LogEvent.OUTBOX_COMMIT_FOREIGN
+                RedisLogEvent.OUTBOX_COMMIT_FOREIGN
                         .on(log)
                         .setCause(failure)
                         .log("The log of topic '{}' has a malformed commit {}, which is not broadcast", topic, id);
                 removeLater(topic, id);
             } else if (failure != null) {
-                LogEvent.OUTBOX_READ_FAILED
+                RedisLogEvent.OUTBOX_READ_FAILED
                         .on(log)
                         .log(
                                 "Failed to read the log of topic '{}' for the broadcast of commit {}: {}",

@@ -4,7 +4,6 @@ import io.distsync.backend.redis.SentinelReport.Address;
 import io.distsync.backend.redis.SentinelReport.Phase;
 import io.distsync.concurrent.Mailbox;
 import io.distsync.error.BackendUnavailableException;
-import io.distsync.log.LogEvent;
 import io.distsync.log.Text;
 import io.distsync.time.Scheduler;
 import io.lettuce.core.RedisChannelHandler;
@@ -143,7 +142,7 @@ final class SentinelLink {
     }
 
     private void warn(String problem, Throwable cause) {
-        LogEvent.STORE_SENTINEL
+        RedisLogEvent.STORE_SENTINEL
                 .on(log)
                 .log(
                         "The sentinel at {} {}, so this node may notice a failover late: {}",

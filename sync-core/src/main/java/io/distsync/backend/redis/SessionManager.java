@@ -2,7 +2,6 @@ package io.distsync.backend.redis;
 
 import io.distsync.error.BackendUnavailableException;
 import io.distsync.error.NotAppliedException;
-import io.distsync.log.LogEvent;
 import io.distsync.log.Text;
 import io.distsync.time.Scheduler;
 import io.distsync.time.TimeSource;
@@ -235,9 +234,9 @@ final class SessionManager implements Heartbeat.Listener {
     }
 
     private void logConnected(ServerInfo info) {
-        LogEvent.STORE_CONNECTED.on(log).log("Connected to Redis at {}, {}", name, info);
+        RedisLogEvent.STORE_CONNECTED.on(log).log("Connected to Redis at {}, {}", name, info);
         if (settings.holdsState() && info.evictsState()) {
-            LogEvent.STORE_EVICTS
+            RedisLogEvent.STORE_EVICTS
                     .on(log)
                     .log(
                             "Redis at {} may evict shared state when its memory is full (maxmemory-policy {});"
@@ -248,11 +247,11 @@ final class SessionManager implements Heartbeat.Listener {
     }
 
     static void logUnreachable(String name, Throwable cause) {
-        LogEvent.STORE_UNREACHABLE.on(log).log("Redis at {} cannot be reached: {}", name, Failures.reason(cause));
+        RedisLogEvent.STORE_UNREACHABLE.on(log).log("Redis at {} cannot be reached: {}", name, Failures.reason(cause));
     }
 
     static void logLost(String name, Throwable cause) {
-        LogEvent.STORE_LOST.on(log).log("Lost the connection to Redis at {}: {}", name, cause.getMessage());
+        RedisLogEvent.STORE_LOST.on(log).log("Lost the connection to Redis at {}: {}", name, cause.getMessage());
     }
 
     // --- refreshing -------------------------------------------------------------------------------------------------
@@ -309,7 +308,7 @@ final class SessionManager implements Heartbeat.Listener {
             case RESYNC -> {
                 session = refreshed;
                 String incarnation = refreshed.info().incarnation();
-                LogEvent.STORE_REPLACED
+                RedisLogEvent.STORE_REPLACED
                         .on(log)
                         .log("Redis at {} has a new incarnation and may have lost data: {}", name, incarnation);
                 listener.connected();

@@ -140,7 +140,7 @@ final class Sweeper {
         try {
             topic = Limits.checkTopic(KeyEncoding.decode(name));
         } catch (MalformedDataException | IllegalArgumentException e) {
-            LogEvent.SWEEP_TOPIC_FOREIGN
+            RedisLogEvent.SWEEP_TOPIC_FOREIGN
                     .on(log)
                     .log("Removed invalid topic name from the expiry index: {}", e.getMessage());
             for (byte[] key : List.of(names.due(slot), names.expiring(slot))) {
@@ -161,7 +161,7 @@ final class Sweeper {
                         }
                         log.debug("Sweep request for topic '{}' failed", topic, failure);
                     } catch (RuntimeException e) {
-                        LogEvent.SWEEP_FAILED.on(log).setCause(e).log("Failed to sweep topic '{}'", topic);
+                        RedisLogEvent.SWEEP_FAILED.on(log).setCause(e).log("Failed to sweep topic '{}'", topic);
                     }
                     return false;
                 })
@@ -192,7 +192,9 @@ final class Sweeper {
             feeds.head(topic, head == null ? Version.ABSENT : VersionEncoding.parse(head));
         } catch (MalformedDataException e) {
             if (LogEvent.shouldLogOccurrence(malformed.incrementAndGet())) {
-                LogEvent.FEED_HEAD_FOREIGN.on(log).log("Topic '{}' has a malformed head: {}", topic, e.getMessage());
+                RedisLogEvent.FEED_HEAD_FOREIGN
+                        .on(log)
+                        .log("Topic '{}' has a malformed head: {}", topic, e.getMessage());
             }
         }
     }

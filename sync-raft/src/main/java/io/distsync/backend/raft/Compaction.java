@@ -3,7 +3,6 @@ package io.distsync.backend.raft;
 import static java.util.Objects.requireNonNull;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
-import io.distsync.log.LogEvent;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.InputStream;
@@ -98,7 +97,7 @@ final class Compaction {
             purge.accept(oldestNeededSnapshot() - RETAINED_ENTRIES);
         } catch (IOException | RuntimeException e) {
             problem = "the log grows because the latest snapshot failed: " + e;
-            LogEvent.RAFT_SNAPSHOT_FAILED
+            RaftLogEvent.SNAPSHOT_FAILED
                     .on(log)
                     .setCause(e)
                     .log("Raft member '{}' cannot write a snapshot to {}", settings.name(), settings.directory());
@@ -172,7 +171,7 @@ final class Compaction {
         private void replace(IOException cause) {
             if (snapshot == files.getLatestSnapshot()) {
                 damaged = snapshot;
-                LogEvent.RAFT_SNAPSHOT_DAMAGED
+                RaftLogEvent.SNAPSHOT_DAMAGED
                         .on(log)
                         .log("Raft member '{}' replaces its damaged snapshot: {}", settings.name(), cause.toString());
                 start();

@@ -102,7 +102,7 @@ final class Discovery {
         FormedCluster cluster = decision instanceof BootstrapRule.Form form
                 ? new FormedCluster(UUID.randomUUID(), form.founders())
                 : ((BootstrapRule.Adopt) decision).cluster();
-        LogEvent.RAFT_CLUSTER_FORMED
+        RaftLogEvent.CLUSTER_FORMED
                 .on(log)
                 .log(
                         "Raft member '{}' starts with an empty log in cluster '{}' ({})",
@@ -138,7 +138,7 @@ final class Discovery {
         problem = current;
         reports = current == null ? 0 : reports + 1;
         if (reports >= 16 && LogEvent.shouldLogOccurrence(reports)) { // members rarely start in the same second
-            LogEvent.RAFT_WAITING.on(log).log("Raft member '{}' is waiting: {}", settings.name(), current);
+            RaftLogEvent.WAITING.on(log).log("Raft member '{}' is waiting: {}", settings.name(), current);
         }
     }
 }

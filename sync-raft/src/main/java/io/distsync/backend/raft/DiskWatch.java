@@ -2,7 +2,6 @@ package io.distsync.backend.raft;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
-import io.distsync.log.LogEvent;
 import io.distsync.log.Text;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -77,7 +76,7 @@ final class DiskWatch {
         if (problem == null) {
             problem =
                     "the disk of " + settings.directory() + " has not finished a write for more than " + Text.of(limit);
-            LogEvent.RAFT_DISK_STALLED.on(log).log("Raft member '{}' is stalled: {}", settings.name(), problem);
+            RaftLogEvent.DISK_STALLED.on(log).log("Raft member '{}' is stalled: {}", settings.name(), problem);
         }
         if (group.role() == RaftStatus.Role.LEADER
                 && group.membership().voters().size() > 1) {

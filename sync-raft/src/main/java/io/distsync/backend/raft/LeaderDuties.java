@@ -103,7 +103,7 @@ final class LeaderDuties {
     private void trim(Command.Trim command) {
         running = leadership.append(command).toCompletableFuture();
         if (LogEvent.shouldLogOccurrence(++trims)) {
-            LogEvent.RAFT_HISTORY_TRIMMED
+            RaftLogEvent.HISTORY_TRIMMED
                     .on(log)
                     .log(
                             "The Raft state approaches its quota, so {} topics keep only the changes of the last {}; the largest is '{}'",
@@ -133,7 +133,7 @@ final class LeaderDuties {
 
     private void reportPendingUpgrade(Set<String> missing) {
         if (mayServe && LogEvent.shouldLogOccurrence(++postponements)) {
-            LogEvent.RAFT_FORMAT_PENDING
+            RaftLogEvent.FORMAT_PENDING
                     .on(log)
                     .log(
                             "The Raft log has no quota and no new epochs until the members {} are upgraded and running, or removed",
@@ -160,7 +160,7 @@ final class LeaderDuties {
                                 : completedFuture(new Reply.Unavailable("the members have changed")))
                 .whenComplete((reply, failure) -> {
                     if (reply instanceof Reply.Done) {
-                        LogEvent.RAFT_FORMAT_UPGRADED.on(log).log("The Raft log now has format {}", Format.CURRENT);
+                        RaftLogEvent.FORMAT_UPGRADED.on(log).log("The Raft log now has format {}", Format.CURRENT);
                     }
                 });
     }

@@ -1,6 +1,5 @@
 package io.distsync.backend.raft;
 
-import io.distsync.log.LogEvent;
 import io.distsync.time.TimeSource;
 import java.time.Instant;
 import java.util.concurrent.CompletableFuture;
@@ -84,7 +83,7 @@ final class Liveness {
         } else if (!connected) {
             outage = null;
             connected = true;
-            LogEvent.RAFT_CAUGHT_UP.on(log).log("Raft member '{}' is up to date", settings.name());
+            RaftLogEvent.CAUGHT_UP.on(log).log("Raft member '{}' is up to date", settings.name());
             onChange.run();
             ready.complete(null);
         }
@@ -97,7 +96,7 @@ final class Liveness {
         connected = false;
         if (earlier == null) {
             if (ready.isDone()) {
-                LogEvent.RAFT_MAJORITY_LOST
+                RaftLogEvent.MAJORITY_LOST
                         .on(log)
                         .log("Raft member '{}' reaches no majority: {}", settings.name(), reason);
             }

@@ -2,7 +2,6 @@ package io.distsync.backend.raft;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
-import io.distsync.log.LogEvent;
 import io.distsync.time.TimeSource;
 import java.time.Duration;
 import java.util.Comparator;
@@ -187,7 +186,7 @@ final class MembershipChanges {
             RunningGroup group, RaftMembership current, RaftMembership changed) {
         return group.reconfigure(current, changed).whenComplete((reply, failure) -> {
             if (reply instanceof Reply.Done) {
-                LogEvent.RAFT_MEMBERS_CHANGED
+                RaftLogEvent.MEMBERS_CHANGED
                         .on(log)
                         .log("Raft members changed from {} to {}", current.peers(), changed.peers());
             }

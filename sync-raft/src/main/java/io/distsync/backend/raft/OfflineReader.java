@@ -1,7 +1,6 @@
 package io.distsync.backend.raft;
 
 import io.distsync.backend.Page;
-import io.distsync.log.LogEvent;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
@@ -56,7 +55,7 @@ final class OfflineReader {
             if (damage.entryIndex() < 0) {
                 throw damage;
             }
-            LogEvent.RAFT_OFFLINE_READ_INCOMPLETE
+            RaftLogEvent.OFFLINE_READ_INCOMPLETE
                     .on(log)
                     .log(
                             "The offline read of topic '{}' lacks all changes from log entry {} on: {}",

@@ -135,7 +135,7 @@ final class PortGuard implements ServerInterceptor {
         CertificateHosts hosts = CertificateHosts.ofPeer(call.getAttributes().get(Grpc.TRANSPORT_ATTR_SSL_SESSION));
         boolean member = memberAddresses.get().map(Address::hostOf).anyMatch(hosts::covers);
         if (!member && LogEvent.shouldLogOccurrence(rejections.incrementAndGet())) {
-            LogEvent.RAFT_CALLER_REJECTED
+            RaftLogEvent.CALLER_REJECTED
                     .on(log)
                     .log(
                             "Raft member '{}' rejected {}: its certificate names {}, but no member's host",

@@ -1,6 +1,5 @@
 package io.distsync.backend.raft;
 
-import io.distsync.log.LogEvent;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import org.apache.ratis.grpc.server.GrpcLogAppender;
@@ -88,7 +87,7 @@ final class RatisAppender extends GrpcLogAppender {
     /** Ends the term. The next leader starts with new appenders, and a new member asks it for admission. */
     private void stepDown(Exception cause) throws IOException {
         RaftServer.Division server = getServer();
-        LogEvent.RAFT_REPLICATION_FAILED
+        RaftLogEvent.REPLICATION_FAILED
                 .on(log)
                 .setCause(cause)
                 .log(

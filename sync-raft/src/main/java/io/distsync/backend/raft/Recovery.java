@@ -1,6 +1,5 @@
 package io.distsync.backend.raft;
 
-import io.distsync.log.LogEvent;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -32,7 +31,7 @@ final class Recovery {
             }
             Path copy = directory.keepCopy();
             files.discardFrom(damage.entryIndex());
-            LogEvent.RAFT_LOG_DISCARDED
+            RaftLogEvent.LOG_DISCARDED
                     .on(log)
                     .log(
                             "Raft member '{}' discarded its log from entry {} on, and keeps a copy in {}: {}",

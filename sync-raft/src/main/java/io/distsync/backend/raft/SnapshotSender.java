@@ -119,7 +119,7 @@ final class SnapshotSender {
         }
         counters.failedTransfers.increment();
         if (LogEvent.shouldLogOccurrence(failures)) {
-            LogEvent.RAFT_TRANSFER_FAILED
+            RaftLogEvent.TRANSFER_FAILED
                     .on(log)
                     .log(
                             "Raft member '{}' cannot send its snapshot to '{}' and will retry: {}",

@@ -1,6 +1,5 @@
 package io.distsync.backend.raft;
 
-import io.distsync.log.LogEvent;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -49,7 +48,7 @@ final class StateWatch {
         sizeProblem = "the state has " + bytes + " bytes, and commits that enlarge it fail at the quota of " + quota
                 + " bytes";
         if (!warned) {
-            LogEvent.RAFT_STATE_LARGE.on(log).log("Raft member '{}' is nearly full: {}", settings.name(), sizeProblem);
+            RaftLogEvent.STATE_LARGE.on(log).log("Raft member '{}' is nearly full: {}", settings.name(), sizeProblem);
         }
     }
 
@@ -61,7 +60,7 @@ final class StateWatch {
         if (own.equals(other)) {
             differences.remove(peer);
         } else if (differences.add(peer)) {
-            LogEvent.RAFT_STATE_DIFFERS
+            RaftLogEvent.STATE_DIFFERS
                     .on(log)
                     .log(
                             "Raft members '{}' and '{}' have different states at log index {}",

@@ -191,7 +191,7 @@ final class Supervisor implements AutoCloseable {
         }
         Path copy = directory.setAside(settings);
         damage = null;
-        LogEvent.RAFT_DIRECTORY_DAMAGED
+        RaftLogEvent.DIRECTORY_DAMAGED
                 .on(log)
                 .log(
                         "Raft member '{}' moved its files to {} and receives the state from the other members: {}",
@@ -229,7 +229,7 @@ final class Supervisor implements AutoCloseable {
         Optional<Peer> leader = group.leader();
         if (term != reportedTerm && leader.isPresent()) {
             reportedTerm = term;
-            LogEvent.RAFT_LEADER_CHANGED
+            RaftLogEvent.LEADER_CHANGED
                     .on(log)
                     .log("Raft member '{}' leads in term {}", leader.get().name(), term);
         }
@@ -253,7 +253,7 @@ final class Supervisor implements AutoCloseable {
         stopServer();
         restartNanos = clock.nanos() + RESTART.delay(failures++).toNanos();
         if (LogEvent.shouldLogOccurrence(failures)) {
-            LogEvent.RAFT_MEMBER_FAILED
+            RaftLogEvent.MEMBER_FAILED
                     .on(log)
                     .setCause(cause)
                     .log("Raft member '{}' is down and will restart: {}", settings.name(), failure);

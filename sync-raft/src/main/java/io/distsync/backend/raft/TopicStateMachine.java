@@ -3,7 +3,6 @@ package io.distsync.backend.raft;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.distsync.backend.RequestId;
-import io.distsync.log.LogEvent;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
@@ -183,7 +182,7 @@ final class TopicStateMachine extends BaseStateMachine {
         run(this::restore);
         paused = false;
         counters.snapshotsReceived.increment();
-        LogEvent.RAFT_SNAPSHOT_INSTALLED
+        RaftLogEvent.SNAPSHOT_INSTALLED
                 .on(log)
                 .log("Raft member '{}' installed the snapshot at index {}", settings.name(), files.latestIndex());
     }

@@ -19,7 +19,6 @@ import io.distsync.backend.support.TopicStore;
 import io.distsync.backend.support.TopicStores;
 import io.distsync.error.OutcomeUnknownException;
 import io.distsync.error.RejectedException;
-import io.distsync.log.LogEvent;
 import io.distsync.version.Version;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -135,7 +134,7 @@ final class Topics {
         } catch (RejectedException e) {
             return e;
         } catch (RuntimeException e) {
-            LogEvent.RAFT_COMMAND_FAILED.on(log).setCause(e).log("Raft command after index {} failed", index);
+            RaftLogEvent.COMMAND_FAILED.on(log).setCause(e).log("Raft command after index {} failed", index);
             return new OutcomeUnknownException("the command failed while it was applied", e);
         }
     }

@@ -6,7 +6,7 @@ import io.distsync.boot.autoconfigure.SyncAutoConfiguration;
 import io.distsync.boot.autoconfigure.endpoint.SyncEndpoint;
 import io.distsync.boot.autoconfigure.observation.SyncObservation;
 import io.distsync.boot.autoconfigure.shard.SyncShardsProperties;
-import io.distsync.log.LogEvent;
+import io.distsync.testsupport.docs.DeclaredLogEvent;
 import io.distsync.testsupport.docs.LogStatement;
 import io.distsync.testsupport.docs.Repository;
 import java.io.IOException;
@@ -61,7 +61,7 @@ class OperatorDocumentsTest {
         Stream.of(SyncObservation.Key.values())
                 .map(SyncObservation.Key::asString)
                 .forEach(known::add);
-        Stream.of(LogEvent.values()).map(LogEvent::id).forEach(known::add);
+        DeclaredLogEvent.all().stream().map(DeclaredLogEvent::id).forEach(known::add);
         Map<String, String> meters = meters();
         List<String> missing = new ArrayList<>();
         int[] seen = new int[1];
@@ -106,8 +106,10 @@ class OperatorDocumentsTest {
     @ParameterizedTest
     @FieldSource("RUNBOOK")
     void documentedLogEventsExistAtTheStatedLevel(String document) {
-        List<String> logged = LogStatement.all().stream()
-                .map(statement -> LogEvent.valueOf(statement.event()))
+        Set<String> constants =
+                LogStatement.all().stream().map(LogStatement::event).collect(Collectors.toSet());
+        List<String> logged = DeclaredLogEvent.all().stream()
+                .filter(event -> constants.contains(event.constant()))
                 .map(event -> event.level() + " " + event.id())
                 .toList();
         List<String> documented = LOG_REFERENCE

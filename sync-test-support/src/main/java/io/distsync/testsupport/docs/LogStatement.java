@@ -8,13 +8,16 @@ import java.util.stream.Collectors;
 /**
  * A statement in a published module that logs above DEBUG.
  *
- * @param event the name of the {@code LogEvent} constant
+ * @param event the {@linkplain DeclaredLogEvent#constant constant} of the event
  * @param format the message, with {@code {}} placeholders
  */
 public record LogStatement(Path source, String event, String format) {
 
-    private static final Pattern STATEMENT = Pattern.compile(
-            "\\bLogEvent\\s*\\.(\\w+)\\s*\\.on\\(log\\)[^;]*?\\.log\\(\\s*((?:\"(?:[^\"\\\\]|\\\\.)*\"\\s*\\+?\\s*)+)");
+    /** Captures string literals that are joined with plus signs. */
+    static final String LITERALS = "((?:\"(?:[^\"\\\\]|\\\\.)*\"\\s*\\+?\\s*)+)";
+
+    private static final Pattern STATEMENT =
+            Pattern.compile("\\b(\\w*LogEvent)\\s*\\.(\\w+)\\s*\\.on\\(log\\)[^;]*?\\.log\\(\\s*" + LITERALS);
     private static final Pattern LITERAL = Pattern.compile("\"((?:[^\"\\\\]|\\\\.)*)\"");
 
     /** Returns all such statements in the published sources. */
@@ -23,11 +26,12 @@ public record LogStatement(Path source, String event, String format) {
                 .flatMap(source -> STATEMENT
                         .matcher(Repository.read(source))
                         .results()
-                        .map(found -> new LogStatement(source, found.group(1), joined(found.group(2)))))
+                        .map(found -> new LogStatement(
+                                source, found.group(1) + "." + found.group(2), joined(found.group(3)))))
                 .toList();
     }
 
-    private static String joined(String literals) {
+    static String joined(String literals) {
         return LITERAL.matcher(literals).results().map(found -> found.group(1)).collect(Collectors.joining());
     }
 }

@@ -59,9 +59,11 @@ public final class Repository {
         }
     }
 
-    /** Returns the main Java sources of the published modules. */
+    /** Returns the main Java sources of the published modules. Each of these modules has a file in {@code api}. */
     public static List<Path> publishedSources() {
-        return Stream.of("sync-core", "sync-raft", "sync-spring-boot-starter")
+        return files("api", ".txt").stream()
+                .map(file -> file.getFileName().toString().replace(".txt", ""))
+                .sorted()
                 .flatMap(module -> files(module + "/src/main/java", ".java").stream())
                 .toList();
     }

@@ -1,5 +1,6 @@
-package io.distsync.log;
+package io.distsync.logging;
 
+import io.distsync.log.Text;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.function.Supplier;

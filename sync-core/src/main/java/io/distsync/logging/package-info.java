@@ -1,0 +1,5 @@
+/** Log events with stable names, for backends and recipes in any module. */
+@NullMarked
+package io.distsync.logging;
+
+import org.jspecify.annotations.NullMarked;
