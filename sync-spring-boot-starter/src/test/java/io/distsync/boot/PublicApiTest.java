@@ -2,17 +2,12 @@ package io.distsync.boot;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.distsync.boot.autoconfigure.BeanNameCheck;
-import io.distsync.boot.autoconfigure.ConditionalOnMode;
 import io.distsync.boot.autoconfigure.CurrentInjection;
 import io.distsync.boot.autoconfigure.ProcessName;
 import io.distsync.boot.autoconfigure.SeparateCacheStore;
 import io.distsync.boot.autoconfigure.StartupBackend;
-import io.distsync.boot.autoconfigure.StatusSection;
 import io.distsync.boot.autoconfigure.StoreResetListener;
 import io.distsync.boot.autoconfigure.SyncProperties;
-import io.distsync.boot.autoconfigure.metrics.DocumentedMeter;
-import io.distsync.boot.autoconfigure.metrics.MeterTag;
 import io.distsync.testsupport.api.ApiFile;
 import io.distsync.testsupport.api.PublicApi;
 import io.micrometer.common.docs.KeyName;
@@ -44,15 +39,10 @@ class PublicApiTest {
 
     /** Public for other packages of the starter only. */
     private static final Set<Class<?>> INTERNAL_TYPES = Set.of(
-            StatusSection.class,
-            DocumentedMeter.class,
-            MeterTag.class,
-            ConditionalOnMode.class,
             SeparateCacheStore.class,
             CurrentInjection.class,
             StartupBackend.class,
             ProcessName.class,
-            BeanNameCheck.class,
             StoreResetListener.class);
 
     private final PublicApi api =

@@ -12,12 +12,6 @@ import org.springframework.beans.factory.ObjectProvider;
  */
 public final class ActiveService {
 
-    /** The bean name. It is the same in every context, so the bean of a child context hides the bean of its parent. */
-    static final String NAME = "syncActiveService";
-
-    /** The destroy method of the bean. Only the definition of a service that the starter creates has it. */
-    static final String CLOSE_METHOD = "closeService";
-
     private final SyncService service;
 
     ActiveService(SyncService service) {
@@ -44,6 +38,7 @@ public final class ActiveService {
         return holder == null ? service : holder.service();
     }
 
+    /** Returns the service that the starter's beans use. */
     public SyncService service() {
         return service;
     }

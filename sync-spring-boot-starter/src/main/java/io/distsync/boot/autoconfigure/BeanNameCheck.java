@@ -16,15 +16,13 @@ import org.springframework.core.type.MethodMetadata;
 
 /**
  * Fails the start if a bean of the starter has replaced a bean of the application with the same name. Spring does that
- * silently if overriding is enabled. This class is internal to the starter.
+ * silently if overriding is enabled.
  *
- * <p>An auto-configuration imports this class first, so that the registrar sees the names before the starter adds its
+ * <p>The auto-configuration imports this class first, so that the registrar sees the names before the starter adds its
  * own. A registrar that the auto-configuration imported directly would run after its bean methods.
  */
 @Import(BeanNameCheck.Registrar.class)
-public final class BeanNameCheck {
-
-    BeanNameCheck() {}
+final class BeanNameCheck {
 
     /** Returns whether the definition comes from a bean method of the starter. */
     static boolean isOfStarter(@Nullable BeanDefinition definition) {

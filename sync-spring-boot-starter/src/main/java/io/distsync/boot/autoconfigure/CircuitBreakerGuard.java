@@ -1,7 +1,6 @@
 package io.distsync.boot.autoconfigure;
 
 import io.distsync.backend.SyncBackend;
-import io.distsync.backend.local.LocalSyncBackend;
 import io.distsync.time.Scheduler;
 import io.distsync.time.TimeSource;
 import io.github.resilience4j.circuitbreaker.CircuitBreaker;
@@ -47,9 +46,10 @@ final class CircuitBreakerGuard implements BackendGuard, AutoCloseable {
 
     @Override
     public SyncBackend guard(SyncBackend backend) {
-        return backend instanceof LocalSyncBackend
-                ? backend
-                : new CircuitBreakerBackend(backend, breaker, openAfter, probeInterval, scheduler, time);
+        // A store that holds objects instead of bytes is in this process.
+        return backend.info().serializes()
+                ? new CircuitBreakerBackend(backend, breaker, openAfter, probeInterval, scheduler, time)
+                : backend;
     }
 
     @Override

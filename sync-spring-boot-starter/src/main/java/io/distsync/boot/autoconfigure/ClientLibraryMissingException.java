@@ -1,6 +1,7 @@
 package io.distsync.boot.autoconfigure;
 
-import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
 
 /** Thrown when the client library of the configured mode is not on the class path. */
 public final class ClientLibraryMissingException extends SyncConfigurationException {
@@ -15,19 +16,25 @@ public final class ClientLibraryMissingException extends SyncConfigurationExcept
     /**
      * Creates an exception for the given mode.
      *
+     * @param mode any constant except {@link SyncMode#OTHER}
      * @param missingClass the name of the class that was not found
      */
     public ClientLibraryMissingException(SyncMode mode, String missingClass) {
+        this(new ModeProviders(null).named(mode.toString()), missingClass);
+    }
+
+    ClientLibraryMissingException(SyncModeProvider mode, String missingClass) {
         super(
-                "sync.mode is '" + mode
+                "sync.mode is '" + mode.name()
                         + "', but the client library of this mode is not on the class path: missing class "
                         + missingClass
                         + ".",
-                "Add " + describe(mode.dependencies()) + (missingClass.startsWith("io.lettuce.") ? LETTUCE : "")
+                "Add " + describe(new TreeSet<>(mode.requiredLibraries().keySet()))
+                        + (missingClass.startsWith("io.lettuce.") ? LETTUCE : "")
                         + ", or set sync.mode=local to keep the state in the memory of this process.");
     }
 
-    private static String describe(List<String> dependencies) {
+    private static String describe(Set<String> dependencies) {
         String names = String.join(" and ", dependencies);
         return dependencies.size() == 1
                 ? "the dependency " + names + " without exclusions"

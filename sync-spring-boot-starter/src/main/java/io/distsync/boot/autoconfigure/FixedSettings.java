@@ -4,9 +4,11 @@ import org.springframework.beans.factory.config.BeanFactoryPostProcessor;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.beans.factory.support.AbstractBeanDefinition;
 import org.springframework.boot.context.properties.ConfigurationProperties;
+import org.springframework.core.annotation.AnnotatedElementUtils;
+import org.springframework.core.env.Environment;
 
 /**
- * Excludes the starter's properties from Spring Cloud's refresh. The properties are records, which cannot be rebound.
+ * Excludes the properties of the starter and the mode from Spring Cloud's refresh. The properties are records, which cannot be rebound.
  * Spring Cloud Context 5.0.2 tries anyway and logs a stack trace for each record. It finds the beans with a
  * post-processor, so this class marks them as synthetic, which exempts them from post-processing.
  */
@@ -16,18 +18,21 @@ final class FixedSettings implements BeanFactoryPostProcessor {
 
     @Override
     public void postProcessBeanFactory(ConfigurableListableBeanFactory beans) {
+        SyncModeProvider mode = SyncModeProvider.of(beans.getBean(Environment.class), beans.getBeanClassLoader());
         for (String name : beans.getBeanDefinitionNames()) {
             if (beans.getBeanDefinition(name) instanceof AbstractBeanDefinition definition
                     && definition.hasBeanClass()
-                    && isFixed(definition.getBeanClass())) {
+                    && isFixed(definition.getBeanClass(), "sync." + mode.name())) {
                 definition.setSynthetic(true);
             }
         }
     }
 
-    private static boolean isFixed(Class<?> type) {
-        return type.isRecord()
-                && type.getPackageName().startsWith(STARTER)
-                && type.isAnnotationPresent(ConfigurationProperties.class);
+    private static boolean isFixed(Class<?> type, String modePrefix) {
+        ConfigurationProperties properties =
+                type.isRecord() ? AnnotatedElementUtils.getMergedAnnotation(type, ConfigurationProperties.class) : null;
+        return properties != null
+                && (type.getPackageName().startsWith(STARTER)
+                        || properties.prefix().equals(modePrefix));
     }
 }

@@ -13,6 +13,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.boot.context.properties.BoundConfigurationProperties;
+import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.context.properties.source.ConfigurationProperty;
 import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
 import org.springframework.boot.context.properties.source.ConfigurationPropertyName.Form;
@@ -60,7 +61,7 @@ final class IgnoredSettings {
     private static final String UNBOUND = "lock.shedlock.enabled lock.integration.enabled registry.discovery.enabled"
             + " registry.loadbalancer.enabled registry.register registry.id";
 
-    private static final String BACKEND = "prefix max-payload-size lease redis kafka raft";
+    private static final String BACKEND = "prefix max-payload-size lease";
     private static final String SERVICE =
             "retention max-conflicts shutdown-grace listener json threads circuit-breaker";
     private static final String REGISTRATION = "registry.service registry.host registry.port registry.secure"
@@ -79,13 +80,15 @@ final class IgnoredSettings {
     private final ConfigurableApplicationContext context;
     private final ConfigurableListableBeanFactory beans;
     private final StoreOrigin origin;
-    private final SyncMode mode;
+    private final SyncModeProvider mode;
+    private final List<String> modeNames;
 
-    IgnoredSettings(ConfigurableApplicationContext context, StoreOrigin origin, SyncMode mode) {
+    IgnoredSettings(ConfigurableApplicationContext context, StoreOrigin origin, SyncModeProvider mode) {
         this.context = context;
         this.beans = context.getBeanFactory();
         this.origin = origin;
         this.mode = mode;
+        this.modeNames = new ModeProviders(context.getClassLoader()).names();
     }
 
     /** Returns the names of the ignored settings. It returns no values, because they may be secrets. */
@@ -104,8 +107,7 @@ final class IgnoredSettings {
                             .filter(rule -> isAmong(name, rule.settings()))
                             .map(Rule::reason)
                             .findFirst()
-                            .or(() ->
-                                    Optional.of("distsync has no such setting").filter(reason -> isUnknown))
+                            .or(() -> isUnknown ? Optional.of(whyUnbound(name)) : Optional.empty())
                             .ifPresent(reason -> ignored.computeIfAbsent(reason, key -> new ArrayList<>())
                                     .add(name.toString()));
                 }
@@ -114,31 +116,42 @@ final class IgnoredSettings {
         return ignored;
     }
 
+    /** Only the configuration of a mode binds its properties, and that configuration yields to the application's beans. */
+    private String whyUnbound(ConfigurationPropertyName name) {
+        return origin != StoreOrigin.STARTER && isAmong(name, String.join(" ", modeNames))
+                ? ownBean()
+                : "distsync has no such setting";
+    }
+
+    private String ownBean() {
+        return "the application defines its own " + (origin == StoreOrigin.SERVICE_BEAN ? "SyncService" : "SyncBackend")
+                + " bean";
+    }
+
+    /** Returns whether the starter's backend does not use the setting. */
+    private boolean isUnused(String setting) {
+        return origin == StoreOrigin.STARTER && !mode.usedSettings().contains(setting);
+    }
+
     private Stream<Rule> rules() {
         boolean isStarter = origin == StoreOrigin.STARTER;
-        boolean isLocal = isStarter && mode == SyncMode.LOCAL;
-        boolean isRaft = isStarter && mode == SyncMode.RAFT;
         boolean imports = beans.containsBean("syncConfigImport");
-        boolean hasBreaker = !isLocal && beans.containsBean("syncCircuitBreakerGuard");
+        boolean hasBreaker = !isUnused("circuit-breaker") && beans.containsBean("syncCircuitBreakerGuard");
         boolean hasCacheRedis = Stream.of("sync.cache.redis.url", "sync.cache.redis.connection-factory")
                 .anyMatch(context.getEnvironment()::containsProperty);
-        boolean isModeSet = SyncMode.isSet(context.getEnvironment());
+        boolean isModeSet = ModeProviders.isSet(context.getEnvironment());
         boolean isReplaced = !isStarter && !appliesProperties();
-        String otherMode = isModeSet ? "sync.mode is " + mode : "sync.mode is not set";
-        String ownBean = "the application defines its own "
-                + (origin == StoreOrigin.SERVICE_BEAN ? "SyncService" : "SyncBackend") + " bean";
+        String otherMode = isModeSet ? "sync.mode is " + mode.name() : "sync.mode is not set";
+        String ownBean = ownBean();
+        Stream<Rule> modes = modeNames.stream().map(name -> new Rule(isUnused(name), name, otherMode));
         Stream<Rule> parts = Stream.of(
-                new Rule(isReplaced, BACKEND, ownBean),
+                new Rule(isReplaced, BACKEND + " " + String.join(" ", modeNames), ownBean),
                 new Rule(isReplaced && !imports, "mode", ownBean),
                 new Rule(isReplaced && !hasBreaker && !hasCacheRedis, "heartbeat", ownBean),
                 new Rule(isReplaced && origin == StoreOrigin.SERVICE_BEAN, SERVICE, ownBean),
-                new Rule(isLocal || isRaft, "redis", otherMode),
-                new Rule(isStarter && mode != SyncMode.KAFKA, "kafka", otherMode),
-                new Rule(!isRaft, "raft", isStarter ? otherMode : ownBean),
-                new Rule(isLocal, "circuit-breaker", otherMode),
-                new Rule((isLocal || isRaft) && !hasBreaker && !hasCacheRedis, "heartbeat", otherMode),
-                // An explicit local mode has a private store, which is all that a prefix asks for.
-                new Rule((isRaft || !isModeSet) && isStarter && !hasCacheRedis, "prefix", otherMode),
+                new Rule(isUnused("circuit-breaker"), "circuit-breaker", otherMode),
+                new Rule(isUnused("heartbeat") && !hasBreaker && !hasCacheRedis, "heartbeat", otherMode),
+                new Rule((isUnused("prefix") || (isStarter && !isModeSet)) && !hasCacheRedis, "prefix", otherMode),
                 new Rule(!imports, "config", "spring.config.import has no sync: location"),
                 new Rule(
                         propertiesBeans("sync.registry-").isEmpty(),
@@ -150,7 +163,7 @@ final class IgnoredSettings {
                         "near caches are not the provider of Spring's cache abstraction (@EnableCaching,"
                                 + " sync.cache.enabled, spring.cache.type or a CacheManager bean)"));
         return Stream.concat(
-                parts,
+                Stream.concat(modes, parts),
                 LIBRARIES.stream()
                         .map(library -> new Rule(
                                 !ClassUtils.isPresent(library.className(), beans.getBeanClassLoader()),
@@ -180,7 +193,7 @@ final class IgnoredSettings {
     private List<String> propertiesBeans(String namePrefix) {
         return Stream.of(beans.getBeanDefinitionNames())
                 .filter(name -> name.startsWith(namePrefix)
-                        && name.contains("-" + getClass().getPackageName()))
+                        && beans.findAnnotationOnBean(name, ConfigurationProperties.class, false) != null)
                 .toList();
     }
 

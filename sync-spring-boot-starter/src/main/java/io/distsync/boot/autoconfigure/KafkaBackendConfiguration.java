@@ -1,25 +1,16 @@
 package io.distsync.boot.autoconfigure;
 
-import io.distsync.SyncService;
 import io.distsync.Topic;
-import io.distsync.backend.SyncBackend;
 import io.distsync.backend.kafka.KafkaSyncBackend;
 import io.distsync.time.TimeSource;
-import io.lettuce.core.RedisClient;
 import java.time.Duration;
-import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.KafkaException;
 import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.beans.factory.ObjectProvider;
-import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
-import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
-import org.springframework.boot.data.redis.autoconfigure.DataRedisConnectionDetails;
-import org.springframework.boot.kafka.autoconfigure.KafkaConnectionDetails;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Import;
-import org.springframework.data.redis.connection.lettuce.LettuceConnectionFactory;
 import org.springframework.kafka.core.ConsumerFactory;
 import org.springframework.kafka.core.KafkaAdmin;
 import org.springframework.kafka.core.ProducerFactory;
@@ -30,16 +21,6 @@ import org.springframework.kafka.security.jaas.KafkaJaasLoginModuleInitializer;
  * changes through the brokers of the application's Kafka factories.
  */
 @Configuration(proxyBeanMethods = false)
-@ConditionalOnMode(SyncMode.KAFKA)
-@ConditionalOnClass({
-    RedisClient.class,
-    LettuceConnectionFactory.class,
-    DataRedisConnectionDetails.class,
-    Admin.class,
-    KafkaAdmin.class,
-    KafkaConnectionDetails.class
-})
-@ConditionalOnMissingBean({SyncBackend.class, SyncService.class})
 @Import({RedisClientConfiguration.class, AnnotatedTypes.Registrar.class})
 class KafkaBackendConfiguration {
 
@@ -69,7 +50,6 @@ class KafkaBackendConfiguration {
             DeclaredTopics topics,
             SyncProperties properties,
             TimeSource time) {
-        properties.requireMode(SyncMode.KAFKA);
         SyncProperties.Kafka settings = properties.kafka();
         KafkaSyncBackend.Builder backend = KafkaSyncBackend.builder(client.backend(properties, time), kafka.admin())
                 .producer(kafka.producer())

@@ -54,7 +54,18 @@ class RedisClientConfiguration {
     /** Returns whether the connection follows from the properties alone, without any bean of the application. */
     static boolean isAutoConfigured(ConfigurableListableBeanFactory beans) {
         return Stream.of(RedisConnectionFactory.class, RedisConfiguration.class, DataRedisConnectionDetails.class)
-                .allMatch(type -> StoreOrigin.isAutoConfigured(beans, type));
+                .allMatch(type -> isAutoConfigured(beans, type));
+    }
+
+    /** Returns whether every bean of the type comes from an auto-configuration of Spring Boot. */
+    private static boolean isAutoConfigured(ConfigurableListableBeanFactory beans, Class<?> type) {
+        return Stream.of(beans.getBeanNamesForType(type, true, false))
+                .map(name -> beans.containsBeanDefinition(name)
+                        ? beans.getBeanDefinition(name).getFactoryBeanName()
+                        : null)
+                .map(factory -> factory == null ? null : beans.getType(factory, false))
+                .allMatch(declaring ->
+                        declaring != null && declaring.getName().startsWith("org.springframework.boot.data."));
     }
 
     /** Returns the settings for an application that uses another client, such as Jedis or Redisson. */
@@ -77,7 +88,7 @@ class RedisClientConfiguration {
         // Without an address, the details mean localhost, whereas a factory from code or from a file may lead
         // elsewhere.
         if (!isAutoConfigured(beans)
-                && StoreOrigin.isAutoConfigured(beans, DataRedisConnectionDetails.class)
+                && isAutoConfigured(beans, DataRedisConnectionDetails.class)
                 && !hasAddress(environment, known)) {
             throw UnsuitableRedisConnectionException.noAddress(mode, namesOf(RedisConnectionFactory.class, beans));
         }

@@ -44,7 +44,7 @@ final class RedisWarmUp implements SmartInitializingSingleton {
         return new RedisWarmUp(
                 () -> beans.getBean(SyncBackend.class),
                 properties.startTimeout(),
-                beans.containsBean(StartupBackend.UNREACHABLE_BEAN));
+                beans.containsBean(StoreOrigin.UNREACHABLE_BEAN));
     }
 
     @Override

@@ -1,85 +1,52 @@
 package io.distsync.boot.autoconfigure;
 
-import io.distsync.backend.Commit;
-import io.distsync.backend.Entry;
-import io.distsync.backend.Mutation;
-import io.distsync.backend.Page;
-import io.distsync.backend.RequestId;
 import io.distsync.backend.SyncBackend;
 import io.distsync.backend.local.LocalSyncBackend;
-import io.distsync.backend.raft.RaftSyncBackend;
-import io.distsync.time.TimeSource;
-import io.distsync.version.Version;
-import java.io.UncheckedIOException;
-import java.nio.file.Path;
+import io.distsync.boot.internal.RequiredLibraries;
 import java.time.Duration;
-import java.util.Comparator;
-import java.util.List;
-import java.util.Map;
 import java.util.function.Function;
-import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
-import org.springframework.boot.LazyInitializationBeanFactoryPostProcessor;
-import org.springframework.boot.autoconfigure.ssl.SslAutoConfiguration;
-import org.springframework.boot.context.properties.bind.Binder;
-import org.springframework.boot.data.redis.autoconfigure.DataRedisAutoConfiguration;
-import org.springframework.context.annotation.AnnotationConfigApplicationContext;
-import org.springframework.core.env.AbstractEnvironment;
 import org.springframework.core.env.ConfigurableEnvironment;
-import org.springframework.core.env.MapPropertySource;
-import org.springframework.core.env.MutablePropertySources;
-import org.springframework.util.ClassUtils;
 
-/**
- * Opens a short-lived backend for reading before the application has beans. This class is internal to the starter.
- *
- * <p>The Redis settings pass through Spring Boot's own auto-configurations in a small context. URLs, sentinels, clusters
- * and SSL bundles therefore mean the same as in the application.
- */
+/** Reads the store of the selected mode before the application has beans. */
 public final class StartupBackend {
-
-    /** The name of a singleton that exists if the store did not respond before the application had beans. */
-    public static final String UNREACHABLE_BEAN = "syncStoreUnreachableAtStartup";
 
     /** Bounds the start if the JVM never stops loading classes. */
     private static final Duration MAX_CLASS_LOADING = Duration.ofSeconds(30);
 
-    private StartupBackend() {}
+    private final ConfigurableEnvironment environment;
+    private final @Nullable ClassLoader classLoader;
+    private final SyncModeProvider mode;
 
-    /** Passes a backend that can read the topic in the configured mode to the reader, and closes it afterwards. */
-    public static <R> R read(
-            ConfigurableEnvironment environment,
-            String topic,
-            Supplier<Path> raftDirectory,
-            Function<SyncBackend, R> reader) {
-        SyncMode mode = SyncMode.configured(environment);
-        // The auto-configuration reports a missing client library, unless the application has its own backend.
-        boolean hasClient = mode.clientClasses().stream()
-                .allMatch(name -> ClassUtils.isPresent(name, StartupBackend.class.getClassLoader()));
-        return switch (hasClient ? mode : SyncMode.LOCAL) {
-            case REDIS, KAFKA -> Redis.read(environment, reader);
-            case RAFT -> Raft.read(raftDirectory.get(), topic, reader);
-            case LOCAL -> readAndClose(LocalSyncBackend.create(), reader);
-        };
+    public StartupBackend(ConfigurableEnvironment environment, @Nullable ClassLoader classLoader) {
+        this.environment = environment;
+        this.classLoader = classLoader;
+        this.mode = SyncModeProvider.of(environment, classLoader);
     }
 
-    /** Returns whether {@link #read} sees only the directory of this Raft member. */
-    public static boolean readsOffline(ConfigurableEnvironment environment) {
-        return SyncMode.configured(environment) == SyncMode.RAFT;
+    /** Passes a backend that can read the topic to the reader, and closes it afterwards. */
+    public <R> R read(String topic, Function<SyncBackend, R> reader) {
+        if (RequiredLibraries.missingClass(mode.requiredLibraries(), classLoader)
+                .isEmpty()) {
+            return mode.read(environment, topic, reader);
+        }
+        // The auto-configuration reports the missing library, unless the application has its own backend.
+        try (SyncBackend empty = LocalSyncBackend.create()) {
+            return reader.apply(empty);
+        }
+    }
+
+    /** Returns whether the application's own nodes form the store, so that a read sees only the copy of this node. */
+    public boolean readsOffline() {
+        return currentMode().readsOffline();
     }
 
     /** Returns whether {@link #read} sees the store that the beans use. Creates no bean. */
-    public static boolean readsStoreOf(ConfigurableListableBeanFactory beans, ConfigurableEnvironment environment) {
+    public boolean readsStoreOf(ConfigurableListableBeanFactory beans) {
         return StoreOrigin.of(beans) == StoreOrigin.STARTER
-                && switch (SyncMode.configured(environment)) {
-                    case LOCAL, RAFT -> true;
-                    case REDIS, KAFKA -> RedisClientConfiguration.isAutoConfigured(beans);
-                };
-    }
-
-    /** Returns whether the service comes from the application or from a parent context. Creates no bean. */
-    public static boolean isServiceGiven(ConfigurableListableBeanFactory beans) {
-        return StoreOrigin.of(beans) == StoreOrigin.SERVICE_BEAN;
+                && currentMode().name().equals(mode.name())
+                && mode.readsStoreOf(beans);
     }
 
     /**
@@ -90,81 +57,8 @@ public final class StartupBackend {
         new StoreProbe(read).await(ConnectionWait.inThisJvm(timeout.plus(MAX_CLASS_LOADING)), timeout);
     }
 
-    private static <R> R readAndClose(SyncBackend backend, Function<SyncBackend, R> reader) {
-        try (backend) {
-            return reader.apply(backend);
-        }
-    }
-
-    /**
-     * Reads the directory of a member that has not started yet. If it asked the cluster, restarting members would all wait
-     * for a majority that none of them can form.
-     */
-    private static final class Raft {
-
-        /** Passes an in-memory copy to the reader. Its entries have new versions, in the original order. */
-        static <R> R read(Path directory, String topic, Function<SyncBackend, R> reader) {
-            List<Entry> entries = readEntries(directory, topic).stream()
-                    .sorted(Comparator.comparing(Entry::version))
-                    .toList();
-            try (SyncBackend copy = LocalSyncBackend.create()) {
-                Version head = Version.ABSENT;
-                for (Entry entry : entries) {
-                    Commit commit = Commit.of(
-                            topic,
-                            new RequestId(1, head.revision()),
-                            head,
-                            List.of(),
-                            List.of(Mutation.put(entry.key(), entry.payload())));
-                    head = copy.commit(commit).toCompletableFuture().join().head();
-                }
-                return reader.apply(copy);
-            }
-        }
-
-        /**
-         * Treats a damaged directory like an empty one, so that the import reads from the cluster. The member then
-         * replaces the directory, or fails the start with the cause and its remedy.
-         */
-        private static List<Entry> readEntries(Path directory, String topic) {
-            try {
-                Page page = RaftSyncBackend.readOffline(directory, topic);
-                return page.more() ? List.of() : page.entries();
-            } catch (UncheckedIOException unusable) {
-                return List.of();
-            }
-        }
-    }
-
-    /** Isolates the classes of the optional Redis client. */
-    private static final class Redis {
-
-        static <R> R read(ConfigurableEnvironment environment, Function<SyncBackend, R> reader) {
-            SyncProperties properties = Binder.get(environment).bindOrCreate("sync", SyncProperties.class);
-            try (AnnotationConfigApplicationContext context = new AnnotationConfigApplicationContext()) {
-                context.setEnvironment(withLettuce(environment));
-                context.addBeanFactoryPostProcessor(new LazyInitializationBeanFactoryPostProcessor());
-                context.getBeanFactory().registerSingleton("syncProperties", properties);
-                context.register(
-                        SslAutoConfiguration.class, DataRedisAutoConfiguration.class, RedisClientConfiguration.class);
-                context.refresh();
-                // In Kafka mode, the expiries of a sweep by this backend would bypass the outbox.
-                return readAndClose(
-                        context.getBean(DerivedRedisClient.class)
-                                .backend(properties, TimeSource.system())
-                                .withoutSweeps()
-                                .build(),
-                        reader);
-            }
-        }
-
-        /** Returns a copy in which Spring Boot does not start the application's own client, such as Jedis. */
-        private static ConfigurableEnvironment withLettuce(ConfigurableEnvironment environment) {
-            MutablePropertySources sources = new MutablePropertySources(environment.getPropertySources());
-            sources.addFirst(new MapPropertySource("lettuce", Map.of("spring.data.redis.client-type", "lettuce")));
-            ConfigurableEnvironment copy = new AbstractEnvironment(sources) {};
-            copy.setConversionService(environment.getConversionService());
-            return copy;
-        }
+    /** An initializer or a {@code @PropertySource} can select another mode after the first read. */
+    private SyncModeProvider currentMode() {
+        return SyncModeProvider.of(environment, classLoader);
     }
 }

@@ -13,24 +13,23 @@ final class StartupReport implements SmartInitializingSingleton {
     private static final Logger log = LoggerFactory.getLogger(StartupReport.class);
 
     private final ConfigurableApplicationContext context;
-    private final SyncProperties properties;
 
-    StartupReport(ConfigurableApplicationContext context, SyncProperties properties) {
+    StartupReport(ConfigurableApplicationContext context) {
         this.context = context;
-        this.properties = properties;
     }
 
     @Override
     public void afterSingletonsInstantiated() {
         BeanFactory parent = context.getParentBeanFactory();
-        if (parent != null && parent.containsBean(ActiveService.NAME)) {
+        if (parent != null && parent.containsBean(StoreOrigin.ACTIVE_SERVICE)) {
             return; // The parent context has bound the settings and reported them.
         }
         StoreOrigin origin = StoreOrigin.of(context.getBeanFactory());
-        LogEvent.STORE_SELECTED.on(log).log("Using {}", describe(origin));
+        SyncModeProvider mode = SyncModeProvider.of(context.getEnvironment(), context.getClassLoader());
+        LogEvent.STORE_SELECTED.on(log).log("Using {}", describe(origin, mode));
         JsonLibraryCheck.run(context.getClassLoader());
         if (origin != StoreOrigin.TEST) {
-            new IgnoredSettings(context, origin, properties.mode())
+            new IgnoredSettings(context, origin, mode)
                     .byReason()
                     .forEach((reason, names) -> LogEvent.SETTINGS_IGNORED
                             .on(log)
@@ -38,22 +37,12 @@ final class StartupReport implements SmartInitializingSingleton {
         }
     }
 
-    private String describe(StoreOrigin origin) {
+    private String describe(StoreOrigin origin, SyncModeProvider mode) {
         return switch (origin) {
-            case STARTER -> "mode " + properties.mode() + " with the store " + store();
+            case STARTER -> "mode " + mode.name() + " with the store " + mode.describeStore(context);
             case BACKEND_BEAN -> "the mode, the store and the prefix of the application's SyncBackend bean";
             case SERVICE_BEAN -> "the mode, the store and the prefix of the application's SyncService bean";
             case TEST -> "mode local with the store of @AutoConfigureSync and no prefix";
-        };
-    }
-
-    private String store() {
-        return switch (properties.mode()) {
-            case LOCAL -> "in the memory of this process and no prefix";
-            case RAFT -> "on the disks of the members and no prefix";
-            case REDIS, KAFKA ->
-                "in Redis at " + context.getBean(DerivedRedisClient.class).address() + " and the prefix '"
-                        + properties.prefix() + "'";
         };
     }
 }

@@ -4,8 +4,8 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A bean that adds a section to the {@code sync} endpoint and to the {@code sync} health indicator. The interface is
- * internal to the starter. It uses no Actuator type, so an implementation needs no class condition.
+ * A bean that adds a section to the {@code sync} endpoint and to the {@code sync} health indicator. The interface
+ * uses no Actuator type, so an implementation needs no class condition.
  *
  * <p>Threads. Request threads call these methods concurrently. They must answer from memory, because operators need
  * them most while the store is unreachable.
@@ -31,8 +31,11 @@ public interface StatusSection {
 
     /** The health of a section, from best to worst. The indicator reports the worst level of all sections. */
     enum Level {
+        /** The part works. */
         UP,
+        /** The part works, but needs attention. */
         DEGRADED,
+        /** The part does not work. */
         DOWN
     }
 

@@ -3,9 +3,10 @@ package io.distsync.boot.autoconfigure;
 import io.distsync.backend.SyncBackend;
 import java.util.stream.Stream;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
+import org.springframework.util.ObjectUtils;
 
 /** The source of the store that an application context uses. */
-enum StoreOrigin {
+public enum StoreOrigin {
 
     /** The starter creates the backend of {@code sync.mode}. */
     STARTER,
@@ -20,36 +21,36 @@ enum StoreOrigin {
     TEST;
 
     /**
-     * Inspects the bean definitions, and creates no bean. Definitions that were generated ahead of time keep their destroy
-     * method and their factory bean, but not the name of their factory method.
+     * The name of the bean that holds the service. It is the same in every context, so the bean of a child context hides
+     * the bean of its parent.
      */
-    static StoreOrigin of(ConfigurableListableBeanFactory beans) {
-        if (!beans.containsBeanDefinition(ActiveService.NAME)
-                || !ActiveService.CLOSE_METHOD.equals(
-                        beans.getBeanDefinition(ActiveService.NAME).getDestroyMethodName())) {
+    public static final String ACTIVE_SERVICE = "syncActiveService";
+
+    /** The destroy method of that bean. Only the definition of a service that the starter creates has it. */
+    public static final String CLOSE_METHOD = "closeService";
+
+    /** The name of a bean on which only the backend of the selected mode depends. */
+    public static final String MODE_CHECK = "syncModeCheck";
+
+    /** The name of a singleton that exists if the store did not respond before the application had beans. */
+    public static final String UNREACHABLE_BEAN = "syncStoreUnreachableAtStartup";
+
+    /**
+     * Inspects the bean definitions, and creates no bean. Definitions that were generated ahead of time keep their destroy
+     * method and their dependencies, but not the name of their factory method.
+     */
+    public static StoreOrigin of(ConfigurableListableBeanFactory beans) {
+        if (!beans.containsBeanDefinition(ACTIVE_SERVICE)
+                || !CLOSE_METHOD.equals(beans.getBeanDefinition(ACTIVE_SERVICE).getDestroyMethodName())) {
             return SERVICE_BEAN;
         }
         if (beans.containsBean("syncTestBackend")) {
             return TEST;
         }
-        boolean isConfigured = declaringClasses(beans, SyncBackend.class)
-                .anyMatch(name ->
-                        name.startsWith(StoreOrigin.class.getPackageName()) && name.endsWith("BackendConfiguration"));
-        return isConfigured ? STARTER : BACKEND_BEAN;
-    }
-
-    /** Returns whether every bean of the type comes from an auto-configuration of Spring Boot. */
-    static boolean isAutoConfigured(ConfigurableListableBeanFactory beans, Class<?> type) {
-        return declaringClasses(beans, type).allMatch(name -> name.startsWith("org.springframework.boot.data."));
-    }
-
-    /** Returns the name of the class that declares each bean of the type, or "" for a bean without one. */
-    private static Stream<String> declaringClasses(ConfigurableListableBeanFactory beans, Class<?> type) {
-        return Stream.of(beans.getBeanNamesForType(type, true, false))
-                .map(name -> beans.containsBeanDefinition(name)
-                        ? beans.getBeanDefinition(name).getFactoryBeanName()
-                        : null)
-                .map(factory -> factory == null ? null : beans.getType(factory, false))
-                .map(declaring -> declaring == null ? "" : declaring.getName());
+        boolean isOfMode = Stream.of(beans.getBeanNamesForType(SyncBackend.class, true, false))
+                .filter(beans::containsBeanDefinition)
+                .map(beans::getBeanDefinition)
+                .anyMatch(backend -> ObjectUtils.containsElement(backend.getDependsOn(), MODE_CHECK));
+        return isOfMode ? STARTER : BACKEND_BEAN;
     }
 }

@@ -64,12 +64,13 @@ final class SyncAotProcessor implements BeanFactoryInitializationAotProcessor {
         if (beans.getBeanNamesForType(SyncService.class, true, false).length == 0) {
             return null;
         }
+        SyncModeProvider mode = SyncModeProvider.of(beans.getBean(Environment.class), beans.getBeanClassLoader());
         return (context, code) -> {
             ReflectionHints hints = context.getRuntimeHints().reflection();
             Stream.of(
                             OPTIONAL_CLASSES.stream(),
                             IgnoredSettings.LIBRARIES.stream().map(IgnoredSettings.Library::className),
-                            Stream.of(SyncMode.values()).flatMap(mode -> mode.clientClasses().stream()))
+                            mode.requiredLibraries().values().stream().flatMap(List::stream))
                     .flatMap(names -> names)
                     .forEach(name -> hints.registerTypeIfPresent(beans.getBeanClassLoader(), name));
             HintRegistrar registrar = new HintRegistrar(hints);

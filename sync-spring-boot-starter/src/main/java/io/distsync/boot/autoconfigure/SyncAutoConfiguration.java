@@ -48,14 +48,13 @@ import org.springframework.context.annotation.Scope;
     BeanNameCheck.class,
     FixedSettings.class,
     JacksonCodecConfiguration.class,
-    LocalBackendConfiguration.class,
-    RedisBackendConfiguration.class,
-    KafkaBackendConfiguration.class,
-    UnavailableModeConfiguration.class,
+    ModeConfiguration.class,
     RecipeConfiguration.class,
     CircuitBreakerConfiguration.class
 })
-@RegisterReflection(classes = CurrentInjection.class, memberCategories = MemberCategory.INVOKE_DECLARED_CONSTRUCTORS)
+@RegisterReflection(
+        classes = {CurrentInjection.class, SyncModeEditor.class},
+        memberCategories = MemberCategory.INVOKE_DECLARED_CONSTRUCTORS)
 public final class SyncAutoConfiguration {
 
     @Bean
@@ -68,7 +67,7 @@ public final class SyncAutoConfiguration {
      * Creates the service. It closes after all dependent beans and waits up to {@code sync.shutdown-grace} for
      * operations in flight.
      */
-    @Bean(name = ActiveService.NAME, destroyMethod = ActiveService.CLOSE_METHOD)
+    @Bean(name = StoreOrigin.ACTIVE_SERVICE, destroyMethod = StoreOrigin.CLOSE_METHOD)
     @ConditionalOnMissingBean(SyncService.class)
     ActiveService syncActiveService(
             SyncProperties properties,
@@ -82,7 +81,7 @@ public final class SyncAutoConfiguration {
             ObjectProvider<SyncTracing> tracing,
             ObjectProvider<SyncServiceCustomizer> customizers,
             ConfigurableApplicationContext context) {
-        boolean isModeForgotten = !SyncMode.isSet(context.getEnvironment())
+        boolean isModeForgotten = !ModeProviders.isSet(context.getEnvironment())
                 && StoreOrigin.of(context.getBeanFactory()) == StoreOrigin.STARTER;
         SyncService.Builder builder = SyncService.builder(
                         isModeForgotten
@@ -114,15 +113,15 @@ public final class SyncAutoConfiguration {
     }
 
     /** Wraps a service that the application or the parent context defines and closes. */
-    @Bean(ActiveService.NAME)
+    @Bean(StoreOrigin.ACTIVE_SERVICE)
     @ConditionalOnMissingBean(search = SearchStrategy.CURRENT)
     ActiveService syncGivenService(SyncService service, HierarchicalBeanFactory beans) {
         return ActiveService.external(service, beans.getParentBeanFactory());
     }
 
     @Bean
-    StartupReport syncStartupReport(ConfigurableApplicationContext context, SyncProperties properties) {
-        return new StartupReport(context, properties);
+    StartupReport syncStartupReport(ConfigurableApplicationContext context) {
+        return new StartupReport(context);
     }
 
     @Bean

@@ -1,31 +1,28 @@
 package io.distsync.boot.autoconfigure;
 
-/** Base class for configuration errors that fail startup. Each exception includes a corrective action. */
-public abstract sealed class SyncConfigurationException extends RuntimeException
-        permits BeanNameClashException,
-                ClientLibraryMissingException,
-                InvalidSyncListenerException,
-                InvalidSyncMethodException,
-                InvalidSyncPropertyException,
-                InvalidSyncTopicException,
-                KafkaTopicRefusedException,
-                RaftConfigurationException,
-                TopicTypeMismatchException,
-                UnsuitableKafkaConnectionException,
-                UnsuitableRedisConnectionException,
-                UnsupportedSpringBootException {
+/**
+ * A configuration error that fails startup. Spring Boot reports its description and its corrective action instead of a
+ * stack trace. A mode or a recipe in another module may throw this exception or a subclass.
+ */
+public class SyncConfigurationException extends RuntimeException {
 
     private static final long serialVersionUID = 1L;
 
     private final String action;
 
-    SyncConfigurationException(String description, String action) {
+    /**
+     * Creates an exception. Use {@link #initCause} to add a cause.
+     *
+     * @param description the problem, which becomes the message
+     * @param action the steps that correct the problem
+     */
+    public SyncConfigurationException(String description, String action) {
         super(description);
         this.action = action;
     }
 
     /** Returns the action that corrects the error. */
-    public final String action() {
+    public String action() {
         return action;
     }
 }

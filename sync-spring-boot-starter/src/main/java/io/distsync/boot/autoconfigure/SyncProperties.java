@@ -13,7 +13,7 @@ import org.springframework.util.unit.DataSize;
  * Configuration properties for the synchronisation service.
  *
  * @param enabled Whether to enable the synchronisation service. When disabled, no service or threads are created.
- * @param mode Backend that stores and distributes the state.
+ * @param mode Backend that stores and distributes the state: local, redis, kafka, raft or a mode of another module.
  * @param prefix Prefix for every key, channel and Kafka topic, to separate applications that share a store. At most 100
  *     characters of A-Z a-z 0-9 . _ - : and /. Not used in local mode.
  * @param timeout Timeout of an operation, including retries. From 1ms to 1d.
@@ -77,17 +77,6 @@ public record SyncProperties(
                     "must be less than sync.timeout, which is " + format(timeout));
         }
         requireRange("sync.shutdown-grace", shutdownGrace, Duration.ZERO, Duration.ofHours(1));
-    }
-
-    /**
-     * Verifies that the configured mode matches the beans. AOT processing fixes the beans, and thus the mode, at build
-     * time.
-     */
-    void requireMode(SyncMode expected) {
-        if (mode != expected) {
-            throw new InvalidSyncPropertyException(
-                    "sync.mode", mode, "must be " + expected + " (fixed at build time by AOT processing)");
-        }
     }
 
     /**

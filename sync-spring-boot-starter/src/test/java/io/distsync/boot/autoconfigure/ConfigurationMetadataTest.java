@@ -14,7 +14,7 @@ import tools.jackson.databind.json.JsonMapper;
 /** Tests the configuration metadata that IDEs display. */
 class ConfigurationMetadataTest {
 
-    /** The expected default of each property. */
+    /** Defaults that must not change. {@code PublicApiTest} records the name of each new property. */
     private static final Map<String, String> PROPERTIES = new TreeMap<>(Map.ofEntries(
             Map.entry("sync.enabled", "true"),
             Map.entry("sync.mode", "local"),
@@ -131,7 +131,7 @@ class ConfigurationMetadataTest {
     private final JsonNode metadata = read();
 
     @Test
-    void everyPropertyIsListedWithItsDefault() {
+    void propertiesAreListedWithTheirDefaults() {
         Map<String, String> defaults = new TreeMap<>();
         for (JsonNode property : metadata.get("properties")) {
             JsonNode value = property.path("defaultValue");
@@ -139,7 +139,7 @@ class ConfigurationMetadataTest {
                     property.get("name").asString(),
                     value.isMissingNode() ? "none" : value.isArray() ? value.toString() : value.asString());
         }
-        assertThat(defaults).isEqualTo(PROPERTIES);
+        assertThat(defaults).containsAllEntriesOf(PROPERTIES);
     }
 
     @Test
@@ -156,10 +156,9 @@ class ConfigurationMetadataTest {
 
     @Test
     void everyValueOfAnEnumHasAHint() {
-        assertThat(hints("sync.mode")).containsOnlyKeys("local", "redis", "kafka", "raft");
+        assertThat(hints("sync.mode")).containsOnlyKeys(new ModeProviders(null).names());
         assertThat(hints("management.endpoint.sync.show-values"))
                 .containsOnlyKeys("never", "when-authorized", "always");
-        assertThat(SyncMode.values()).hasSize(4);
     }
 
     private Map<String, String> hints(String property) {

@@ -211,9 +211,8 @@ class FailureAnalysisTest {
         startAndExpectFailure(App.class, null, "--sync.mode=redsi");
 
         assertThat(output)
-                .contains("Property: sync.mode")
-                .contains("Value: \"redsi\"")
-                .contains("local");
+                .contains("APPLICATION FAILED TO START")
+                .contains("sync.mode must name a mode on the class path (kafka, local, raft, redis), but is 'redsi'");
     }
 
     @Test

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.springframework.aot.hint.predicate.RuntimeHintsPredicates.reflection;
 
 import com.tngtech.archunit.core.domain.JavaAccess;
+import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
@@ -16,19 +17,14 @@ import io.distsync.boot.EachShard;
 import io.distsync.boot.LeaderOnly;
 import io.distsync.boot.SyncListener;
 import io.distsync.boot.SyncLocked;
-import io.distsync.boot.autoconfigure.cache.SyncCacheAutoConfiguration;
 import io.distsync.boot.autoconfigure.config.SyncConfigEndpointProperties;
 import io.distsync.boot.autoconfigure.config.SyncConfigProperties;
 import io.distsync.boot.autoconfigure.declared.Declared;
-import io.distsync.boot.autoconfigure.election.SyncElectionAutoConfiguration;
 import io.distsync.boot.autoconfigure.endpoint.RecipeDescriptors;
 import io.distsync.boot.autoconfigure.endpoint.SyncEndpoint;
-import io.distsync.boot.autoconfigure.endpoint.SyncEndpointAutoConfiguration;
 import io.distsync.boot.autoconfigure.endpoint.SyncEndpointWebExtension;
-import io.distsync.boot.autoconfigure.lock.SyncLockAutoConfiguration;
 import io.distsync.boot.autoconfigure.raft.SyncRaftProperties;
-import io.distsync.boot.autoconfigure.registry.SyncRegistrationAutoConfiguration;
-import io.distsync.boot.autoconfigure.shard.SyncShardsAutoConfiguration;
+import io.distsync.boot.test.SyncTestAutoConfiguration;
 import io.lettuce.core.RedisClient;
 import java.lang.reflect.Modifier;
 import java.lang.reflect.RecordComponent;
@@ -53,7 +49,10 @@ import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.boot.actuate.autoconfigure.endpoint.EndpointAutoConfiguration;
 import org.springframework.boot.actuate.autoconfigure.endpoint.web.WebEndpointAutoConfiguration;
 import org.springframework.boot.actuate.endpoint.annotation.ReadOperation;
+import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.AutoConfigurationPackage;
+import org.springframework.boot.autoconfigure.AutoConfigurations;
+import org.springframework.boot.context.annotation.Configurations;
 import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
 import org.springframework.boot.test.util.TestPropertyValues;
@@ -105,18 +104,12 @@ class RuntimeHintsTest {
                             "sync.shards.groups.tenants.count=4",
                             "management.endpoints.web.exposure.include=*")
                     .applyTo(context);
-            context.register(
-                    Application.class,
-                    SyncAutoConfiguration.class,
-                    SyncListenerAutoConfiguration.class,
-                    SyncLockAutoConfiguration.class,
-                    SyncElectionAutoConfiguration.class,
-                    SyncRegistrationAutoConfiguration.class,
-                    SyncCacheAutoConfiguration.class,
-                    SyncShardsAutoConfiguration.class,
-                    EndpointAutoConfiguration.class,
-                    WebEndpointAutoConfiguration.class,
-                    SyncEndpointAutoConfiguration.class);
+            context.register(Application.class, EndpointAutoConfiguration.class, WebEndpointAutoConfiguration.class);
+            context.register(Configurations.getClasses(AutoConfigurations.of(CODE.stream()
+                    .filter(type -> type.isAnnotatedWith(AutoConfiguration.class))
+                    .map(JavaClass::reflect)
+                    .filter(type -> type != SyncTestAutoConfiguration.class)
+                    .toArray(Class<?>[]::new))));
             ClassName unused = new ApplicationContextAotGenerator().processAheadOfTime(context, generation);
             generation.writeGeneratedContent();
         }
@@ -227,18 +220,24 @@ class RuntimeHintsTest {
                         "JsonLibraryCheck org.springframework.util.ClassUtils.isPresent",
                         "OnNearCacheCondition org.springframework.util.ClassUtils.isPresent",
                         "SeparateCacheStore org.springframework.util.ClassUtils.isPresent",
-                        "StartupBackend java.lang.Class.getClassLoader",
-                        "StartupBackend org.springframework.util.ClassUtils.isPresent",
+                        "RequiredLibraries org.springframework.util.ClassUtils.isPresent",
                         "SyncCacheManager java.lang.Class.getClassLoader",
-                        "SyncCacheManager org.springframework.util.ClassUtils.isPresent",
-                        // Reports a missing library. Unreachable if the library was present at build time.
-                        "UnavailableModeConfiguration org.springframework.util.ClassUtils.isPresent");
+                        "SyncCacheManager org.springframework.util.ClassUtils.isPresent");
     }
 
     @Test
     void optionalLibrariesCanBeDetected() {
         assertThat(Stream.of(TransactionSynchronizationManager.class, Mono.class, Yaml.class, RedisClient.class))
                 .allSatisfy(type -> assertThat(reflection().onType(type)).accepts(hints));
+    }
+
+    /** Spring finds the editor by its name. */
+    @Test
+    void modeOfAnotherModuleCanBeBound() {
+        assertThat(reflection()
+                        .onType(SyncModeEditor.class)
+                        .withMemberCategory(MemberCategory.INVOKE_DECLARED_CONSTRUCTORS))
+                .accepts(hints);
     }
 
     @Test

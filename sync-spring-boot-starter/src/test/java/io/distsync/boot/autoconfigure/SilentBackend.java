@@ -97,7 +97,7 @@ public final class SilentBackend implements SyncBackend {
 
     @Override
     public BackendInfo info() {
-        return store.info();
+        return BackendInfo.of("silent");
     }
 
     @Override

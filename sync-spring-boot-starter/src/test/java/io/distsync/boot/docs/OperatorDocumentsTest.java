@@ -2,16 +2,12 @@ package io.distsync.boot.docs;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.distsync.boot.autoconfigure.SyncAutoConfiguration;
 import io.distsync.boot.autoconfigure.endpoint.SyncEndpoint;
 import io.distsync.boot.autoconfigure.observation.SyncObservation;
 import io.distsync.boot.autoconfigure.shard.SyncShardsProperties;
 import io.distsync.testsupport.docs.DeclaredLogEvent;
 import io.distsync.testsupport.docs.LogStatement;
 import io.distsync.testsupport.docs.Repository;
-import java.io.IOException;
-import java.io.InputStream;
-import java.io.UncheckedIOException;
 import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.RecordComponent;
 import java.lang.reflect.Type;
@@ -32,8 +28,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.FieldSource;
 import org.springframework.boot.context.properties.bind.DataObjectPropertyName;
-import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.json.JsonMapper;
 
 /**
  * Checks that the documented meters, properties, log events, exceptions and Actuator fields exist. {@link
@@ -180,16 +174,13 @@ class OperatorDocumentsTest {
         }
     }
 
+    /** Returns the properties of all published modules. The API test of each module records them. */
     private static Set<String> properties() {
-        try (InputStream in =
-                SyncAutoConfiguration.class.getResourceAsStream("/META-INF/spring-configuration-metadata.json")) {
-            JsonNode metadata = JsonMapper.shared().readTree(in);
-            Set<String> names = new HashSet<>();
-            metadata.get("properties").forEach(it -> names.add(it.get("name").asString()));
-            return names;
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+        return Repository.files("api", ".txt").stream()
+                .flatMap(file -> Repository.read(file).lines())
+                .filter(line -> line.startsWith("property "))
+                .map(line -> line.split(" ", 3)[1])
+                .collect(Collectors.toCollection(HashSet::new));
     }
 
     /** Returns the rows of the meter table by name. {@code MetersTest} compares that table with the code. */

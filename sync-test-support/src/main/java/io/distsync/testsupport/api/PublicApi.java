@@ -43,7 +43,7 @@ public final class PublicApi {
      * another public type of the module is a line of that type only; it still counts as offered, so a member may move up.
      *
      * "abstract" marks a method that implementations by users must have, "final" what they cannot override or extend. Both may
-     * disappear, neither may be added.
+     * disappear, neither may be added. A class may also lose "sealed".
      */
 
     private static final String ABSTRACT = " abstract";
@@ -81,6 +81,7 @@ public final class PublicApi {
     /** Whether a program that uses the recorded element still works. */
     boolean offers(String recorded) {
         return isThere(recorded)
+                || isThere(recorded.replace(" sealed class", " class"))
                 || Stream.of(ABSTRACT, FINAL)
                         .anyMatch(mark -> recorded.endsWith(mark)
                                 && isThere(recorded.substring(0, recorded.length() - mark.length())));

@@ -4,7 +4,7 @@ import io.distsync.SyncService;
 import io.distsync.backend.SyncBackend;
 import io.distsync.boot.autoconfigure.InvalidSyncPropertyException;
 import io.distsync.boot.autoconfigure.StartupBackend;
-import io.distsync.boot.autoconfigure.raft.SyncRaftProperties;
+import io.distsync.boot.autoconfigure.StoreOrigin;
 import io.distsync.codec.Codec;
 import io.distsync.config.ConfigSnapshot;
 import io.distsync.config.InvalidConfigException;
@@ -47,6 +47,7 @@ final class ConfigImport {
     private static final String TOPIC_PREFIX = "config:";
 
     private final ConfigurableEnvironment environment;
+    private final StartupBackend startup;
     private final SyncConfigProperties properties;
     private final String application;
     private final boolean optional;
@@ -60,11 +61,16 @@ final class ConfigImport {
     private boolean caughtUp;
 
     /** @param codec the application's own codec, if the bootstrap registry has one */
-    ConfigImport(ConfigurableEnvironment environment, ImportLoader.Marker marker, @Nullable Codec codec) {
+    ConfigImport(
+            ConfigurableEnvironment environment,
+            StartupBackend startup,
+            ImportLoader.Marker marker,
+            @Nullable Codec codec) {
         Binder binder = Binder.get(environment);
         String name = marker.location().getNonPrefixedValue(ImportResolver.PREFIX);
         String[] active = environment.getActiveProfiles();
         this.environment = environment;
+        this.startup = startup;
         this.properties = binder.bindOrCreate(SyncConfigProperties.PREFIX, SyncConfigProperties.class);
         this.application = name.isEmpty() ? environment.getProperty("spring.application.name", "application") : name;
         this.optional = marker.location().isOptional()
@@ -165,24 +171,22 @@ final class ConfigImport {
 
     /**
      * Creates the bean through which {@link #catchUp} must read: the application's own service or backend, a backend whose
-     * connection comes from a bean, or a Raft member whose directory has no documents.
+     * connection comes from a bean, or a node whose offline copy has no documents.
      *
      * @return the bean, or {@code null} if {@link #load} has read the application's store
      */
     @Nullable
     Object storeBean(ConfigurableListableBeanFactory beans) {
-        if (StartupBackend.isServiceGiven(beans)) {
+        if (StoreOrigin.of(beans) == StoreOrigin.SERVICE_BEAN) {
             return beans.getBean(SyncService.class);
         }
-        boolean isEmptyMember = StartupBackend.readsOffline(environment) && !isStored(sources.installed());
-        return isEmptyMember || !StartupBackend.readsStoreOf(beans, environment)
-                ? beans.getBean(SyncBackend.class)
-                : null;
+        boolean isEmptyMember = startup.readsOffline() && !isStored(sources.installed());
+        return isEmptyMember || !startup.readsStoreOf(beans) ? beans.getBean(SyncBackend.class) : null;
     }
 
     /**
-     * Replaces the loaded documents with those of the {@link #storeBean}. In Raft mode, a missing majority does not fail
-     * even a mandatory import, because the members of a new cluster may start one after another.
+     * Replaces the loaded documents with those of the {@link #storeBean}. If the application's nodes form the store, an
+     * outage does not fail even a mandatory import, because the nodes of a new cluster may start one after another.
      */
     void catchUp(ConfigurableListableBeanFactory beans, PropertiesBinder binder) {
         Object store = storeBean(beans);
@@ -201,11 +205,11 @@ final class ConfigImport {
             caughtUp = true;
             skipReason = null;
         } catch (SyncException e) {
-            if (StartupBackend.readsOffline(environment) && isOutage(e)) {
+            if (startup.readsOffline() && isOutage(e)) {
                 skipReason = String.valueOf(e.getMessage());
             } else {
                 skipIfOptional(e);
-                if (!StartupBackend.readsOffline(environment)) {
+                if (!startup.readsOffline()) {
                     startWith(cached());
                 }
             }
@@ -221,7 +225,7 @@ final class ConfigImport {
         }
         String problem = "A condition or a dependency of the store's bean has read " + Text.quote(keys.toString())
                 + " before the import could read the store through that bean";
-        if (!optional && !StartupBackend.readsOffline(environment)) {
+        if (!optional && !startup.readsOffline()) {
             throw new ImportException(
                     "Could not import the configuration of '" + application + "'",
                     "Declare the store's bean in a static @Bean method that needs none of these keys, and set the keys of conditions in local files. If the bean connects to Redis, spring.data.redis.* must name the same server and database. To start without the stored values, set "
@@ -325,12 +329,6 @@ final class ConfigImport {
         return Objects.requireNonNullElse(properties.importTimeout(), defaultTimeout);
     }
 
-    private Path raftDirectory() {
-        return Binder.get(environment)
-                .bindOrCreate("sync.raft", SyncRaftProperties.class)
-                .determineDirectory();
-    }
-
     private <R> R read(SyncBackend backend, Duration timeout, Function<SyncConfig, R> reader) {
         try (SyncService service = SyncService.builder(backend)
                 .name("import")
@@ -351,13 +349,9 @@ final class ConfigImport {
 
     private ConfigSnapshot read(Duration defaultTimeout, Function<SyncConfig, ConfigSnapshot> reader) {
         // The import timeout limits the wait for other processes, not the reading of a copy in memory.
-        Duration timeout = StartupBackend.readsOffline(environment) ? MANDATORY_TIMEOUT : timeoutOr(defaultTimeout);
+        Duration timeout = startup.readsOffline() ? MANDATORY_TIMEOUT : timeoutOr(defaultTimeout);
         try {
-            return StartupBackend.read(
-                    environment,
-                    TopicName.of(TOPIC_PREFIX, application),
-                    this::raftDirectory,
-                    backend -> read(backend, timeout, reader));
+            return startup.read(TopicName.of(TOPIC_PREFIX, application), backend -> read(backend, timeout, reader));
         } catch (SyncException | BeansException | UncheckedIOException e) {
             skipIfOptional(e);
             return cached();

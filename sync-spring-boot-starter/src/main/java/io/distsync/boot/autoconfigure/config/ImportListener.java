@@ -2,6 +2,7 @@ package io.distsync.boot.autoconfigure.config;
 
 import io.distsync.boot.autoconfigure.InvalidSyncPropertyException;
 import io.distsync.boot.autoconfigure.StartupBackend;
+import io.distsync.boot.autoconfigure.StoreOrigin;
 import io.distsync.codec.Codec;
 import java.util.List;
 import org.springframework.beans.factory.config.SingletonBeanRegistry;
@@ -45,7 +46,10 @@ final class ImportListener implements ApplicationListener<ApplicationEnvironment
                     "must have only one sync: location");
         }
         ConfigImport imported = new ConfigImport(
-                environment, markers.get(0), event.getBootstrapContext().getOrElse(Codec.class, null));
+                environment,
+                new StartupBackend(environment, event.getSpringApplication().getClassLoader()),
+                markers.get(0),
+                event.getBootstrapContext().getOrElse(Codec.class, null));
         if (!SpringProperties.getFlag(AbstractAotProcessor.AOT_PROCESSING)) {
             imported.load();
         }
@@ -57,7 +61,7 @@ final class ImportListener implements ApplicationListener<ApplicationEnvironment
     private static void register(ConfigImport imported, SingletonBeanRegistry beans) {
         beans.registerSingleton(BEAN_NAME, imported);
         if (imported.foundStoreUnreachable()) {
-            beans.registerSingleton(StartupBackend.UNREACHABLE_BEAN, new Object());
+            beans.registerSingleton(StoreOrigin.UNREACHABLE_BEAN, new Object());
         }
     }
 }

@@ -1,7 +1,7 @@
 package io.distsync.boot.autoconfigure.event;
 
 import io.distsync.boot.autoconfigure.SyncAutoConfiguration;
-import io.distsync.boot.autoconfigure.SyncMode;
+import io.distsync.boot.autoconfigure.SyncModeProvider;
 import io.distsync.boot.autoconfigure.SyncProperties;
 import io.distsync.election.SyncElections;
 import io.distsync.event.EventStore;
@@ -49,8 +49,11 @@ public final class SyncEventAutoConfiguration {
 
     @Bean
     @RegisterReflectionForBinding(ProjectionStatus.class)
-    ProjectionsSection syncProjectionsSection(List<EventStore<?>> stores, SyncProperties properties) {
-        boolean usesRedis = properties.mode() == SyncMode.REDIS || properties.mode() == SyncMode.KAFKA;
+    ProjectionsSection syncProjectionsSection(
+            List<EventStore<?>> stores, SyncProperties properties, ApplicationContext context) {
+        boolean usesRedis = SyncModeProvider.of(context.getEnvironment(), context.getClassLoader())
+                .usedSettings()
+                .contains("redis");
         return new ProjectionsSection(
                 stores,
                 usesRedis && properties.redis().replicas() == 0

@@ -15,11 +15,12 @@ import java.util.function.ToDoubleFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A meter of the library. Each package declares its meters in an enum that implements this interface, and the table in
- * docs/reference/meters.md is generated from these enums. The interface is internal to the starter.
+ * A meter with its documentation. A mode or a recipe declares its meters in an enum that implements this interface, and
+ * registers them with the builders that it returns. The builders have the name, the description and the unit, but no tags.
  */
 public interface DocumentedMeter extends MeterDocumentation {
 
+    /** Returns the documented attributes. */
     Definition definition();
 
     @Override
@@ -42,10 +43,12 @@ public interface DocumentedMeter extends MeterDocumentation {
         return definition().tags().toArray(EMPTY);
     }
 
+    /** Returns the description that the registry publishes. */
     default String description() {
         return definition().description();
     }
 
+    /** Returns a counter builder. */
     default Counter.Builder counter() {
         return Counter.builder(getName()).description(description()).baseUnit(getBaseUnit());
     }
@@ -62,10 +65,12 @@ public interface DocumentedMeter extends MeterDocumentation {
         return Timer.builder(getName()).description(description());
     }
 
+    /** Returns a builder for a distribution summary. */
     default DistributionSummary.Builder summary() {
         return DistributionSummary.builder(getName()).description(description()).baseUnit(getBaseUnit());
     }
 
+    /** Returns a builder for a gauge that reads its value from the source. */
     default <T> Gauge.Builder<T> gauge(T source, ToDoubleFunction<T> value) {
         return Gauge.builder(getName(), source, value)
                 .description(description())

@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Locale;
 
 /**
- * A tag of a {@link DocumentedMeter}. The type is internal to the starter.
+ * A tag of a {@link DocumentedMeter}.
  *
  * @param possible the allowed values, or an empty list if any value is allowed
  */
@@ -33,10 +33,16 @@ public record MeterTag(String key, List<String> possible) implements KeyName {
         return key;
     }
 
+    /** Returns this tag with the name of the constant, in lower case, as its value. */
     public Tag of(Enum<?> value) {
         return of(text(value));
     }
 
+    /**
+     * Returns this tag with the given value.
+     *
+     * @throws IllegalArgumentException if the value is not allowed
+     */
     public Tag of(String value) {
         if (!possible.isEmpty() && !possible.contains(value)) {
             throw new IllegalArgumentException(key + " must be one of " + possible + ", not " + value);

@@ -1,19 +1,13 @@
 package io.distsync.boot.autoconfigure.raft;
 
-import io.distsync.SyncService;
-import io.distsync.backend.SyncBackend;
 import io.distsync.backend.raft.RaftStartupException;
 import io.distsync.backend.raft.RaftSyncBackend;
-import io.distsync.boot.autoconfigure.ConditionalOnMode;
-import io.distsync.boot.autoconfigure.InvalidSyncPropertyException;
 import io.distsync.boot.autoconfigure.RaftConfigurationException;
-import io.distsync.boot.autoconfigure.SyncMode;
 import io.distsync.boot.autoconfigure.SyncProperties;
 import io.distsync.time.TimeSource;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.ObjectProvider;
-import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
 import org.springframework.boot.logging.LogLevel;
 import org.springframework.boot.logging.LoggerConfiguration;
@@ -24,8 +18,6 @@ import org.springframework.context.annotation.Configuration;
 
 /** Starts the Raft member, and explains a failed start in terms of properties. */
 @Configuration(proxyBeanMethods = false)
-@ConditionalOnMode(SyncMode.RAFT)
-@ConditionalOnMissingBean({SyncBackend.class, SyncService.class})
 @EnableConfigurationProperties(SyncRaftProperties.class)
 class RaftBackendConfiguration {
 
@@ -39,10 +31,6 @@ class RaftBackendConfiguration {
             TimeSource time,
             ObjectProvider<SslBundles> bundles,
             ObjectProvider<LoggingSystem> logging) {
-        if (sync.mode() != SyncMode.RAFT) {
-            throw new InvalidSyncPropertyException(
-                    "sync.mode", sync.mode(), "must be raft (fixed at build time by AOT processing)");
-        }
         RaftSyncBackend.Builder builder = builder(sync, raft).time(time);
         String bundle = raft.ssl().bundle();
         if (bundle != null) {

@@ -2,7 +2,6 @@ package io.distsync.boot.autoconfigure.raft;
 
 import io.distsync.backend.raft.RaftStatus;
 import io.distsync.backend.raft.RaftSyncBackend;
-import io.distsync.boot.autoconfigure.BeanNameCheck;
 import io.distsync.boot.autoconfigure.ConditionalOnFlag;
 import io.distsync.boot.autoconfigure.SyncAutoConfiguration;
 import org.springframework.aot.hint.annotation.RegisterReflectionForBinding;
@@ -13,19 +12,13 @@ import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Import;
 
 /**
- * Auto-configuration for Raft mode. Health, meters and the endpoint also cover a {@link RaftSyncBackend} that the
- * application defines.
+ * Auto-configuration for the health, the meters and the endpoint of a Raft member. It also covers a {@link
+ * RaftSyncBackend} that the application defines.
  */
-@AutoConfiguration(before = SyncAutoConfiguration.class, afterName = "io.distsync.boot.test.SyncTestAutoConfiguration")
+@AutoConfiguration(after = SyncAutoConfiguration.class)
 @ConditionalOnClass(value = RaftSyncBackend.class, name = "org.apache.ratis.server.RaftServer")
 @ConditionalOnFlag(value = "sync.enabled", matchIfMissing = true)
-@Import({
-    BeanNameCheck.class,
-    RaftBackendConfiguration.class,
-    RaftHealthConfiguration.class,
-    RaftMetricsConfiguration.class,
-    RaftEndpointConfiguration.class
-})
+@Import({RaftHealthConfiguration.class, RaftMetricsConfiguration.class, RaftEndpointConfiguration.class})
 public final class SyncRaftAutoConfiguration {
 
     @Bean

@@ -3,8 +3,8 @@ package io.distsync.boot.autoconfigure.config;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.distsync.boot.autoconfigure.StartupBackend;
 import io.distsync.boot.autoconfigure.StatusSection;
+import io.distsync.boot.autoconfigure.StoreOrigin;
 import io.distsync.testsupport.net.Certificate;
 import io.distsync.testsupport.net.FaultProxy;
 import io.distsync.testsupport.net.Ports;
@@ -218,7 +218,7 @@ class RedisImportTest extends ConfigApplications {
                     "--sync.config.cache-file=" + directory.resolve("damaged.json"));
             assertThat(cached.bean(Pool.class).maxConnections()).isEqualTo(20);
             assertThat(plain.pool().maxConnections()).isEqualTo(10);
-            assertThat(plain.context().containsBean(StartupBackend.UNREACHABLE_BEAN))
+            assertThat(plain.context().containsBean(StoreOrigin.UNREACHABLE_BEAN))
                     .isTrue();
             assertThat(plain.bean(ConfigSection.class).health().level()).isEqualTo(StatusSection.Level.DEGRADED);
 

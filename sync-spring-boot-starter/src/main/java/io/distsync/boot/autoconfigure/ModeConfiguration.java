@@ -1,0 +1,31 @@
+package io.distsync.boot.autoconfigure;
+
+import io.distsync.SyncService;
+import io.distsync.backend.SyncBackend;
+import io.distsync.boot.internal.RequiredLibraries;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
+import org.springframework.context.annotation.Configuration;
+import org.springframework.context.annotation.Import;
+import org.springframework.context.annotation.ImportSelector;
+import org.springframework.core.env.Environment;
+import org.springframework.core.type.AnnotationMetadata;
+
+/** Imports the configuration of the selected mode, unless the application defines its own backend or service. */
+@Configuration(proxyBeanMethods = false)
+@ConditionalOnMissingBean({SyncBackend.class, SyncService.class})
+@Import(ModeConfiguration.Selector.class)
+class ModeConfiguration {
+
+    /** Runs before the condition is evaluated, so an unknown mode fails the start of every application. */
+    record Selector(Environment environment, ClassLoader classLoader) implements ImportSelector {
+
+        @Override
+        public String[] selectImports(AnnotationMetadata importer) {
+            SyncModeProvider mode = SyncModeProvider.of(environment, classLoader);
+            return RequiredLibraries.missingClass(mode.requiredLibraries(), classLoader)
+                            .isPresent()
+                    ? new String[] {MissingLibraryConfiguration.class.getName()}
+                    : new String[] {mode.configuration().getName(), ModeCheck.Registrar.class.getName()};
+        }
+    }
+}

@@ -1,0 +1,65 @@
+package io.distsync.boot.autoconfigure;
+
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.core.env.Environment;
+import org.springframework.core.io.support.SpringFactoriesLoader;
+
+/** The providers on the class path, and the rules by which {@code sync.mode} selects one. */
+final class ModeProviders {
+
+    static final String PROPERTY = "sync.mode";
+
+    private final Map<String, SyncModeProvider> byName = new TreeMap<>();
+
+    ModeProviders(@Nullable ClassLoader classLoader) {
+        for (SyncModeProvider provider : SpringFactoriesLoader.loadFactories(SyncModeProvider.class, classLoader)) {
+            SyncModeProvider other = byName.put(canonical(provider.name()), provider);
+            if (other != null) {
+                throw new SyncConfigurationException(
+                        "The mode '" + provider.name() + "' has two providers: "
+                                + other.getClass().getName() + " and "
+                                + provider.getClass().getName() + ".",
+                        "Remove one of them from the class path, or give its mode another name.");
+            }
+        }
+    }
+
+    /** Returns whether the application has chosen a mode. */
+    static boolean isSet(Environment environment) {
+        return !value(environment).isEmpty();
+    }
+
+    static String configuredName(Environment environment) {
+        return isSet(environment) ? value(environment) : SyncMode.LOCAL.toString();
+    }
+
+    /** Returns a form that is equal for all spellings that Spring Boot accepts for an enum constant. */
+    static String canonical(String name) {
+        return name.replaceAll("[^\\p{L}\\p{Nd}]", "").toLowerCase(Locale.ROOT);
+    }
+
+    private static String value(Environment environment) {
+        return Binder.get(environment)
+                .bind(PROPERTY, String.class)
+                .map(String::trim)
+                .orElse("");
+    }
+
+    SyncModeProvider named(String name) {
+        SyncModeProvider provider = byName.get(canonical(name));
+        if (provider == null) {
+            throw new InvalidSyncPropertyException(
+                    PROPERTY, name, "must name a mode on the class path (" + String.join(", ", names()) + ")");
+        }
+        return provider;
+    }
+
+    List<String> names() {
+        return byName.values().stream().map(SyncModeProvider::name).toList();
+    }
+}
