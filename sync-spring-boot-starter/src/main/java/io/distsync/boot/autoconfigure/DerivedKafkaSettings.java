@@ -64,12 +64,12 @@ final class DerivedKafkaSettings {
         if (factory == null) {
             List<String> names = List.of(beans.getBeanNamesForType(type, true, false));
             throw names.isEmpty()
-                    ? UnsuitableKafkaConnectionException.missing(type)
-                    : UnsuitableKafkaConnectionException.ambiguous(type, names);
+                    ? KafkaConnectionFailures.missing(type)
+                    : KafkaConnectionFailures.ambiguous(type, names);
         }
         Map<String, Object> settings = readSettings(factory, read);
         if (settings.isEmpty()) {
-            throw UnsuitableKafkaConnectionException.settingsUnavailable(type, factory.getClass());
+            throw KafkaConnectionFailures.settingsUnavailable(type, factory.getClass());
         }
         return settings;
     }

@@ -1,14 +1,14 @@
 package io.distsync.boot.autoconfigure;
 
 import io.distsync.version.Limits;
-import java.util.Collection;
 
 /** Thrown when a topic declaration is invalid, missing or ambiguous. */
 public final class InvalidSyncTopicException extends SyncConfigurationException {
 
     private static final long serialVersionUID = 1L;
 
-    private InvalidSyncTopicException(String description, String action) {
+    /** Creates an exception with the problem and the action that corrects it. */
+    public InvalidSyncTopicException(String description, String action) {
         super(description, action);
     }
 
@@ -17,7 +17,7 @@ public final class InvalidSyncTopicException extends SyncConfigurationException 
      *
      * @param place the location of the name, such as "@SyncTopic on com.example.AppState"
      */
-    static String check(String name, String place) {
+    public static String check(String name, String place) {
         try {
             return Limits.checkTopic(name);
         } catch (IllegalArgumentException e) {
@@ -34,28 +34,11 @@ public final class InvalidSyncTopicException extends SyncConfigurationException 
                 "Annotate " + type + " with @SyncTopic(\"a-name\"), " + remedy);
     }
 
-    /** Creates an exception for a state type that matches several topic beans. */
-    static InvalidSyncTopicException ambiguous(String place, String type, Collection<String> beans) {
-        return new InvalidSyncTopicException(
-                "Several topics match " + place + ": the beans of type Topic for " + type + " are " + beans + ".",
-                "Select a topic with @Qualifier at the injection point or with the topic attribute of "
-                        + "@SyncListener, or mark one bean as @Primary.");
-    }
-
     /** Creates an exception for a declaration whose state type cannot be resolved. */
     public static InvalidSyncTopicException untyped(String place) {
         return new InvalidSyncTopicException(
                 "Cannot determine the topic for " + place + ": the state type cannot be resolved.",
                 "Declare the state type, as in DistributedSync<AppState> or Versioned<AppState>.");
-    }
-
-    /** Creates an exception for a topic that cannot have a dedicated Kafka topic. */
-    static InvalidSyncTopicException invalidForKafka(IllegalArgumentException cause) {
-        InvalidSyncTopicException failure = new InvalidSyncTopicException(
-                "A declared topic cannot be mapped to a Kafka topic: " + cause.getMessage() + ".",
-                "Give the topic a shorter name, or set a shorter sync.prefix.");
-        failure.initCause(cause);
-        return failure;
     }
 
     /** Creates an exception for a topic definition that the service rejected. */

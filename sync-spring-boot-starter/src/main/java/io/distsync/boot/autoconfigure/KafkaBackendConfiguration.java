@@ -70,9 +70,13 @@ class KafkaBackendConfiguration {
         try {
             return backend.build();
         } catch (KafkaException e) {
-            throw UnsuitableKafkaConnectionException.rejected(e);
+            throw KafkaConnectionFailures.rejected(e);
         } catch (IllegalArgumentException e) {
-            throw InvalidSyncTopicException.invalidForKafka(e);
+            InvalidSyncTopicException failure = new InvalidSyncTopicException(
+                    "A declared topic cannot be mapped to a Kafka topic: " + e.getMessage() + ".",
+                    "Give the topic a shorter name, or set a shorter sync.prefix.");
+            failure.initCause(e);
+            throw failure;
         }
     }
 

@@ -5,7 +5,11 @@ public final class KafkaTopicRefusedException extends SyncConfigurationException
 
     private static final long serialVersionUID = 1L;
 
-    /** @param reason a description that names the Kafka topic and the setting */
+    /**
+     * Creates an exception for a topic that failed validation.
+     *
+     * @param reason a description that names the Kafka topic and the setting
+     */
     public KafkaTopicRefusedException(String reason) {
         super(
                 "sync.mode is 'kafka', but a Kafka topic failed validation. " + reason + ".",

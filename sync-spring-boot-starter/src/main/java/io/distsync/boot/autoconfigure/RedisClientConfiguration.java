@@ -40,7 +40,7 @@ class RedisClientConfiguration {
             factory = fromProperties(properties.mode(), details, environment, beans);
         }
         if (isUnset(factory) && (hasMasterReplica(details) || masterReplica.getIfAvailable() != null)) {
-            throw UnsuitableRedisConnectionException.masterReplica(properties.mode());
+            throw RedisConnectionFailures.masterReplica(properties.mode());
         }
         String bundle = environment.getProperty("spring.data.redis.ssl.bundle", "");
         SslBundles bundles = sslBundles.getIfUnique();
@@ -76,21 +76,21 @@ class RedisClientConfiguration {
             ConfigurableListableBeanFactory beans) {
         List<String> lettuce = namesOf(LettuceConnectionFactory.class, beans);
         if (!lettuce.isEmpty()) {
-            throw UnsuitableRedisConnectionException.ambiguous(mode, lettuce);
+            throw RedisConnectionFailures.ambiguous(mode, lettuce);
         }
         DataRedisConnectionDetails known = details.getIfUnique();
         if (known == null) {
-            throw UnsuitableRedisConnectionException.noLettuce(mode);
+            throw RedisConnectionFailures.noLettuce(mode);
         }
         if (known.getMasterReplica() != null) {
-            throw UnsuitableRedisConnectionException.masterReplica(mode);
+            throw RedisConnectionFailures.masterReplica(mode);
         }
         // Without an address, the details mean localhost, whereas a factory from code or from a file may lead
         // elsewhere.
         if (!isAutoConfigured(beans)
                 && isAutoConfigured(beans, DataRedisConnectionDetails.class)
                 && !hasAddress(environment, known)) {
-            throw UnsuitableRedisConnectionException.noAddress(mode, namesOf(RedisConnectionFactory.class, beans));
+            throw RedisConnectionFailures.noAddress(mode, namesOf(RedisConnectionFactory.class, beans));
         }
         return new LettuceSettings(
                         known, beans.getBeanProvider(DataRedisProperties.class).getIfUnique(DataRedisProperties::new))

@@ -5,28 +5,21 @@ import io.distsync.SyncMap;
 import io.distsync.SyncMetrics;
 import io.distsync.SyncService;
 import io.distsync.SyncTracing;
-import io.distsync.Topic;
 import io.distsync.backend.SyncBackend;
 import io.distsync.backend.TopicOptions;
 import io.distsync.codec.Codec;
 import io.distsync.time.TimeSource;
-import org.jspecify.annotations.Nullable;
 import org.springframework.aot.hint.MemberCategory;
 import org.springframework.aot.hint.annotation.RegisterReflection;
 import org.springframework.beans.factory.HierarchicalBeanFactory;
-import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.beans.factory.ObjectProvider;
-import org.springframework.beans.factory.config.AutowireCapableBeanFactory;
-import org.springframework.beans.factory.config.ConfigurableBeanFactory;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.boot.autoconfigure.condition.SearchStrategy;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
-import org.springframework.context.annotation.Fallback;
 import org.springframework.context.annotation.Import;
-import org.springframework.context.annotation.Scope;
 
 /**
  * Auto-configuration for the {@link SyncService}, its backend and the recipes. Also provides a {@link DistributedSync}
@@ -50,11 +43,10 @@ import org.springframework.context.annotation.Scope;
     JacksonCodecConfiguration.class,
     ModeConfiguration.class,
     RecipeConfiguration.class,
-    CircuitBreakerConfiguration.class
+    CircuitBreakerConfiguration.class,
+    InjectionConfiguration.class
 })
-@RegisterReflection(
-        classes = {CurrentInjection.class, SyncModeEditor.class},
-        memberCategories = MemberCategory.INVOKE_DECLARED_CONSTRUCTORS)
+@RegisterReflection(classes = SyncModeEditor.class, memberCategories = MemberCategory.INVOKE_DECLARED_CONSTRUCTORS)
 public final class SyncAutoConfiguration {
 
     @Bean
@@ -122,42 +114,5 @@ public final class SyncAutoConfiguration {
     @Bean
     StartupReport syncStartupReport(ConfigurableApplicationContext context) {
         return new StartupReport(context);
-    }
-
-    @Bean
-    TopicCatalog syncTopicCatalog(ObjectProvider<Topic<?>> topics, ListableBeanFactory beans) {
-        return new TopicCatalog(topics, beans);
-    }
-
-    @Bean(name = QualifiedHandles.FACTORY)
-    InjectedHandles syncInjectedHandles(ActiveService active, TopicCatalog topics, AutowireCapableBeanFactory beans) {
-        return new InjectedHandles(active.service(), topics, beans);
-    }
-
-    @Bean
-    static QualifiedHandles syncQualifiedHandles() {
-        return new QualifiedHandles();
-    }
-
-    /**
-     * Creates the handle for an unqualified injection point from its state type. The wildcard makes this bean match
-     * only if no bean has the exact generic type. {@code @Fallback} gives precedence to a bean of the raw type. The
-     * container closes the handle. Code that needs to close its own handle must obtain it from the service.
-     */
-    @Bean
-    @Scope(ConfigurableBeanFactory.SCOPE_PROTOTYPE)
-    @Fallback
-    @Nullable
-    DistributedSync<?> syncInjectedHandle(InjectedHandles handles) {
-        return handles.handle(null);
-    }
-
-    /** Creates the map for an unqualified injection point, by the same rules as {@link #syncInjectedHandle}. */
-    @Bean
-    @Scope(ConfigurableBeanFactory.SCOPE_PROTOTYPE)
-    @Fallback
-    @Nullable
-    SyncMap<?> syncInjectedMap(InjectedHandles handles) {
-        return handles.map(null);
     }
 }

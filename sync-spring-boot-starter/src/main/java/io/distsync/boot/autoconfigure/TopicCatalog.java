@@ -70,7 +70,11 @@ final class TopicCatalog {
         }
         Topic<?> chosen = name == null ? null : named.get(name);
         if (chosen == null) {
-            throw InvalidSyncTopicException.ambiguous(location, type.getTypeName(), named.keySet());
+            throw new InvalidSyncTopicException(
+                    "Several topics match " + location + ": the beans of type Topic for " + type.getTypeName() + " are "
+                            + named.keySet() + ".",
+                    "Select a topic with @Qualifier at the injection point or with the topic attribute of "
+                            + "@SyncListener, or mark one bean as @Primary.");
         }
         return chosen;
     }
