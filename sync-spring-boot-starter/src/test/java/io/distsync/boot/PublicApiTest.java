@@ -2,11 +2,6 @@ package io.distsync.boot;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.distsync.boot.autoconfigure.CurrentInjection;
-import io.distsync.boot.autoconfigure.ProcessName;
-import io.distsync.boot.autoconfigure.SeparateCacheStore;
-import io.distsync.boot.autoconfigure.StartupBackend;
-import io.distsync.boot.autoconfigure.StoreResetListener;
 import io.distsync.boot.autoconfigure.SyncProperties;
 import io.distsync.testsupport.api.ApiFile;
 import io.distsync.testsupport.api.PublicApi;
@@ -37,16 +32,7 @@ class PublicApiTest {
     private static final List<Class<? extends Annotation>> OPERATIONS =
             List.of(ReadOperation.class, WriteOperation.class, DeleteOperation.class);
 
-    /** Public for other packages of the starter only. */
-    private static final Set<Class<?>> INTERNAL_TYPES = Set.of(
-            SeparateCacheStore.class,
-            CurrentInjection.class,
-            StartupBackend.class,
-            ProcessName.class,
-            StoreResetListener.class);
-
-    private final PublicApi api =
-            PublicApi.ofModule(SyncProperties.class, type -> !INTERNAL_TYPES.contains(type.getNestHost()));
+    private final PublicApi api = PublicApi.ofModule(SyncProperties.class);
     private int added;
 
     @BeforeEach

@@ -1,6 +1,7 @@
 package io.distsync.boot.autoconfigure;
 
 import io.distsync.backend.SyncBackend;
+import io.distsync.boot.internal.StoreOrigin;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashMap;

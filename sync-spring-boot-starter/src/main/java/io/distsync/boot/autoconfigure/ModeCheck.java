@@ -1,6 +1,7 @@
 package io.distsync.boot.autoconfigure;
 
 import io.distsync.backend.SyncBackend;
+import io.distsync.boot.internal.StoreOrigin;
 import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.beans.factory.config.BeanDefinition;

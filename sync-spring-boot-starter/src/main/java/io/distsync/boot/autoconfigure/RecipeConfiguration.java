@@ -1,5 +1,6 @@
 package io.distsync.boot.autoconfigure;
 
+import io.distsync.boot.internal.ProcessName;
 import io.distsync.counter.SyncCounters;
 import io.distsync.election.CandidateOptions;
 import io.distsync.election.SyncElections;

@@ -1,5 +1,6 @@
 package io.distsync.boot.autoconfigure;
 
+import io.distsync.boot.internal.StoreOrigin;
 import io.distsync.log.LogEvent;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

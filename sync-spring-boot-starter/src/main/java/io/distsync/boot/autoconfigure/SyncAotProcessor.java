@@ -10,6 +10,8 @@ import io.distsync.boot.EachShard;
 import io.distsync.boot.LeaderOnly;
 import io.distsync.boot.SyncListener;
 import io.distsync.boot.SyncLocked;
+import io.distsync.boot.internal.AnnotatedTypes;
+import io.distsync.boot.internal.listener.ListenerSignature;
 import java.lang.annotation.Annotation;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.Method;

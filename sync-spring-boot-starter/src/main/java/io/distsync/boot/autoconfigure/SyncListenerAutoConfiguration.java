@@ -3,6 +3,8 @@ package io.distsync.boot.autoconfigure;
 import io.distsync.SyncService;
 import io.distsync.boot.SyncListener;
 import io.distsync.boot.SyncListenerRegistry;
+import io.distsync.boot.internal.injection.TopicCatalog;
+import io.distsync.boot.internal.listener.ListenerConfiguration;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
 import org.springframework.context.annotation.Import;

@@ -1,6 +1,5 @@
 package io.distsync.boot.autoconfigure;
 
-
 /** Thrown in Kafka mode when the application's Kafka configuration is missing, ambiguous or invalid. */
 public final class UnsuitableKafkaConnectionException extends SyncConfigurationException {
 

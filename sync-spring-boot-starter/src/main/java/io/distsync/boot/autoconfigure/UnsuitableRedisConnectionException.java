@@ -1,6 +1,5 @@
 package io.distsync.boot.autoconfigure;
 
-
 /** Thrown in Redis or Kafka mode when the application's Redis configuration is missing, ambiguous or unsupported. */
 public final class UnsuitableRedisConnectionException extends SyncConfigurationException {
 

@@ -2,9 +2,9 @@ package io.distsync.boot.test;
 
 import io.distsync.backend.local.LocalSyncBackend;
 import io.distsync.boot.SyncListenerRegistry;
-import io.distsync.boot.autoconfigure.StoreResetListener;
 import io.distsync.boot.autoconfigure.SyncAutoConfiguration;
 import io.distsync.boot.autoconfigure.SyncServiceCustomizer;
+import io.distsync.boot.internal.StoreResetListener;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.context.annotation.Bean;

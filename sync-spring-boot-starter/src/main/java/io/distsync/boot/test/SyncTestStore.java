@@ -3,7 +3,7 @@ package io.distsync.boot.test;
 import io.distsync.TopicOwner.Trait;
 import io.distsync.backend.local.LocalSyncBackend;
 import io.distsync.boot.SyncListenerRegistry;
-import io.distsync.boot.autoconfigure.StoreResetListener;
+import io.distsync.boot.internal.StoreResetListener;
 import java.util.ArrayList;
 import java.util.List;
 import org.springframework.beans.factory.ObjectProvider;

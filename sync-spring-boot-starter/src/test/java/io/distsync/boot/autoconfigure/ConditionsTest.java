@@ -9,6 +9,7 @@ import io.distsync.boot.SyncOwnRegistration;
 import io.distsync.boot.autoconfigure.lock.SyncLockAutoConfiguration;
 import io.distsync.boot.autoconfigure.observation.SyncObservationAutoConfiguration;
 import io.distsync.boot.autoconfigure.registry.SyncRegistrationAutoConfiguration;
+import io.distsync.boot.internal.breaker.BackendGuard;
 import io.micrometer.observation.ObservationRegistry;
 import java.util.Arrays;
 import java.util.Map;
@@ -57,7 +58,7 @@ class ConditionsTest {
                         .hasSingleBean(SyncService.class)
                         .hasSingleBean(LockProvider.class)
                         .hasSingleBean(LockRegistry.class)
-                        .hasSingleBean(CircuitBreakerGuard.class)
+                        .hasSingleBean(BackendGuard.class)
                         .hasSingleBean(SyncTracing.class)
                         .hasSingleBean(SyncOwnRegistration.class));
     }
@@ -76,7 +77,7 @@ class ConditionsTest {
                         .hasSingleBean(SyncService.class)
                         .doesNotHaveBean(LockProvider.class)
                         .doesNotHaveBean(LockRegistry.class)
-                        .doesNotHaveBean(CircuitBreakerGuard.class)
+                        .doesNotHaveBean(BackendGuard.class)
                         .doesNotHaveBean(SyncOwnRegistration.class));
         with(value, "sync.enabled")
                 .run(context -> assertThat(context).hasNotFailed().doesNotHaveBean(SyncService.class));

@@ -12,9 +12,9 @@ import org.testcontainers.containers.wait.strategy.Wait;
 import org.testcontainers.kafka.KafkaContainer;
 
 /** Creates server containers, and stand-ins that work without Docker. */
-final class Containers {
+public final class Containers {
 
-    static final int REDIS = 6379;
+    public static final int REDIS = 6379;
 
     private static final String REDIS_IMAGE = System.getProperty("sync.test.redis.image", "redis:7-alpine");
     private static final String KAFKA_IMAGE = System.getProperty("sync.test.kafka.image", "apache/kafka-native:4.1.0");
@@ -25,7 +25,7 @@ final class Containers {
      * Skips the test if Docker is unavailable. The check itself can throw inside a container, where Testcontainers
      * needs an additional image to find its host.
      */
-    static void assumeDocker() {
+    public static void assumeDocker() {
         boolean available = false;
         try {
             available = DockerClientFactory.instance().isDockerAvailable();
@@ -36,7 +36,7 @@ final class Containers {
     }
 
     /** Starts the container, or skips the test if its image is unavailable. */
-    static void start(GenericContainer<?> container) {
+    public static void start(GenericContainer<?> container) {
         try {
             container.start();
         } catch (ContainerFetchException e) {
@@ -44,21 +44,21 @@ final class Containers {
         }
     }
 
-    static GenericContainer<?> redis() {
+    public static GenericContainer<?> redis() {
         return new GenericContainer<>(REDIS_IMAGE)
                 .withExposedPorts(REDIS)
                 .waitingFor(Wait.forLogMessage(".*Ready to accept connections.*", 1));
     }
 
-    static KafkaContainer kafka() {
+    public static KafkaContainer kafka() {
         return new KafkaContainer(KAFKA_IMAGE);
     }
 
-    static GenericContainer<?> standIn(RedisServer server) {
+    public static GenericContainer<?> standIn(RedisServer server) {
         return new RedisStandIn(server);
     }
 
-    static KafkaContainer standIn(KafkaBroker broker) {
+    public static KafkaContainer standIn(KafkaBroker broker) {
         return new KafkaStandIn(broker);
     }
 

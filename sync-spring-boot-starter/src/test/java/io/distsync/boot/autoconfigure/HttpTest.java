@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.distsync.SyncService;
 import io.distsync.Topic;
 import io.distsync.backend.FeedState;
+import io.distsync.boot.internal.listener.ListenerLifecycle;
 import io.distsync.testsupport.tier.ServerTest;
 import java.io.IOException;
 import java.net.URI;

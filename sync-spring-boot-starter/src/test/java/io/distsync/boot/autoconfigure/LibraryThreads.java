@@ -7,7 +7,7 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /** The threads the library has started in this JVM. */
-final class LibraryThreads {
+public final class LibraryThreads {
 
     /**
      * Ignored, because locks and permits that other tests still hold keep these threads alive until their leases end.
@@ -16,7 +16,7 @@ final class LibraryThreads {
 
     private LibraryThreads() {}
 
-    static Set<String> names() {
+    public static Set<String> names() {
         Set<String> names = new TreeSet<>();
         for (Thread thread : Thread.getAllStackTraces().keySet()) {
             if (thread.getName().startsWith("distsync") && !RENEWAL_THREADS.contains(thread.getName())) {
@@ -26,7 +26,7 @@ final class LibraryThreads {
         return names;
     }
 
-    static void awaitNone() {
+    public static void awaitNone() {
         await().atMost(Duration.ofSeconds(20)).until(() -> names().isEmpty());
     }
 }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.distsync.SyncService;
+import io.distsync.boot.internal.ProcessName;
 import io.distsync.counter.SyncCounters;
 import io.distsync.election.ElectionView;
 import io.distsync.election.Leader;

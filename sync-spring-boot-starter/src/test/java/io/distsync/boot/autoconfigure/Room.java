@@ -1,4 +1,4 @@
 package io.distsync.boot.autoconfigure;
 
 /** A state type without a topic annotation or an initial value. */
-record Room(String name) {}
+public record Room(String name) {}

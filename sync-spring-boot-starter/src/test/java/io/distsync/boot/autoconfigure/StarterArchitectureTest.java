@@ -1,6 +1,11 @@
 package io.distsync.boot.autoconfigure;
 
 import static com.tngtech.archunit.base.DescribedPredicate.describe;
+import static com.tngtech.archunit.base.DescribedPredicate.not;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.belongToAnyOf;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPackage;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.simpleName;
 import static com.tngtech.archunit.core.domain.JavaModifier.FINAL;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.methods;
@@ -22,6 +27,10 @@ import org.springframework.context.annotation.Configuration;
 @AnalyzeClasses(packages = "io.distsync.boot", importOptions = ImportOption.DoNotIncludeTests.class)
 class StarterArchitectureTest {
 
+    private static final String[] MODES = {
+        "..internal.local", "..internal.redis", "..internal.kafka", "..autoconfigure.raft"
+    };
+
     private static final Set<String> METER_FACTORIES =
             Set.of("builder", "counter", "gauge", "more", "summary", "timer");
 
@@ -39,6 +48,8 @@ class StarterArchitectureTest {
     static final ArchRule configurationsArePackagePrivate = classes()
             .that()
             .areAnnotatedWith(Configuration.class)
+            .and()
+            .resideOutsideOfPackage("io.distsync.boot.internal..")
             .should()
             .bePackagePrivate()
             .because("only the importing auto-configuration refers to them");
@@ -66,10 +77,15 @@ class StarterArchitectureTest {
             .haveSimpleNameStartingWith("ConditionalOnBooleanProper")
             .because("it treats 'yes' and values with trailing whitespace as false; use @ConditionalOnFlag");
 
+    /** The entry points assemble the internal packages, but share their package with the API that those packages use. */
     @ArchTest
     static final ArchRule packagesAreFreeOfCycles = slices().matching("io.distsync.boot.(**)")
             .should()
             .beFreeOfCycles()
+            .ignoreDependency(
+                    belongToAnyOf(
+                            SyncAutoConfiguration.class, SyncListenerAutoConfiguration.class, SyncAotProcessor.class),
+                    resideInAPackage("io.distsync.boot.internal.*"))
             .because("a package in a cycle can neither be understood nor moved");
 
     @ArchTest
@@ -94,19 +110,9 @@ class StarterArchitectureTest {
             .because("docs/reference/meters.md is generated from its implementations and must list every meter");
 
     @ArchTest
-    static final ArchRule redisStaysInItsClasses = noClasses()
+    static final ArchRule redisStaysInItsPackage = noClasses()
             .that()
-            .doNotHaveSimpleName("RedisBackendConfiguration")
-            .and()
-            .doNotHaveSimpleName("RedisClientConfiguration")
-            .and()
-            .doNotHaveSimpleName("DerivedRedisClient")
-            .and()
-            .doNotHaveSimpleName("LettuceSettings")
-            .and()
-            .doNotHaveSimpleName("ReloadingSslOptions")
-            .and()
-            .haveNameNotMatching(".*\\.StartupBackend\\$.*")
+            .resideOutsideOfPackage("io.distsync.boot.internal.redis")
             .and()
             .doNotHaveSimpleName("KafkaBackendConfiguration")
             .should()
@@ -119,13 +125,9 @@ class StarterArchitectureTest {
             .because("the service must start without them");
 
     @ArchTest
-    static final ArchRule kafkaStaysInItsClasses = noClasses()
+    static final ArchRule kafkaStaysInItsPackage = noClasses()
             .that()
-            .doNotHaveSimpleName("KafkaBackendConfiguration")
-            .and()
-            .doNotHaveSimpleName("DerivedKafkaSettings")
-            .and()
-            .doNotHaveSimpleName("KafkaTopicsCheck")
+            .resideOutsideOfPackage("io.distsync.boot.internal.kafka")
             .should()
             .dependOnClassesThat()
             .resideInAnyPackage(
@@ -136,15 +138,21 @@ class StarterArchitectureTest {
             .because("the service must start without them");
 
     @ArchTest
-    static final ArchRule raftStaysInItsClasses = noClasses()
+    static final ArchRule raftStaysInItsPackage = noClasses()
             .that()
             .resideOutsideOfPackage("io.distsync.boot.autoconfigure.raft")
-            .and()
-            .haveNameNotMatching(".*\\.StartupBackend\\$.*")
             .should()
             .dependOnClassesThat()
             .resideInAnyPackage("org.apache.ratis..", "io.distsync.backend.raft..")
             .because("the service must start without them");
+
+    @ArchTest
+    static final ArchRule sharedCodeKnowsNoMode = noClasses()
+            .that()
+            .resideOutsideOfPackages(MODES)
+            .should()
+            .dependOnClassesThat(resideInAnyPackage(MODES).and(not(simpleName("SeparateCacheStore"))))
+            .because("the starter reaches a mode only through its SyncModeProvider; caches may have their own Redis");
 
     @ArchTest
     static final ArchRule shedLockStaysInItsClasses = noClasses()
@@ -169,13 +177,9 @@ class StarterArchitectureTest {
             .because("the service must start without it");
 
     @ArchTest
-    static final ArchRule resilience4jStaysInItsClasses = noClasses()
+    static final ArchRule resilience4jStaysInItsPackage = noClasses()
             .that()
-            .doNotHaveSimpleName("CircuitBreakerConfiguration")
-            .and()
-            .doNotHaveSimpleName("CircuitBreakerGuard")
-            .and()
-            .doNotHaveSimpleName("CircuitBreakerBackend")
+            .resideOutsideOfPackage("io.distsync.boot.internal.breaker")
             .should()
             .dependOnClassesThat()
             .resideInAPackage("io.github.resilience4j..")

@@ -116,7 +116,7 @@ class SyncAutoConfigurationTest {
         runner.withBean("ownRegistry", SyncListenerRegistry.class, Mockito::mock)
                 .run(context -> assertThat(context)
                         .hasSingleBean(SyncListenerRegistry.class)
-                        .doesNotHaveBean(ListenerScanner.class));
+                        .doesNotHaveBean("syncListenerScanner"));
     }
 
     @Test

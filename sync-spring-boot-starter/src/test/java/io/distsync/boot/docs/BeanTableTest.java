@@ -29,7 +29,7 @@ class BeanTableTest {
 
     /** Matches the types that applications use, excluding the starter's internals. */
     private static final Pattern API = Pattern.compile(
-            "io\\.distsync\\.(?!boot\\.autoconfigure\\.).*|net\\.javacrumbs\\.shedlock\\..*|org\\.springframework\\.(cloud|integration)\\..*");
+            "io\\.distsync\\.(?!boot\\.(autoconfigure|internal)\\.).*|net\\.javacrumbs\\.shedlock\\..*|org\\.springframework\\.(cloud|integration)\\..*");
 
     /** Subtypes and supertypes of documented types, which need no row of their own. */
     private static final Set<String> RELATED_TYPES =

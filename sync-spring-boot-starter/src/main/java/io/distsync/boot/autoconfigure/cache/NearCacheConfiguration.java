@@ -1,9 +1,9 @@
 package io.distsync.boot.autoconfigure.cache;
 
 import io.distsync.boot.autoconfigure.ActiveService;
-import io.distsync.boot.autoconfigure.SeparateCacheStore;
-import io.distsync.boot.autoconfigure.StoreResetListener;
 import io.distsync.boot.autoconfigure.SyncProperties;
+import io.distsync.boot.internal.StoreResetListener;
+import io.distsync.boot.internal.redis.SeparateCacheStore;
 import io.distsync.cache.SyncCache;
 import io.distsync.cache.SyncCaches;
 import io.distsync.time.TimeSource;

@@ -2,7 +2,7 @@ package io.distsync.boot.autoconfigure.config;
 
 import io.distsync.backend.FeedState;
 import io.distsync.boot.autoconfigure.StatusSection;
-import io.distsync.boot.autoconfigure.StoreResetListener;
+import io.distsync.boot.internal.StoreResetListener;
 import io.distsync.config.ConfigSnapshot;
 import io.distsync.config.ConfigStatus;
 import io.distsync.log.LogEvent;

@@ -1,8 +1,7 @@
 package io.distsync.boot.autoconfigure.config;
 
 import io.distsync.boot.autoconfigure.InvalidSyncPropertyException;
-import io.distsync.boot.autoconfigure.StartupBackend;
-import io.distsync.boot.autoconfigure.StoreOrigin;
+import io.distsync.boot.internal.StoreOrigin;
 import io.distsync.codec.Codec;
 import java.util.List;
 import org.springframework.beans.factory.config.SingletonBeanRegistry;

@@ -1,8 +1,8 @@
 package io.distsync.boot.autoconfigure.config;
 
 import io.distsync.boot.LiveProperties;
-import io.distsync.boot.autoconfigure.CurrentInjection;
 import io.distsync.boot.autoconfigure.SyncAutoConfiguration;
+import io.distsync.boot.internal.injection.CurrentInjection;
 import io.distsync.config.SyncConfig;
 import org.jspecify.annotations.Nullable;
 import org.springframework.aot.hint.MemberCategory;

@@ -1,6 +1,6 @@
 package io.distsync.boot.autoconfigure.event;
 
-import io.distsync.boot.autoconfigure.StoreResetListener;
+import io.distsync.boot.internal.StoreResetListener;
 import io.distsync.election.SyncElections;
 import io.distsync.event.EventProcessing;
 import io.distsync.event.EventStore;

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.distsync.boot.autoconfigure.StatusSection;
-import io.distsync.boot.autoconfigure.StoreOrigin;
+import io.distsync.boot.internal.StoreOrigin;
 import io.distsync.testsupport.net.Certificate;
 import io.distsync.testsupport.net.FaultProxy;
 import io.distsync.testsupport.net.Ports;

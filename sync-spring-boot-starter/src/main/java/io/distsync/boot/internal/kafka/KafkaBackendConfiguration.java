@@ -1,0 +1,99 @@
+package io.distsync.boot.internal.kafka;
+
+import io.distsync.Topic;
+import io.distsync.backend.kafka.KafkaSyncBackend;
+import io.distsync.boot.autoconfigure.InvalidSyncTopicException;
+import io.distsync.boot.autoconfigure.SyncProperties;
+import io.distsync.boot.autoconfigure.SyncWarmUpProperties;
+import io.distsync.boot.internal.AnnotatedTypes;
+import io.distsync.boot.internal.redis.DerivedRedisClient;
+import io.distsync.boot.internal.redis.RedisClientConfiguration;
+import io.distsync.boot.internal.redis.RedisWarmUp;
+import io.distsync.time.TimeSource;
+import java.time.Duration;
+import org.apache.kafka.common.KafkaException;
+import org.springframework.beans.factory.BeanFactory;
+import org.springframework.beans.factory.ListableBeanFactory;
+import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Configuration;
+import org.springframework.context.annotation.Import;
+import org.springframework.kafka.core.ConsumerFactory;
+import org.springframework.kafka.core.KafkaAdmin;
+import org.springframework.kafka.core.ProducerFactory;
+import org.springframework.kafka.security.jaas.KafkaJaasLoginModuleInitializer;
+
+/**
+ * Configures Kafka mode. The backend stores state in the Redis of the application's connection factory and broadcasts
+ * changes through the brokers of the application's Kafka factories.
+ */
+@Configuration(proxyBeanMethods = false)
+@Import({RedisClientConfiguration.class, AnnotatedTypes.Registrar.class})
+class KafkaBackendConfiguration {
+
+    @Bean
+    DerivedKafkaSettings syncKafkaSettings(
+            ObjectProvider<KafkaAdmin> admins,
+            ObjectProvider<ProducerFactory<?, ?>> producers,
+            ObjectProvider<ConsumerFactory<?, ?>> consumers,
+            ObjectProvider<KafkaJaasLoginModuleInitializer> logins,
+            ListableBeanFactory beans) {
+        // Spring Kafka installs its JAAS login after all singletons exist, which is too late for the backend's clients.
+        logins.forEach(KafkaJaasLoginModuleInitializer::afterSingletonsInstantiated);
+        return DerivedKafkaSettings.of(admins, producers, consumers, beans);
+    }
+
+    @Bean
+    DeclaredTopics syncDeclaredTopics(
+            ObjectProvider<Topic<?>> topics, AnnotatedTypes types, SyncProperties properties) {
+        return DeclaredTopics.of(topics, types, properties.kafka().topics());
+    }
+
+    /** Connects in the background, so the application starts even if Redis or Kafka is down. */
+    @Bean
+    KafkaSyncBackend syncBackend(
+            DerivedRedisClient client,
+            DerivedKafkaSettings kafka,
+            DeclaredTopics topics,
+            SyncProperties properties,
+            TimeSource time) {
+        SyncProperties.Kafka settings = properties.kafka();
+        KafkaSyncBackend.Builder backend = KafkaSyncBackend.builder(client.backend(properties, time), kafka.admin())
+                .producer(kafka.producer())
+                .consumer(kafka.consumer())
+                .topics(topics.names())
+                .createTopics(settings.createTopics())
+                .partitions(settings.partitions())
+                .waitForBroker(settings.brokerWait())
+                .heartbeat(properties.heartbeat())
+                .time(time);
+        if (settings.replicationFactor() > 0) {
+            backend.replicationFactor(settings.replicationFactor());
+        }
+        Duration retention = settings.retention();
+        if (retention != null) {
+            backend.retention(retention);
+        }
+        try {
+            return backend.build();
+        } catch (KafkaException e) {
+            throw KafkaConnectionFailures.rejected(e);
+        } catch (IllegalArgumentException e) {
+            InvalidSyncTopicException failure = new InvalidSyncTopicException(
+                    "A declared topic cannot be mapped to a Kafka topic: " + e.getMessage() + ".",
+                    "Give the topic a shorter name, or set a shorter sync.prefix.");
+            failure.initCause(e);
+            throw failure;
+        }
+    }
+
+    @Bean
+    KafkaTopicsCheck syncKafkaTopicsCheck(KafkaSyncBackend backend, SyncProperties properties, TimeSource time) {
+        return new KafkaTopicsCheck(backend, properties.kafka().startTimeout(), time);
+    }
+
+    @Bean
+    RedisWarmUp syncRedisWarmUp(SyncWarmUpProperties properties, BeanFactory beans) {
+        return RedisWarmUp.of(properties, beans);
+    }
+}

@@ -1,0 +1,53 @@
+package io.distsync.boot.internal.kafka;
+
+import io.distsync.boot.autoconfigure.UnsuitableKafkaConnectionException;
+import java.util.List;
+
+/** Describes why the Kafka configuration of the application is unsuitable, and how to correct it. */
+final class KafkaConnectionFailures {
+
+    private static final String CUSTOM_BACKEND_ACTION = "define a bean of type io.distsync.backend.SyncBackend, such as"
+            + " KafkaSyncBackend.builder(RedisSyncBackend.builder(RedisURI.create(\"redis://host\")), settings).build().";
+
+    private KafkaConnectionFailures() {}
+
+    /** @param type the type of the bean that provides the settings */
+    static UnsuitableKafkaConnectionException missing(Class<?> type) {
+        return failure(
+                "there is no bean of type " + type.getSimpleName() + ".",
+                "Do not exclude KafkaAutoConfiguration, or define a " + type.getSimpleName() + "; or "
+                        + CUSTOM_BACKEND_ACTION);
+    }
+
+    /** @param names the names of the matching beans */
+    static UnsuitableKafkaConnectionException ambiguous(Class<?> type, List<String> names) {
+        return failure(
+                "there are several beans of type " + type.getSimpleName() + ": " + String.join(", ", names) + ".",
+                "Mark the bean that distsync should use as @Primary; or " + CUSTOM_BACKEND_ACTION);
+    }
+
+    /** @param implementation the class that does not expose its settings */
+    static UnsuitableKafkaConnectionException settingsUnavailable(Class<?> type, Class<?> implementation) {
+        return failure(
+                "the bean of type " + type.getSimpleName() + " does not expose its settings: "
+                        + implementation.getName() + ".getConfigurationProperties() is empty or unsupported.",
+                "Implement that method, or use Spring Kafka's default implementation; or " + CUSTOM_BACKEND_ACTION);
+    }
+
+    /** Creates an exception for settings that the Kafka clients rejected. */
+    static UnsuitableKafkaConnectionException rejected(RuntimeException cause) {
+        Throwable root = cause;
+        while (root.getCause() != null) {
+            root = root.getCause();
+        }
+        UnsuitableKafkaConnectionException failure = failure(
+                "the Kafka clients rejected the application's settings: " + root.getMessage(),
+                "Change the setting, most likely one of spring.kafka.*; or " + CUSTOM_BACKEND_ACTION);
+        failure.initCause(cause);
+        return failure;
+    }
+
+    private static UnsuitableKafkaConnectionException failure(String description, String action) {
+        return new UnsuitableKafkaConnectionException("sync.mode is 'kafka', but " + description, action);
+    }
+}

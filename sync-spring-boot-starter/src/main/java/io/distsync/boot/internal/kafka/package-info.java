@@ -1,0 +1,5 @@
+/** Kafka mode. */
+@NullMarked
+package io.distsync.boot.internal.kafka;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,163 @@
+package io.distsync.boot.internal.listener;
+
+import io.distsync.Delivery;
+import io.distsync.DistributedSync;
+import io.distsync.SyncListenerCallbacks;
+import io.distsync.SyncService;
+import io.distsync.Topic;
+import io.distsync.Versioned;
+import io.distsync.boot.ErrorHandling;
+import io.distsync.boot.SyncListenerErrorHandler;
+import io.distsync.boot.autoconfigure.InvalidSyncTopicException;
+import io.distsync.error.ServiceClosedException;
+import io.distsync.log.LogEvent;
+import java.util.concurrent.atomic.AtomicReference;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Connects one listener method to its topic. Can be started and stopped repeatedly. */
+final class ListenerContainer<T> {
+
+    private static final Logger log = LoggerFactory.getLogger(ListenerContainer.class);
+
+    private final String id;
+    private final Topic<T> topic;
+    private final Delivery delivery;
+    private final ListenerTarget target;
+    private final SyncListenerErrorHandler errorHandler;
+    private final boolean autoStartup;
+
+    /**
+     * The current run, or {@code null} while stopped. A lock could deadlock here: {@link #stop} waits for a call in
+     * progress, and that call may itself stop the listener.
+     */
+    private final AtomicReference<@Nullable Run> current = new AtomicReference<>();
+
+    ListenerContainer(
+            String id,
+            Topic<T> topic,
+            Delivery delivery,
+            ListenerTarget target,
+            SyncListenerErrorHandler errorHandler,
+            boolean autoStartup) {
+        this.id = id;
+        this.topic = topic;
+        this.delivery = delivery;
+        this.target = target;
+        this.errorHandler = errorHandler;
+        this.autoStartup = autoStartup;
+    }
+
+    String id() {
+        return id;
+    }
+
+    boolean autoStartup() {
+        return autoStartup;
+    }
+
+    boolean isRunning() {
+        return current.get() != null;
+    }
+
+    void start(SyncService service) {
+        if (isRunning()) {
+            return;
+        }
+        Run run = new Run(openHandle(service));
+        if (current.compareAndSet(null, run)) {
+            run.begin();
+        } else {
+            run.end();
+        }
+    }
+
+    private DistributedSync<T> openHandle(SyncService service) {
+        try {
+            return service.sync(topic);
+        } catch (IllegalArgumentException e) {
+            throw InvalidSyncTopicException.refused("listener '" + id + "'", e);
+        }
+    }
+
+    /** Prevents further calls without waiting for a call in progress. */
+    void mute() {
+        Run run = current.get();
+        if (run != null) {
+            run.muted = true;
+        }
+    }
+
+    void stop() {
+        Run run = current.getAndSet(null);
+        if (run != null) {
+            run.end();
+        }
+    }
+
+    /**
+     * The subscription between one start and the next stop. It inherits {@link SyncListenerCallbacks#onReset}, so a
+     * reset calls the method with the current state.
+     */
+    private final class Run implements SyncListenerCallbacks<T> {
+
+        private final DistributedSync<T> handle;
+        private volatile boolean muted;
+
+        Run(DistributedSync<T> handle) {
+            this.handle = handle;
+        }
+
+        void begin() {
+            try {
+                handle.onChange(delivery, this);
+            } catch (ServiceClosedException e) {
+                if (!muted) {
+                    throw e;
+                }
+            }
+        }
+
+        void end() {
+            muted = true;
+            handle.close();
+        }
+
+        @Override
+        public void onChange(Versioned<T> state) throws Exception {
+            if (!muted) {
+                target.call(state);
+            }
+        }
+
+        @Override
+        public void onError(Throwable error) {
+            if (!muted && handleError(error) == ErrorHandling.STOP_LISTENER) {
+                LogEvent.LISTENER_STOPPED
+                        .on(log)
+                        .log("Stopped listener {} of topic {} because a delivery failed", id, topic.name());
+                if (current.compareAndSet(this, null)) {
+                    end();
+                }
+            }
+        }
+
+        private ErrorHandling handleError(Throwable error) {
+            try {
+                return errorHandler.handle(id, error);
+            } catch (RuntimeException e) {
+                LogEvent.LISTENER_ERROR_HANDLER_FAILED
+                        .on(log)
+                        .setCause(e)
+                        .log("Error handler of listener {} failed; the listener continues", id);
+                return ErrorHandling.LOG_AND_CONTINUE;
+            }
+        }
+
+        @Override
+        public String name() {
+            return id;
+        }
+    }
+}

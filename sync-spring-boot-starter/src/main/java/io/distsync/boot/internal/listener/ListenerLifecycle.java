@@ -1,0 +1,82 @@
+package io.distsync.boot.internal.listener;
+
+import java.util.ArrayList;
+import java.util.List;
+import org.springframework.context.SmartLifecycle;
+
+/**
+ * Starts and stops the listeners with the context.
+ *
+ * <p>Requests may depend on the work of a listener, so listeners start before the web server and stop after it. Spring
+ * Boot's web server has the phase {@code DEFAULT_PHASE - 2048}, and its graceful shutdown has {@code DEFAULT_PHASE -
+ * 1024}.
+ *
+ * <p>Stopping waits for calls in progress and drops undelivered changes, because a restarted listener begins with the
+ * current state. This class does not stop the service. The container closes the service after every bean that depends
+ * on it.
+ */
+public final class ListenerLifecycle implements SmartLifecycle {
+
+    public static final int PHASE = SmartLifecycle.DEFAULT_PHASE - 3072;
+
+    private final ListenerRegistry listeners;
+    private volatile boolean running;
+
+    ListenerLifecycle(ListenerRegistry listeners) {
+        this.listeners = listeners;
+    }
+
+    ListenerRegistry listeners() {
+        return listeners;
+    }
+
+    @Override
+    public void start() {
+        running = true;
+        for (ListenerContainer<?> container : listeners.localContainers()) {
+            if (container.autoStartup()) {
+                listeners.start(container.id());
+            }
+        }
+    }
+
+    /** Stops all listeners and waits for calls in progress. */
+    @Override
+    public void stop() {
+        List<ListenerContainer<?>> all = new ArrayList<>(listeners.localContainers());
+        all.forEach(ListenerContainer::mute);
+        all.forEach(ListenerContainer::stop);
+        running = false;
+    }
+
+    /** Stops the listeners on a separate thread, so that a blocked listener cannot delay shutdown indefinitely. */
+    @Override
+    public void stop(Runnable callback) {
+        if (listeners.localContainers().isEmpty()) {
+            running = false;
+            callback.run();
+            return;
+        }
+        Thread stopper = new Thread(
+                () -> {
+                    try {
+                        stop();
+                    } finally {
+                        callback.run();
+                    }
+                },
+                "distsync-listeners-stop");
+        stopper.setDaemon(true);
+        stopper.start();
+    }
+
+    @Override
+    public boolean isRunning() {
+        return running;
+    }
+
+    @Override
+    public int getPhase() {
+        return PHASE;
+    }
+}
