@@ -54,6 +54,7 @@ public record SyncProperties(
     private static final DataSize MIN_PAYLOAD = DataSize.ofKilobytes(1);
     private static final DataSize MAX_PAYLOAD = DataSize.ofMegabytes(512);
 
+    /** Rejects invalid values with an {@link InvalidSyncPropertyException}. */
     public SyncProperties {
         requirePrefix(prefix);
         requireRange("sync.timeout", timeout, Duration.ofMillis(1), Duration.ofDays(1));
@@ -87,6 +88,7 @@ public record SyncProperties(
      */
     public record Lease(@DefaultValue("500ms") Duration sweep) {
 
+        /** Rejects invalid values with an {@link InvalidSyncPropertyException}. */
         public Lease {
             requireRange("sync.lease.sweep", sweep, Duration.ofMillis(1), Duration.ofHours(1));
         }
@@ -100,6 +102,7 @@ public record SyncProperties(
      */
     public record Lock(@DefaultValue("30s") Duration lease) {
 
+        /** Rejects invalid values with an {@link InvalidSyncPropertyException}. */
         public Lock {
             requireLease("sync.lock.lease", lease);
         }
@@ -113,6 +116,7 @@ public record SyncProperties(
      */
     public record Semaphore(@DefaultValue("30s") Duration lease) {
 
+        /** Rejects invalid values with an {@link InvalidSyncPropertyException}. */
         public Semaphore {
             requireLease("sync.semaphore.lease", lease);
         }
@@ -126,6 +130,7 @@ public record SyncProperties(
      */
     public record Counter(@DefaultValue("15s") Duration lease) {
 
+        /** Rejects invalid values with an {@link InvalidSyncPropertyException}. */
         public Counter {
             requireLease("sync.counter.lease", lease);
         }
@@ -139,6 +144,7 @@ public record SyncProperties(
      */
     public record Election(@DefaultValue("15s") Duration lease) {
 
+        /** Rejects invalid values with an {@link InvalidSyncPropertyException}. */
         public Election {
             requireLease("sync.election.lease", lease);
         }
@@ -151,6 +157,7 @@ public record SyncProperties(
      */
     public record Registry(@DefaultValue("15s") Duration lease) {
 
+        /** Rejects invalid values with an {@link InvalidSyncPropertyException}. */
         public Registry {
             requireLease("sync.registry.lease", lease);
         }
@@ -164,6 +171,7 @@ public record SyncProperties(
      */
     public record Listener(@DefaultValue("1024") int buffer) {
 
+        /** Rejects invalid values with an {@link InvalidSyncPropertyException}. */
         public Listener {
             requireRange("sync.listener.buffer", buffer, 256, 1 << 20);
         }
@@ -177,6 +185,7 @@ public record SyncProperties(
      */
     public record Health(@DefaultValue("10s") Duration downAfter) {
 
+        /** Rejects invalid values with an {@link InvalidSyncPropertyException}. */
         public Health {
             requireRange("sync.health.down-after", downAfter, Duration.ZERO, Duration.ofDays(1));
         }
@@ -190,6 +199,7 @@ public record SyncProperties(
      */
     public record Metrics(@DefaultValue("100") int maxTopics) {
 
+        /** Rejects invalid values with an {@link InvalidSyncPropertyException}. */
         public Metrics {
             requireRange("sync.metrics.max-topics", maxTopics, 0, 10_000);
         }
@@ -214,6 +224,7 @@ public record SyncProperties(
             @DefaultValue("0") int replicas,
             @DefaultValue("500ms") Duration replicaTimeout) {
 
+        /** Rejects invalid values with an {@link InvalidSyncPropertyException}. */
         public Redis {
             requireRange("sync.redis.replicas", replicas, 0, 100);
             requireRange("sync.redis.replica-timeout", replicaTimeout, Duration.ofMillis(1), Duration.ofMinutes(1));
@@ -246,6 +257,7 @@ public record SyncProperties(
             @DefaultValue("0s") Duration brokerWait,
             @DefaultValue("5s") Duration startTimeout) {
 
+        /** Rejects invalid values with an {@link InvalidSyncPropertyException}. */
         public Kafka {
             requireRange("sync.kafka.partitions", partitions, 1, 10_000);
             requireRange("sync.kafka.replication-factor", replicationFactor, 0, Short.MAX_VALUE);
@@ -281,6 +293,7 @@ public record SyncProperties(
     public record CircuitBreaker(
             @DefaultValue("true") boolean enabled, @Nullable Duration openAfter) {
 
+        /** Rejects invalid values with an {@link InvalidSyncPropertyException}. */
         public CircuitBreaker {
             if (openAfter != null) {
                 requireRange("sync.circuit-breaker.open-after", openAfter, Duration.ZERO, Duration.ofDays(1));

@@ -13,6 +13,7 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
 @ConfigurationProperties("sync.redis")
 public record SyncWarmUpProperties(@DefaultValue("30s") Duration startTimeout) {
 
+    /** Rejects invalid values with an {@link InvalidSyncPropertyException}. */
     public SyncWarmUpProperties {
         SyncProperties.requireRange("sync.redis.start-timeout", startTimeout, Duration.ZERO, Duration.ofMinutes(5));
     }

@@ -1,8 +1,8 @@
 package io.distsync.boot.internal;
 
 /**
- * A bean with local state that must follow when a test clears the store. The interface is internal to the starter. Both
- * methods run on the test's thread and may block.
+ * A bean with local state that must follow when a test clears the store. Both methods
+ * run on the test's thread and may block.
  */
 public interface StoreResetListener {
 

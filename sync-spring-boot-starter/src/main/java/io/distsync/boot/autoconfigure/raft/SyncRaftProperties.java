@@ -55,6 +55,7 @@ public record SyncRaftProperties(
 
     private static final int ELECTION_TIMEOUTS_PER_REQUEST = 5;
 
+    /** Rejects invalid values with an {@link InvalidSyncPropertyException}. */
     @ConstructorBinding
     public SyncRaftProperties {
         members = List.copyOf(members);

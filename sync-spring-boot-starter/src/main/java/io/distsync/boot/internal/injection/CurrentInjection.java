@@ -6,7 +6,7 @@ import org.springframework.beans.factory.config.AutowireCapableBeanFactory;
 import org.springframework.beans.factory.config.DependencyDescriptor;
 
 /**
- * Finds the injection point for which the container creates a prototype. This class is internal to the starter.
+ * Finds the injection point for which the container creates a prototype.
  *
  * <p>A factory method with an {@link InjectionPoint} parameter fails when an application lists all beans. A method that
  * uses this class can return {@code null} instead, and the container omits the bean.

@@ -13,7 +13,7 @@ import org.springframework.beans.factory.config.ConfigurableBeanFactory;
 import org.springframework.util.ClassUtils;
 import org.springframework.util.StringUtils;
 
-/** The client of a Redis that holds only caches, if the application has one. The class is internal to the starter. */
+/** The client of a Redis that holds only caches, if the application has one. */
 public final class SeparateCacheStore implements AutoCloseable {
 
     private static final String URL_PROPERTY = "sync.cache.redis.url";
