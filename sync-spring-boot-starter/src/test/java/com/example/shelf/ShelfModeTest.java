@@ -33,7 +33,6 @@ import java.net.URLClassLoader;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
-import java.util.Set;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -52,7 +51,7 @@ import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.boot.test.util.TestPropertyValues;
 import org.springframework.cloud.autoconfigure.ConfigurationPropertiesRebinderAutoConfiguration;
-import org.springframework.cloud.context.environment.EnvironmentChangeEvent;
+import org.springframework.cloud.context.properties.ConfigurationPropertiesBeans;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.core.env.Environment;
@@ -224,13 +223,12 @@ class ShelfModeTest {
     }
 
     @Test
-    void springCloudDoesNotRebindThePropertiesOfTheMode(CapturedOutput output) {
+    void springCloudDoesNotRebindThePropertiesOfTheMode() {
         try (ConfigurableApplicationContext context =
                 application(Refreshing.class).run(MODE)) {
-            context.publishEvent(new EnvironmentChangeEvent(context, Set.of("sync.book-shelf.name")));
+            assertThat(context.getBean(ConfigurationPropertiesBeans.class).getBeanNames())
+                    .doesNotContain(context.getBeanNamesForType(ShelfProperties.class));
         }
-
-        assertThat(output).doesNotContain("ConfigurationPropertiesRebinder", "Exception");
     }
 
     @Test

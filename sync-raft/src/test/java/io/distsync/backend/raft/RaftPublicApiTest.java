@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 
 class RaftPublicApiTest {
 
-    private final PublicApi api = PublicApi.ofModule(RaftSyncBackend.class, type -> true);
+    private final PublicApi api = PublicApi.ofModule(RaftSyncBackend.class);
 
     @Test
     void everythingRecordedIsStillThere() {

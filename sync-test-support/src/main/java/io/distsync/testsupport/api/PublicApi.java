@@ -61,8 +61,12 @@ public final class PublicApi {
      * Collects the accessible types and members of a module, except those in a package with the segment {@code internal}.
      *
      * @param member any class of the module
-     * @param isPublished false for types that are public but internal
      */
+    public static PublicApi ofModule(Class<?> member) {
+        return ofModule(member, type -> true);
+    }
+
+    /** Collects the API like {@link #ofModule(Class)}, but only of the types that match the predicate. */
     public static PublicApi ofModule(Class<?> member, Predicate<Class<?>> isPublished) {
         PublicApi api = new PublicApi(isPublished.and(type -> isAccessible(type) && !isInternal(type)));
         classesOfModule(member).filter(api.isPublished).forEach(api::addType);
