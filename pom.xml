@@ -34,6 +34,7 @@
     <module>sync-test-support</module>
     <module>sync-test-kafka</module>
     <module>sync-core</module>
+    <module>sync-test-kit</module>
     <module>sync-raft</module>
     <module>sync-spring-boot-starter</module>
     <module>sync-sample-app</module>
@@ -81,7 +82,8 @@
 
     <!-- Lint categories that only newer compilers know; set by the profile of the JDK. -->
     <lint.jdk/>
-    <error-prone.args>-XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/generated-(test-)?sources/.* -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true</error-prone.args>
+    <error-prone.excluded>.*/generated-(test-)?sources/.*</error-prone.excluded>
+    <error-prone.args>-XepDisableWarningsInGeneratedCode -XepExcludedPaths:${error-prone.excluded} -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true</error-prone.args>
 
     <!-- Filled in by JaCoCo, which measures with -Pcoverage. -->
     <argLine/>
@@ -282,6 +284,11 @@
         <plugin>
           <artifactId>maven-shade-plugin</artifactId>
           <version>3.6.2</version>
+        </plugin>
+        <plugin>
+          <groupId>org.codehaus.mojo</groupId>
+          <artifactId>build-helper-maven-plugin</artifactId>
+          <version>3.6.1</version>
         </plugin>
         <plugin>
           <groupId>org.springframework.boot</groupId>

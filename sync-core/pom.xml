@@ -18,6 +18,8 @@
     <lincheck.tests>!full</lincheck.tests>
     <!-- Many tests here wait for timers. -->
     <test.forks>5</test.forks>
+    <!-- The test kit checks its own sources. -->
+    <error-prone.excluded>.*/(generated-(test-)?sources|sync-test-kit/src)/.*</error-prone.excluded>
   </properties>
 
   <dependencies>
@@ -124,6 +126,24 @@
   <build>
     <plugins>
       <plugin>
+        <!-- The test kit depends on this module, so these tests compile its sources instead of depending on it. -->
+        <groupId>org.codehaus.mojo</groupId>
+        <artifactId>build-helper-maven-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>test-kit-sources</id>
+            <goals>
+              <goal>add-test-source</goal>
+            </goals>
+            <configuration>
+              <sources>
+                <source>../sync-test-kit/src/main/java</source>
+              </sources>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <plugin>
         <!-- Lincheck instruments every loaded class, which takes minutes in a JVM that has loaded a Redis client. -->
         <artifactId>maven-surefire-plugin</artifactId>
         <executions>
@@ -159,7 +179,7 @@
         </configuration>
       </plugin>
       <plugin>
-        <!-- The conformance suites are public: authors of backends run them against their own. -->
+        <!-- The tests jar contains the test kit, because backends that are older than the kit find the suites there. -->
         <artifactId>maven-jar-plugin</artifactId>
         <executions>
           <execution>

@@ -11,7 +11,7 @@
 
   <artifactId>sync-test-support</artifactId>
   <name>sync-test-support</name>
-  <description>Helpers for the tests of the other modules: servers, proxies, history checkers.</description>
+  <description>Helpers for the tests of the other modules: servers, proxies, build tiers.</description>
 
   <properties>
     <!-- Not published: it serves this build only, so it may mix versions and is never deployed. -->
