@@ -134,6 +134,11 @@ public final class RecipeNodes implements AutoCloseable {
         fixture.advance(time);
     }
 
+    /** Deletes all data of a topic, or skips the test if the fixture cannot do so. */
+    public void loseEverything(String topic) {
+        fixture.loseEverything(topic);
+    }
+
     @Override
     public void close() {
         nodes.forEach(Node::closeRecipe);

@@ -1,8 +1,10 @@
 package io.distsync;
 
+import io.distsync.backend.BackendFixture;
 import io.distsync.backend.SyncBackend;
 import java.time.Duration;
 import java.util.Map;
+import org.junit.jupiter.api.Assumptions;
 
 /**
  * Gives {@link SyncServiceConformance} a store that several nodes share, and injects faults into it. The suite creates
@@ -20,6 +22,14 @@ public interface ServiceFixture extends AutoCloseable {
         FEED_DELAY,
         /** The backend encodes payloads, so they have a size. */
         SERIALIZES
+    }
+
+    /**
+     * Returns a fixture whose nodes are the clients of a backend fixture. Its capabilities follow from those of the
+     * backend fixture, and it cannot delay feeds. Closing it closes the clients and the backend fixture.
+     */
+    static ServiceFixture of(BackendFixture store) {
+        return new DerivedServiceFixture(store);
     }
 
     /** Returns a backend that connects another node to the store. The fixture closes the backend. */
@@ -56,6 +66,11 @@ public interface ServiceFixture extends AutoCloseable {
     /** Resumes delivery, starting with the changes that were held back. */
     default void releaseFeeds(SyncBackend node) {
         throw new UnsupportedOperationException("feed delay");
+    }
+
+    /** Deletes all data of a topic, like a restart without persistence. By default, skips the current test. */
+    default void loseEverything(String topic) {
+        Assumptions.abort("the fixture cannot delete a topic");
     }
 
     @Override

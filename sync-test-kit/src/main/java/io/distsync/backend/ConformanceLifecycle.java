@@ -100,7 +100,7 @@ final class ConformanceLifecycle
     }
 
     private static boolean isSuite(ExtensionContext context) {
-        return context.getRequiredTestClass().getEnclosingClass() == null;
+        return SyncBackendConformance.class.isAssignableFrom(context.getRequiredTestClass());
     }
 
     private static SyncBackendConformance suite(ExtensionContext context) {

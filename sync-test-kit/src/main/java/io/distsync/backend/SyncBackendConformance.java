@@ -4,6 +4,7 @@ import io.distsync.NothingLeftBehind;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /**
@@ -18,6 +19,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  * and that no thread or subscription has leaked. The suite skips cases that need an unsupported {@link Capability} and
  * lists them with the reason at the end.
  */
+@Tag("backend")
 public abstract class SyncBackendConformance {
 
     @Order(1)

@@ -5,6 +5,7 @@ import io.distsync.ServiceFixture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Nested;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
@@ -13,6 +14,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  * CacheFixture}.
  */
 @Timeout(120)
+@Tag("caches")
 public abstract class CacheConformance {
 
     @RegisterExtension

@@ -25,9 +25,11 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The guarantees of live configuration. Every backend runs this suite. */
+@Tag("configuration")
 public abstract class ConfigConformance extends RecipeConformance {
 
     private static final String DEFAULT = ConfigDocument.DEFAULT_PROFILE;

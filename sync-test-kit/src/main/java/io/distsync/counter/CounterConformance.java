@@ -22,9 +22,11 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Verifies the guarantees of {@link SyncCounters} on a backend. */
+@Tag("counters")
 public abstract class CounterConformance extends RecipeConformance {
 
     private static final Duration LEASE = Duration.ofSeconds(6);

@@ -24,12 +24,14 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * Verifies the guarantees of {@link SyncElections} on a backend. The suite is one long class so that each backend runs
  * all cases through a single subclass.
  */
+@Tag("elections")
 public abstract class ElectionConformance extends RecipeConformance {
 
     private static final Duration LEASE = Duration.ofSeconds(6);

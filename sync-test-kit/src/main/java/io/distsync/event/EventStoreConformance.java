@@ -2,8 +2,10 @@ package io.distsync.event;
 
 import io.distsync.ServiceFixture;
 import org.junit.jupiter.api.Nested;
+import org.junit.jupiter.api.Tag;
 
 /** The conformance suite of the event store. A subclass for each backend supplies the store. */
+@Tag("events")
 public abstract class EventStoreConformance {
 
     /** Creates the fixture for one test. The store may contain topics of other tests. */

@@ -37,12 +37,14 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * Verifies the guarantees of {@link SyncLocks} on every backend. The class is long because it lists independent cases
  * for all lock rules, so that a backend runs them with a single subclass.
  */
+@Tag("locks")
 public abstract class LockConformance extends RecipeConformance {
 
     private static final Duration LONG = Duration.ofSeconds(20);

@@ -2,7 +2,6 @@ package io.distsync.registry;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.distsync.FeedStatus;
 import io.distsync.MapChange;
@@ -31,12 +30,14 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * Verifies the guarantees of {@link SyncRegistry} on a backend. The suite is one long class so that each backend runs
  * all cases through a single subclass.
  */
+@Tag("registry")
 public abstract class RegistryConformance extends RecipeConformance {
 
     private static final Duration LEASE = Duration.ofSeconds(3);
@@ -48,7 +49,7 @@ public abstract class RegistryConformance extends RecipeConformance {
     private final List<Subscription> recordings = new ArrayList<>();
     /** Deletes all data of the store, including the topic, like a restart without persistence. */
     protected void loseEverything(String topic) {
-        assumeTrue(false, "an in-memory store cannot restart independently of its nodes");
+        nodes.loseEverything(topic);
     }
 
     @AfterEach

@@ -32,12 +32,14 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * Verifies the guarantees of {@link SyncSemaphores} on every backend. The class is long because it lists independent
  * cases for all semaphore rules, so that a backend runs them with a single subclass.
  */
+@Tag("semaphores")
 public abstract class SemaphoreConformance extends RecipeConformance {
 
     private static final Duration LONG = Duration.ofSeconds(20);

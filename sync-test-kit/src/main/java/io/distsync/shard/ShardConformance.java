@@ -7,9 +7,11 @@ import java.time.Duration;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The conformance suite of {@link SyncShards}. A subclass supplies the store. */
+@Tag("shards")
 public abstract class ShardConformance extends HandOverConformance {
 
     private static final ShardOptions SETTLING = OPTIONS.withSettleTime(MANUAL);

@@ -32,7 +32,7 @@ final class ClusterClockFixture implements ServiceFixture {
 
     ClusterClockFixture(RedisCluster cluster, RedisClusterClient driver) {
         this.driver = driver;
-        this.store = new RedisServiceFixture(new RedisClusterFixture(
+        this.store = ServiceFixture.of(new RedisClusterFixture(
                 cluster,
                 driver,
                 builder -> builder.rewriteScripts(script -> CLOCK + script.replace("redis.call('TIME')", "testTime()"))

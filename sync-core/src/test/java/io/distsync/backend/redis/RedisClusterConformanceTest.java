@@ -2,40 +2,114 @@ package io.distsync.backend.redis;
 
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.distsync.ServiceFixture;
+import io.distsync.SyncServiceConformance;
 import io.distsync.backend.BackendFixture;
 import io.distsync.backend.SyncBackendConformance;
+import io.distsync.cache.CacheConformance;
+import io.distsync.shard.ShardConformance;
 import io.distsync.testsupport.redis.RedisCluster;
 import io.distsync.testsupport.redis.RedisServer.Durability;
 import io.distsync.testsupport.tier.FullBuildTest;
 import io.distsync.testsupport.tier.ServerTest;
-import io.lettuce.core.RedisURI;
 import io.lettuce.core.cluster.RedisClusterClient;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Nested;
 
+/** Runs the suites that depend on the topology on a Redis Cluster of three masters. Each suite starts its own cluster. */
 @ServerTest
 @FullBuildTest
-class RedisClusterConformanceTest extends SyncBackendConformance {
+class RedisClusterConformanceTest {
 
     private static RedisCluster cluster;
     private static RedisClusterClient driver;
 
-    @BeforeAll
-    static void start() {
-        cluster = RedisCluster.start(3, Durability.ALWAYS);
-        driver = RedisClusterClient.create(
-                RedisURI.create("127.0.0.1", cluster.masters().get(0).port()));
+    private static void startServers(Durability durability) {
+        cluster = RedisCluster.start(3, durability);
+        driver = RedisClusterClient.create(cluster.masters().get(0).uri());
         assumeTrue(cluster.hasShardedChannels(), "the cluster is older than 7.0");
     }
 
-    @AfterAll
-    static void stop() {
+    private static void stopServers() {
         driver.shutdown();
         cluster.close();
     }
 
-    @Override
-    protected BackendFixture fixture() {
-        return new RedisClusterFixture(cluster, driver);
+    @Nested
+    class Backend extends SyncBackendConformance {
+
+        @BeforeAll
+        static void start() {
+            startServers(Durability.ALWAYS);
+        }
+
+        @AfterAll
+        static void stop() {
+            stopServers();
+        }
+
+        @Override
+        protected BackendFixture fixture() {
+            return new RedisClusterFixture(cluster, driver);
+        }
+    }
+
+    @Nested
+    class Service extends SyncServiceConformance {
+
+        @BeforeAll
+        static void start() {
+            startServers(Durability.NONE);
+        }
+
+        @AfterAll
+        static void stop() {
+            stopServers();
+        }
+
+        @Override
+        protected ServiceFixture createFixture() {
+            return ServiceFixture.of(new RedisClusterFixture(cluster, driver));
+        }
+    }
+
+    @Nested
+    class Caches extends CacheConformance {
+
+        @BeforeAll
+        static void start() {
+            startServers(Durability.NONE);
+        }
+
+        @AfterAll
+        static void stop() {
+            stopServers();
+        }
+
+        @Override
+        protected ServiceFixture createFixture() {
+            return new RedisCacheFixture(
+                    cluster.masters(), uri -> RedisSyncBackend.builder(driver, uri), RedisSyncBackend.Builder::build);
+        }
+    }
+
+    @Nested
+    class Shards extends ShardConformance {
+
+        @BeforeAll
+        static void start() {
+            startServers(Durability.NONE);
+        }
+
+        @AfterAll
+        static void stop() {
+            stopServers();
+        }
+
+        @Override
+        protected ServiceFixture createStore() {
+            return new ClusterClockFixture(cluster, driver);
+        }
     }
 }

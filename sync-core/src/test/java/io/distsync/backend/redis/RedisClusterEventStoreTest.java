@@ -43,7 +43,7 @@ class RedisClusterEventStoreTest {
             assumeTrue(cluster.hasShardedChannels(), "the cluster is older than 7.0");
             try (RedisClusterClient driver =
                             RedisClusterClient.create(cluster.masters().get(0).uri());
-                    ServiceFixture fixture = new RedisServiceFixture(new RedisClusterFixture(cluster, driver));
+                    ServiceFixture fixture = ServiceFixture.of(new RedisClusterFixture(cluster, driver));
                     SyncService service = SyncService.builder(fixture.connect())
                             .timeout(BOUND)
                             .build();

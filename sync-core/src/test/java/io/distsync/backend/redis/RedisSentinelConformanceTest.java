@@ -1,5 +1,7 @@
 package io.distsync.backend.redis;
 
+import io.distsync.ServiceFixture;
+import io.distsync.SyncServiceConformance;
 import io.distsync.backend.BackendFixture;
 import io.distsync.backend.SyncBackendConformance;
 import io.distsync.testsupport.redis.RedisSentinels;
@@ -9,29 +11,65 @@ import io.distsync.testsupport.tier.ServerTest;
 import io.lettuce.core.RedisClient;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Nested;
 
-/** Runs the backend conformance suite through sentinels. Each restart is a failover. */
+/**
+ * Runs the suites of the SPI and of the service through sentinels. In the suite of the SPI, each restart is a failover.
+ * The suite of the service runs after a failover.
+ */
 @ServerTest
 @FullBuildTest
-class RedisSentinelConformanceTest extends SyncBackendConformance {
+class RedisSentinelConformanceTest {
 
     private static RedisSentinels sentinels;
     private static RedisClient driver;
 
-    @BeforeAll
-    static void start() {
+    private static void startServers() {
         sentinels = RedisSentinels.start(Durability.NONE);
         driver = RedisFixture.driver();
     }
 
-    @AfterAll
-    static void stop() {
+    private static void stopServers() {
         driver.shutdown();
         sentinels.close();
     }
 
-    @Override
-    protected BackendFixture fixture() {
-        return new RedisSentinelFixture(sentinels, driver);
+    @Nested
+    class Backend extends SyncBackendConformance {
+
+        @BeforeAll
+        static void start() {
+            startServers();
+        }
+
+        @AfterAll
+        static void stop() {
+            stopServers();
+        }
+
+        @Override
+        protected BackendFixture fixture() {
+            return new RedisSentinelFixture(sentinels, driver);
+        }
+    }
+
+    @Nested
+    class Service extends SyncServiceConformance {
+
+        @BeforeAll
+        static void start() {
+            startServers();
+            sentinels.failOver();
+        }
+
+        @AfterAll
+        static void stop() {
+            stopServers();
+        }
+
+        @Override
+        protected ServiceFixture createFixture() {
+            return ServiceFixture.of(new RedisSentinelFixture(sentinels, driver));
+        }
     }
 }

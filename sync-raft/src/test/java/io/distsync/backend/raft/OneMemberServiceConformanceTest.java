@@ -1,16 +1,27 @@
 package io.distsync.backend.raft;
 
+import io.distsync.ServiceFixture;
+import io.distsync.backend.BackendFixture;
+import io.distsync.testkit.SyncTestKit;
 import io.distsync.testsupport.tier.FullBuildTest;
+import io.distsync.testsupport.tier.WithoutSuites;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
+/** Runs the test kit on one member. {@link OneMemberBackendConformanceTest} runs the suite that needs a manual clock. */
 @FullBuildTest
-class OneMemberServiceConformanceTest extends RaftServiceSuites {
+@WithoutSuites(SyncTestKit.Backend.class)
+class OneMemberServiceConformanceTest extends SyncTestKit {
 
     @RegisterExtension
     static final SharedCluster CLUSTER = new SharedCluster(1, TestClock.running());
 
     @Override
-    SharedCluster cluster() {
-        return CLUSTER;
+    protected BackendFixture backendFixture() {
+        return CLUSTER.fixture();
+    }
+
+    @Override
+    protected ServiceFixture serviceFixture() {
+        return CLUSTER.fixture();
     }
 }

@@ -5,16 +5,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.distsync.backend.BackendFixture;
 import io.distsync.backend.Capability;
 import io.distsync.backend.SyncBackend;
-import io.distsync.backend.SyncBackendConformance;
+import io.distsync.testkit.SyncTestKit;
 import io.distsync.time.VirtualTime;
 import java.time.Duration;
 import java.util.EnumMap;
 import java.util.Map;
 
-class LocalSyncBackendConformanceTest extends SyncBackendConformance {
+/** Runs the test kit on the local backend. */
+class LocalConformanceTest extends SyncTestKit {
 
     @Override
-    protected BackendFixture fixture() {
+    protected BackendFixture backendFixture() {
         return new LocalFixture();
     }
 

@@ -1,0 +1,63 @@
+package io.distsync;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.distsync.backend.BackendFixture;
+import io.distsync.config.ConfigChange;
+import io.distsync.config.ConfigDocument;
+import io.distsync.config.SyncConfig;
+import io.distsync.testkit.SyncTestKit;
+import io.distsync.testsupport.tier.FullBuildTest;
+import io.distsync.testsupport.tier.WithoutSuites;
+import org.junit.jupiter.api.Nested;
+import org.junit.jupiter.api.Test;
+
+/** Runs the test kit on a {@link ScriptedBackend}, which serializes payloads, delays feeds and breaks connections. */
+@WithoutSuites({
+    SyncTestKit.Backend.class,
+    SyncTestKit.Elections.class,
+    SyncTestKit.Registry.class,
+    SyncTestKit.Events.class,
+    SyncTestKit.Shards.class
+})
+class ScriptedConformanceTest extends SyncTestKit {
+
+    @Override
+    protected BackendFixture backendFixture() {
+        throw new UnsupportedOperationException("the suite of the SPI does not run on this store");
+    }
+
+    @Override
+    protected ServiceFixture serviceFixture() {
+        return new ScriptedFixture();
+    }
+
+    @Nested
+    @FullBuildTest
+    class Caches extends SyncTestKit.Caches {}
+
+    @Nested
+    class Configuration extends SyncTestKit.Configuration {
+
+        @Test
+        void writeAfterAReadOrAWriteNeedsNoRead() {
+            try (ServiceFixture fixture = createFixture()) {
+                ScriptedBackend backend = (ScriptedBackend) fixture.connect();
+                try (SyncService service =
+                                fixture.configure(SyncService.builder(backend)).build();
+                        SyncConfig config =
+                                SyncConfig.builder(service, "orders").build()) {
+                    ConfigDocument empty = config.read("default");
+                    int reads = backend.reads();
+
+                    ConfigDocument first =
+                            config.write(ConfigChange.of(empty).set("a", "1")).document();
+                    config.write(ConfigChange.of(first).set("b", "2"));
+
+                    assertThat(backend.reads()).isEqualTo(reads);
+                    assertThat(config.read("default").values()).containsOnlyKeys("a", "b");
+                }
+            }
+        }
+    }
+}

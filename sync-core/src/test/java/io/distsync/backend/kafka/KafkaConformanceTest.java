@@ -1,0 +1,88 @@
+package io.distsync.backend.kafka;
+
+import io.distsync.ServiceFixture;
+import io.distsync.Shared;
+import io.distsync.backend.BackendFixture;
+import io.distsync.backend.redis.RedisCacheFixture;
+import io.distsync.backend.redis.RedisSyncBackend;
+import io.distsync.testkit.SyncTestKit;
+import io.distsync.testsupport.redis.RedisServer;
+import io.distsync.testsupport.redis.RedisServer.Durability;
+import io.distsync.testsupport.tier.FullBuildTest;
+import io.distsync.testsupport.tier.ServerTest;
+import java.util.List;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Nested;
+import org.junit.jupiter.api.extension.RegisterExtension;
+
+/** Runs the test kit on one Redis server and one broker. The suites that restart a server start their own. */
+@ServerTest
+class KafkaConformanceTest extends SyncTestKit {
+
+    @RegisterExtension
+    static final Shared<KafkaStore> STORE = KafkaStore.SHARED;
+
+    @Override
+    protected BackendFixture backendFixture() {
+        return STORE.get().fixture();
+    }
+
+    @Nested
+    class Backend extends SyncTestKit.Backend {
+
+        private static KafkaStore store;
+
+        @BeforeAll
+        static void start() {
+            store = new KafkaStore(Durability.ALWAYS);
+        }
+
+        @AfterAll
+        static void stop() {
+            store.close();
+        }
+
+        @Override
+        protected BackendFixture fixture() {
+            return store.fixture();
+        }
+    }
+
+    @Nested
+    @FullBuildTest
+    class Caches extends SyncTestKit.Caches {
+
+        private static RedisServer server;
+
+        @BeforeAll
+        static void start() {
+            server = RedisServer.start(Durability.NONE);
+        }
+
+        @AfterAll
+        static void stop() {
+            server.close();
+        }
+
+        @Override
+        protected ServiceFixture createFixture() {
+            return new RedisCacheFixture(
+                    List.of(server),
+                    uri -> RedisSyncBackend.builder(STORE.get().driver(), uri),
+                    redis -> STORE.get().on(redis).build());
+        }
+    }
+
+    @Nested
+    @FullBuildTest
+    class Configuration extends SyncTestKit.Configuration {}
+
+    @Nested
+    @FullBuildTest
+    class Events extends SyncTestKit.Events {}
+
+    @Nested
+    @FullBuildTest
+    class Shards extends SyncTestKit.Shards {}
+}

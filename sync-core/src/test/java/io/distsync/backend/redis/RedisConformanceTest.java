@@ -1,0 +1,72 @@
+package io.distsync.backend.redis;
+
+import io.distsync.ServiceFixture;
+import io.distsync.Shared;
+import io.distsync.backend.BackendFixture;
+import io.distsync.testkit.SyncTestKit;
+import io.distsync.testsupport.redis.RedisServer;
+import io.distsync.testsupport.redis.RedisServer.Durability;
+import io.distsync.testsupport.tier.ServerTest;
+import java.util.List;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Nested;
+import org.junit.jupiter.api.extension.RegisterExtension;
+
+/** Runs the test kit on one Redis server. The suites that restart the server start their own. */
+@ServerTest
+class RedisConformanceTest extends SyncTestKit {
+
+    @RegisterExtension
+    static final Shared<RedisStore> STORE = RedisStore.SHARED;
+
+    @Override
+    protected BackendFixture backendFixture() {
+        return STORE.get().fixture();
+    }
+
+    @Nested
+    class Backend extends SyncTestKit.Backend {
+
+        private static RedisServer server;
+
+        @BeforeAll
+        static void start() {
+            server = RedisServer.start(Durability.ALWAYS);
+        }
+
+        @AfterAll
+        static void stop() {
+            server.close();
+        }
+
+        @Override
+        protected BackendFixture fixture() {
+            return new RedisFixture(server, STORE.get().driver());
+        }
+    }
+
+    @Nested
+    class Caches extends SyncTestKit.Caches {
+
+        private static RedisServer server;
+
+        @BeforeAll
+        static void start() {
+            server = RedisServer.start(Durability.NONE);
+        }
+
+        @AfterAll
+        static void stop() {
+            server.close();
+        }
+
+        @Override
+        protected ServiceFixture createFixture() {
+            return new RedisCacheFixture(
+                    List.of(server),
+                    uri -> RedisSyncBackend.builder(STORE.get().driver(), uri),
+                    RedisSyncBackend.Builder::build);
+        }
+    }
+}

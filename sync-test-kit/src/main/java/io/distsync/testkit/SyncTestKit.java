@@ -1,0 +1,147 @@
+package io.distsync.testkit;
+
+import io.distsync.ServiceFixture;
+import io.distsync.SyncServiceConformance;
+import io.distsync.backend.BackendFixture;
+import io.distsync.backend.SyncBackendConformance;
+import io.distsync.cache.CacheConformance;
+import io.distsync.config.ConfigConformance;
+import io.distsync.counter.CounterConformance;
+import io.distsync.election.ElectionConformance;
+import io.distsync.event.EventStoreConformance;
+import io.distsync.lock.LockConformance;
+import io.distsync.registry.RegistryConformance;
+import io.distsync.semaphore.SemaphoreConformance;
+import io.distsync.shard.ShardConformance;
+import org.junit.jupiter.api.Nested;
+
+/**
+ * Runs all conformance suites on one backend: the suite of the SPI, the suite of the service and the suite of each
+ * recipe. Extend this class and supply a {@link BackendFixture}:
+ *
+ * <pre>{@code
+ * class AcmeConformanceTest extends SyncTestKit {
+ *
+ *     protected BackendFixture backendFixture() {
+ *         return new AcmeFixture(server);
+ *     }
+ * }
+ * }</pre>
+ *
+ * <p>The suites skip each case that needs a capability that the fixture lacks. Each suite has a JUnit tag, so {@code
+ * mvn test -Dgroups=locks} runs only the suite of locks. The cases must run one at a time in each JVM, because each
+ * case checks that no thread has leaked.
+ */
+public abstract class SyncTestKit {
+
+    /** Creates the fixture for one test case. The suite closes it. The store may contain topics of other cases. */
+    protected abstract BackendFixture backendFixture();
+
+    /**
+     * Creates the fixture for one test case of the service or of a recipe. By default, each node is a client of {@link
+     * #backendFixture()}. Override this method to delay feeds, to configure the services, or to return a {@link
+     * io.distsync.cache.CacheFixture} for a backend with a shared cache level.
+     */
+    protected ServiceFixture serviceFixture() {
+        return ServiceFixture.of(backendFixture());
+    }
+
+    /** The suite of the backend SPI, with the tag {@code backend}. */
+    @Nested
+    public class Backend extends SyncBackendConformance {
+        @Override
+        protected BackendFixture fixture() {
+            return backendFixture();
+        }
+    }
+
+    /** The suite of the service, with the tag {@code service}. */
+    @Nested
+    public class Service extends SyncServiceConformance {
+        @Override
+        protected ServiceFixture createFixture() {
+            return serviceFixture();
+        }
+    }
+
+    /** The suite of locks, with the tag {@code locks}. */
+    @Nested
+    public class Locks extends LockConformance {
+        @Override
+        protected ServiceFixture createFixture() {
+            return serviceFixture();
+        }
+    }
+
+    /** The suite of semaphores, with the tag {@code semaphores}. */
+    @Nested
+    public class Semaphores extends SemaphoreConformance {
+        @Override
+        protected ServiceFixture createFixture() {
+            return serviceFixture();
+        }
+    }
+
+    /** The suite of counters, with the tag {@code counters}. */
+    @Nested
+    public class Counters extends CounterConformance {
+        @Override
+        protected ServiceFixture createFixture() {
+            return serviceFixture();
+        }
+    }
+
+    /** The suite of elections, with the tag {@code elections}. */
+    @Nested
+    public class Elections extends ElectionConformance {
+        @Override
+        protected ServiceFixture createFixture() {
+            return serviceFixture();
+        }
+    }
+
+    /** The suite of the service registry, with the tag {@code registry}. */
+    @Nested
+    public class Registry extends RegistryConformance {
+        @Override
+        protected ServiceFixture createFixture() {
+            return serviceFixture();
+        }
+    }
+
+    /** The suite of shared configuration, with the tag {@code configuration}. */
+    @Nested
+    public class Configuration extends ConfigConformance {
+        @Override
+        protected ServiceFixture createFixture() {
+            return serviceFixture();
+        }
+    }
+
+    /** The suite of caches, with the tag {@code caches}. */
+    @Nested
+    public class Caches extends CacheConformance {
+        @Override
+        protected ServiceFixture createFixture() {
+            return serviceFixture();
+        }
+    }
+
+    /** The suite of event stores, with the tag {@code events}. */
+    @Nested
+    public class Events extends EventStoreConformance {
+        @Override
+        protected ServiceFixture createFixture() {
+            return serviceFixture();
+        }
+    }
+
+    /** The suite of shards, with the tag {@code shards}. */
+    @Nested
+    public class Shards extends ShardConformance {
+        @Override
+        protected ServiceFixture createStore() {
+            return serviceFixture();
+        }
+    }
+}
