@@ -102,6 +102,15 @@
     <test.forks>2</test.forks>
     <!-- More JVMs than processors, because tests with servers often wait. -->
     <test.server-forks>3</test.server-forks>
+    <!-- JUnit prints a thread dump and interrupts a test that has no @Timeout and runs for longer. -->
+    <test.timeout>5m</test.timeout>
+    <test.junit.parameters>
+      junit.jupiter.execution.timeout.default = ${test.timeout}
+      junit.jupiter.execution.timeout.threaddump.enabled = true
+      junit.jupiter.execution.timeout.mode = disabled_on_debug
+    </test.junit.parameters>
+    <!-- Ends a test JVM that ignores the interrupt. The limit covers all classes that the JVM runs. -->
+    <test.fork-timeout-seconds>1800</test.fork-timeout-seconds>
     <skipTests>false</skipTests>
 
     <!-- Dependencies of published modules must converge. Other modules override these properties. -->
@@ -370,7 +379,10 @@
             <argLine>@{argLine} ${test.jvm.args} ${test.jdk.args} ${test.module.args}</argLine>
             <groups>${test.without-servers}</groups>
             <forkCount>${test.forks}</forkCount>
-            <forkedProcessTimeoutInSeconds>2400</forkedProcessTimeoutInSeconds>
+            <forkedProcessTimeoutInSeconds>${test.fork-timeout-seconds}</forkedProcessTimeoutInSeconds>
+            <properties>
+              <configurationParameters>${test.junit.parameters}</configurationParameters>
+            </properties>
             <systemPropertyVariables>
               <sync.test.servers>${test.servers-allowed}</sync.test.servers>
             </systemPropertyVariables>
@@ -384,7 +396,10 @@
             <groups>${test.with-servers}</groups>
             <forkCount>${test.server-forks}</forkCount>
             <skipTests>${skipTests}</skipTests>
-            <forkedProcessTimeoutInSeconds>3600</forkedProcessTimeoutInSeconds>
+            <forkedProcessTimeoutInSeconds>${test.fork-timeout-seconds}</forkedProcessTimeoutInSeconds>
+            <properties>
+              <configurationParameters>${test.junit.parameters}</configurationParameters>
+            </properties>
             <!-- Tags select the tests, not class names. -->
             <includes>
               <include>**/*Test.java</include>
@@ -572,6 +587,8 @@
         <test.with-servers>server | full</test.with-servers>
         <!-- The fault tests start up to ten JVMs each. -->
         <test.server-forks>2</test.server-forks>
+        <test.timeout>30m</test.timeout>
+        <test.fork-timeout-seconds>5400</test.fork-timeout-seconds>
       </properties>
     </profile>
     <profile>
@@ -586,6 +603,8 @@
         <test.without-servers/>
         <test.servers-allowed>true</test.servers-allowed>
         <skipITs>true</skipITs>
+        <test.timeout>30m</test.timeout>
+        <test.fork-timeout-seconds>5400</test.fork-timeout-seconds>
       </properties>
     </profile>
   </profiles>
