@@ -22,7 +22,10 @@ import org.junit.jupiter.api.Nested;
 @FullBuildTest
 class RedisClusterConformanceTest {
 
+    @SuppressWarnings("NullAway.Init") // each suite starts the servers
     private static RedisCluster cluster;
+
+    @SuppressWarnings("NullAway.Init") // each suite starts the servers
     private static RedisClusterClient driver;
 
     private static void startServers(Durability durability) {

@@ -21,7 +21,10 @@ import org.junit.jupiter.api.Nested;
 @FullBuildTest
 class RedisSentinelConformanceTest {
 
+    @SuppressWarnings("NullAway.Init") // each suite starts the servers
     private static RedisSentinels sentinels;
+
+    @SuppressWarnings("NullAway.Init") // each suite starts the servers
     private static RedisClient driver;
 
     private static void startServers() {
