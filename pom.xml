@@ -104,10 +104,13 @@
     <test.server-forks>3</test.server-forks>
     <!-- JUnit prints a thread dump and interrupts a test that has no @Timeout and runs for longer. -->
     <test.timeout>5m</test.timeout>
+    <!-- The empty values keep the order of JUnit inside a class, whatever the runOrder of the classes is. -->
     <test.junit.parameters>
       junit.jupiter.execution.timeout.default = ${test.timeout}
       junit.jupiter.execution.timeout.threaddump.enabled = true
       junit.jupiter.execution.timeout.mode = disabled_on_debug
+      junit.jupiter.testmethod.order.default =
+      junit.jupiter.testclass.order.default =
     </test.junit.parameters>
     <!-- Ends a test JVM that ignores the interrupt. The limit covers all classes that the JVM runs. -->
     <test.fork-timeout-seconds>1800</test.fork-timeout-seconds>

@@ -18,6 +18,9 @@
     <lincheck.tests>!full</lincheck.tests>
     <!-- Many tests here wait for timers. -->
     <test.forks>5</test.forks>
+    <!-- The conformance class of a store runs for minutes. In this order, these classes start early. -->
+    <surefire.runOrder>alphabetical</surefire.runOrder>
+    <failsafe.runOrder>alphabetical</failsafe.runOrder>
     <!-- The test kit checks its own sources. -->
     <error-prone.excluded>.*/(generated-(test-)?sources|sync-test-kit/src)/.*</error-prone.excluded>
   </properties>

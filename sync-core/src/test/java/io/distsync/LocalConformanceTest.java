@@ -1,10 +1,11 @@
-package io.distsync.backend.local;
+package io.distsync;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.distsync.backend.BackendFixture;
 import io.distsync.backend.Capability;
 import io.distsync.backend.SyncBackend;
+import io.distsync.backend.local.LocalSyncBackend;
 import io.distsync.testkit.SyncTestKit;
 import io.distsync.time.VirtualTime;
 import java.time.Duration;
@@ -16,11 +17,11 @@ class LocalConformanceTest extends SyncTestKit {
 
     @Override
     protected BackendFixture backendFixture() {
-        return new LocalFixture();
+        return new LocalBackendFixture();
     }
 
     /** An in-memory store with virtual time. All clients are the same object, as for services that share a backend. */
-    private static final class LocalFixture implements BackendFixture {
+    private static final class LocalBackendFixture implements BackendFixture {
 
         private static final String NO_CONNECTION = "callers reach a local store by method calls";
         private static final String NO_STORE_APART = "a local store lives and dies with its process as a whole";
