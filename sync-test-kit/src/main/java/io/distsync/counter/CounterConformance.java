@@ -233,7 +233,8 @@ public abstract class CounterConformance extends RecipeConformance {
         Node b = new Node(nodes);
         a.leased().add("x", 7);
         b.leased().add("x", 1);
-        eventually().until(() -> b.leased().total("x") == 8);
+        // A total includes the node's own share before the store has it, so both nodes must see both shares.
+        eventually().until(() -> a.leased().total("x") == 8 && b.leased().total("x") == 8);
         LeasedCounter closed = a.leased();
         a.closeRecipe();
         assertThat(b.stored()).containsExactly(1L);
