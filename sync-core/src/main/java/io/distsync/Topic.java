@@ -1,8 +1,8 @@
 package io.distsync;
 
 import io.distsync.backend.TopicOptions;
+import io.distsync.internal.message.Text;
 import io.distsync.internal.text.TopicName;
-import io.distsync.log.Text;
 import io.distsync.version.Limits;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.InvocationTargetException;

@@ -6,6 +6,7 @@ import static com.tngtech.archunit.core.domain.JavaClass.Predicates.belongToAnyO
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPackage;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideOutsideOfPackage;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideOutsideOfPackages;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
@@ -47,8 +48,9 @@ class ArchitectureTest {
     private static final String TEXT = "io.distsync.internal.text..";
     private static final String ERROR = "io.distsync.error..";
     private static final String TIME = "io.distsync.time..";
-    private static final String CONCURRENT = "io.distsync.concurrent..";
-    private static final String LOG = "io.distsync.log..";
+    private static final String CONCURRENT = "io.distsync.internal.concurrent..";
+    private static final String MESSAGE = "io.distsync.internal.message..";
+    private static final String LOG = "io.distsync.internal.log..";
     private static final String CONTEXT = "io.distsync.internal.context";
     private static final String WRITE = "io.distsync.internal.write";
     private static final String READ = "io.distsync.internal.read";
@@ -60,7 +62,7 @@ class ArchitectureTest {
         "io.distsync.internal.recipe..",
         "io.distsync.internal.lease..",
         "io.distsync.lease..",
-        "io.distsync.queue..",
+        "io.distsync.internal.queue..",
         "io.distsync.lock..",
         "io.distsync.semaphore..",
         "io.distsync.counter..",
@@ -85,7 +87,6 @@ class ArchitectureTest {
             .should()
             .beFreeOfCycles()
             .ignoreDependency(FACADES, resideInAnyPackage(ENGINE))
-            .ignoreDependency("io.distsync.logging.SingleLineEvent", "io.distsync.log.Text") // Text is a leaf.
             .allowEmptyShould(true)
             .because("a package in a cycle can neither be understood nor moved to a module of its own");
 
@@ -189,7 +190,7 @@ class ArchitectureTest {
             .that()
             .resideInAPackage(VERSION)
             .should()
-            .dependOnClassesThat(LIBRARY.and(resideOutsideOfPackage(VERSION)).and(resideOutsideOfPackage(LOG)))
+            .dependOnClassesThat(LIBRARY.and(resideOutsideOfPackage(VERSION)).and(resideOutsideOfPackages(LOG, MESSAGE)))
             .allowEmptyShould(true)
             .because("everything imports versions, so a dependency would create a cycle");
 
@@ -198,7 +199,7 @@ class ArchitectureTest {
             .that()
             .resideInAPackage(TIME)
             .should()
-            .dependOnClassesThat(LIBRARY.and(resideOutsideOfPackage(TIME)).and(resideOutsideOfPackage(LOG)))
+            .dependOnClassesThat(LIBRARY.and(resideOutsideOfPackage(TIME)).and(resideOutsideOfPackages(LOG, MESSAGE)))
             .allowEmptyShould(true)
             .because("everything imports time, so a dependency would create a cycle");
 
@@ -213,9 +214,10 @@ class ArchitectureTest {
     @ArchTest
     static final ArchRule logIsALeaf = noClasses()
             .that()
-            .resideInAnyPackage(LOG, LOGGING)
+            .resideInAnyPackage(LOG, MESSAGE, LOGGING)
             .should()
-            .dependOnClassesThat(LIBRARY.and(resideOutsideOfPackage(LOG)).and(resideOutsideOfPackage(LOGGING)))
+            .dependOnClassesThat(
+                    LIBRARY.and(resideOutsideOfPackages(LOG, MESSAGE)).and(resideOutsideOfPackage(LOGGING)))
             .because("everything logs, so a dependency would create a cycle");
 
     @ArchTest

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.distsync.backend.SyncBackend;
 import io.distsync.backend.local.LocalSyncBackend;
-import io.distsync.concurrent.AdaptiveYield;
+import io.distsync.internal.concurrent.AdaptiveYield;
 import io.distsync.internal.service.RecipeMap;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;

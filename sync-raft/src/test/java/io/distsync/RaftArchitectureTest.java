@@ -25,9 +25,10 @@ class RaftArchitectureTest {
                     "io.distsync.backend",
                     "io.distsync.backend.raft",
                     "io.distsync.backend.support",
-                    "io.distsync.concurrent",
+                    "io.distsync.internal.concurrent",
                     "io.distsync.error",
-                    "io.distsync.log",
+                    "io.distsync.internal.log",
+                    "io.distsync.internal.message",
                     "io.distsync.logging",
                     "io.distsync.time",
                     "io.distsync.version")

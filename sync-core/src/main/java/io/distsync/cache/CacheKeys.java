@@ -1,7 +1,7 @@
 package io.distsync.cache;
 
 import io.distsync.backend.CacheStore.Address;
-import io.distsync.log.LogEvent;
+import io.distsync.internal.log.LogEvent;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.UnaryOperator;

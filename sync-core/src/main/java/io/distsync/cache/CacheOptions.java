@@ -1,6 +1,6 @@
 package io.distsync.cache;
 
-import io.distsync.log.Text;
+import io.distsync.internal.message.Text;
 import io.distsync.version.Limits;
 import java.time.Duration;
 import java.util.LinkedHashMap;

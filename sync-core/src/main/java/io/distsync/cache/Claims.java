@@ -5,7 +5,7 @@ import io.distsync.cache.CacheLookup.Hit;
 import io.distsync.cache.Levels.Answer;
 import io.distsync.cache.Levels.Intent;
 import io.distsync.cache.Levels.Ticket;
-import io.distsync.concurrent.Backoff;
+import io.distsync.internal.concurrent.Backoff;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;

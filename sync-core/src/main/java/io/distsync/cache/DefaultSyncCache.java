@@ -10,7 +10,7 @@ import io.distsync.error.SyncException;
 import io.distsync.internal.cache.CacheFormat;
 import io.distsync.internal.cache.DeferrableCache;
 import io.distsync.internal.cache.PinnedKey;
-import io.distsync.log.Text;
+import io.distsync.internal.message.Text;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.Collections;

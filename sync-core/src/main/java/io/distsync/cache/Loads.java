@@ -7,7 +7,7 @@ import io.distsync.cache.Levels.Intent;
 import io.distsync.cache.Levels.Ticket;
 import io.distsync.cache.SharedLoad.Result;
 import io.distsync.error.DeadlineExceededException;
-import io.distsync.log.Text;
+import io.distsync.internal.message.Text;
 import io.distsync.time.Scheduler;
 import java.time.Duration;
 import java.util.Set;

@@ -1,7 +1,7 @@
 package io.distsync.cache;
 
 import io.distsync.internal.cache.CacheFormat;
-import io.distsync.log.LogEvent;
+import io.distsync.internal.log.LogEvent;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;

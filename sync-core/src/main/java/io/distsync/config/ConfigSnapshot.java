@@ -1,6 +1,6 @@
 package io.distsync.config;
 
-import io.distsync.log.Text;
+import io.distsync.internal.message.Text;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;

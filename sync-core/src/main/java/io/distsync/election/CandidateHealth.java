@@ -1,8 +1,8 @@
 package io.distsync.election;
 
-import io.distsync.concurrent.Mailbox;
-import io.distsync.concurrent.Timers;
-import io.distsync.log.LogEvent;
+import io.distsync.internal.concurrent.Mailbox;
+import io.distsync.internal.concurrent.Timers;
+import io.distsync.internal.log.LogEvent;
 import java.time.Duration;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;

@@ -1,7 +1,7 @@
 package io.distsync.election;
 
-import io.distsync.concurrent.Mailbox;
-import io.distsync.log.LogEvent;
+import io.distsync.internal.concurrent.Mailbox;
+import io.distsync.internal.log.LogEvent;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

@@ -1,9 +1,9 @@
 package io.distsync.election;
 
 import io.distsync.internal.lease.LeasedEntry;
+import io.distsync.internal.message.Text;
 import io.distsync.lease.FencingToken;
 import io.distsync.lease.LossReason;
-import io.distsync.log.Text;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;

@@ -1,12 +1,12 @@
 package io.distsync.event;
 
-import io.distsync.concurrent.Backoff;
 import io.distsync.error.DeadlineExceededException;
 import io.distsync.error.NotAppliedException;
 import io.distsync.error.RejectedException;
 import io.distsync.error.UndecodableStateException;
 import io.distsync.event.AggregateLoader.Loaded;
-import io.distsync.log.Text;
+import io.distsync.internal.concurrent.Backoff;
+import io.distsync.internal.message.Text;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;

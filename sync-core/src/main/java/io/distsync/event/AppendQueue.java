@@ -1,6 +1,6 @@
 package io.distsync.event;
 
-import io.distsync.concurrent.AdaptiveYield;
+import io.distsync.internal.concurrent.AdaptiveYield;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;

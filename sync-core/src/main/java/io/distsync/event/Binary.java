@@ -1,7 +1,7 @@
 package io.distsync.event;
 
 import io.distsync.error.UndecodableStateException;
-import io.distsync.log.Text;
+import io.distsync.internal.message.Text;
 import io.distsync.version.Version;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;

@@ -1,8 +1,8 @@
 package io.distsync.event;
 
 import io.distsync.backend.Subscription;
-import io.distsync.concurrent.Backoff;
 import io.distsync.error.UndecodableStateException;
+import io.distsync.internal.concurrent.Backoff;
 import io.distsync.internal.recipe.Callbacks;
 import java.time.Duration;
 import java.util.ArrayDeque;

@@ -2,8 +2,8 @@ package io.distsync.event;
 
 import io.distsync.error.UndecodableStateException;
 import io.distsync.internal.codec.ExactFormat;
+import io.distsync.internal.message.Text;
 import io.distsync.internal.service.RawTopic;
-import io.distsync.log.Text;
 import java.lang.reflect.Modifier;
 import java.time.Instant;
 import java.util.HashMap;

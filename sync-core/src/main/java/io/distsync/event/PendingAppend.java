@@ -1,9 +1,9 @@
 package io.distsync.event;
 
 import io.distsync.SyncTracing;
-import io.distsync.concurrent.AdaptiveYield;
 import io.distsync.error.NotAppliedException;
 import io.distsync.error.OutcomeUnknownException;
+import io.distsync.internal.concurrent.AdaptiveYield;
 import io.distsync.internal.service.RawTopic;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;

@@ -7,7 +7,7 @@ import io.distsync.TopicOwner;
 import io.distsync.TopicOwner.Trait;
 import io.distsync.backend.TopicOptions;
 import io.distsync.error.RejectedException;
-import io.distsync.log.Text;
+import io.distsync.internal.message.Text;
 import io.distsync.time.Scheduler;
 import io.distsync.version.Limits;
 import io.distsync.version.Version;

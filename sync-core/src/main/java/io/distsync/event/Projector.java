@@ -1,11 +1,11 @@
 package io.distsync.event;
 
-import io.distsync.concurrent.Backoff;
 import io.distsync.error.NotAppliedException;
 import io.distsync.event.ProjectionRecord.Commands;
 import io.distsync.event.ProjectionRecord.Report;
+import io.distsync.internal.concurrent.Backoff;
+import io.distsync.internal.log.LogEvent;
 import io.distsync.lease.FencingToken;
-import io.distsync.log.LogEvent;
 import io.distsync.time.TimeSource;
 import java.sql.SQLException;
 import java.time.Duration;

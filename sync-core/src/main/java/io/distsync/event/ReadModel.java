@@ -1,8 +1,8 @@
 package io.distsync.event;
 
 import io.distsync.error.NotAppliedException;
+import io.distsync.internal.message.Text;
 import io.distsync.lease.FencingToken;
-import io.distsync.log.Text;
 import java.sql.SQLException;
 import java.util.List;
 

@@ -2,9 +2,9 @@ package io.distsync.event;
 
 import io.distsync.error.RejectedException;
 import io.distsync.event.AggregateLoader.Loaded;
+import io.distsync.internal.log.LogEvent;
+import io.distsync.internal.message.Text;
 import io.distsync.internal.service.RawTopic;
-import io.distsync.log.LogEvent;
-import io.distsync.log.Text;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;

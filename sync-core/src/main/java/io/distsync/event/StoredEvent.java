@@ -1,6 +1,6 @@
 package io.distsync.event;
 
-import io.distsync.log.Text;
+import io.distsync.internal.message.Text;
 import io.distsync.version.Version;
 import java.util.HashMap;
 import java.util.Map;

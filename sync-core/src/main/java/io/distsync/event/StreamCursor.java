@@ -1,7 +1,7 @@
 package io.distsync.event;
 
 import io.distsync.SyncMap;
-import io.distsync.log.Text;
+import io.distsync.internal.message.Text;
 import io.distsync.version.Version;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

@@ -5,8 +5,8 @@ import io.distsync.error.DeadlineExceededException;
 import io.distsync.error.NotAppliedException;
 import io.distsync.error.OutcomeUnknownException;
 import io.distsync.event.StreamReader.Slice;
+import io.distsync.internal.message.Text;
 import io.distsync.internal.service.RawTopic;
-import io.distsync.log.Text;
 import java.util.ArrayList;
 import java.util.List;
 

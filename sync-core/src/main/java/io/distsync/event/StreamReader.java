@@ -4,7 +4,7 @@ import io.distsync.MapEntry;
 import io.distsync.MapPage;
 import io.distsync.SyncMap;
 import io.distsync.backend.Selection;
-import io.distsync.log.Text;
+import io.distsync.internal.message.Text;
 import io.distsync.version.Version;
 import java.util.ArrayList;
 import java.util.Comparator;

@@ -7,7 +7,7 @@ import io.distsync.backend.FeedState;
 import io.distsync.backend.Scope;
 import io.distsync.backend.Selection;
 import io.distsync.backend.Subscription;
-import io.distsync.concurrent.Mailbox;
+import io.distsync.internal.concurrent.Mailbox;
 import io.distsync.internal.recipe.Callbacks;
 import io.distsync.version.Version;
 import java.util.ArrayList;

@@ -1,8 +1,8 @@
 package io.distsync.event;
 
 import io.distsync.error.NotAppliedException;
+import io.distsync.internal.log.LogEvent;
 import io.distsync.lease.FencingToken;
-import io.distsync.log.LogEvent;
 import java.util.function.BooleanSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

@@ -1,8 +1,8 @@
 package io.distsync.event;
 
 import io.distsync.error.RejectedException;
+import io.distsync.internal.message.Text;
 import io.distsync.internal.service.RawTopic;
-import io.distsync.log.Text;
 import io.distsync.version.Version;
 import java.util.LinkedHashMap;
 import java.util.List;

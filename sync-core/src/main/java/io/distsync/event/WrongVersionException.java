@@ -1,7 +1,7 @@
 package io.distsync.event;
 
 import io.distsync.error.NotAppliedException;
-import io.distsync.log.Text;
+import io.distsync.internal.message.Text;
 
 /** Thrown when a stream does not meet the expectation of an append or a deletion. The stream is unchanged. */
 public final class WrongVersionException extends NotAppliedException {

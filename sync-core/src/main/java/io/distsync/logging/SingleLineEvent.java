@@ -1,6 +1,6 @@
 package io.distsync.logging;
 
-import io.distsync.log.Text;
+import io.distsync.internal.message.Text;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.function.Supplier;

@@ -1,6 +1,6 @@
 package io.distsync.registry;
 
-import io.distsync.log.Text;
+import io.distsync.internal.message.Text;
 import java.time.Duration;
 
 /** The timing and thresholds of a health check. Immutable; the {@code with} methods return copies. */

@@ -1,9 +1,9 @@
 package io.distsync.registry;
 
+import io.distsync.internal.log.LogEvent;
+import io.distsync.internal.message.Text;
 import io.distsync.internal.recipe.Callbacks;
 import io.distsync.internal.recipe.RecipeRuntime;
-import io.distsync.log.LogEvent;
-import io.distsync.log.Text;
 import io.distsync.time.Scheduler;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeoutException;

@@ -1,25 +1,25 @@
 package io.distsync.registry;
 
-import static io.distsync.log.Text.printable;
+import static io.distsync.internal.message.Text.printable;
 
 import io.distsync.CommitOutcome;
 import io.distsync.SyncMap;
 import io.distsync.Versioned;
 import io.distsync.backend.Subscription;
-import io.distsync.concurrent.Backoff;
-import io.distsync.concurrent.Mailbox;
-import io.distsync.concurrent.Timers;
 import io.distsync.error.RejectedException;
 import io.distsync.error.ServiceClosedException;
 import io.distsync.error.UndecodableStateException;
+import io.distsync.internal.concurrent.Backoff;
+import io.distsync.internal.concurrent.Mailbox;
+import io.distsync.internal.concurrent.Timers;
 import io.distsync.internal.lease.EntryCommitter;
 import io.distsync.internal.lease.LeasedEntry;
 import io.distsync.internal.lease.LeasedEntry.Write;
+import io.distsync.internal.log.LogEvent;
 import io.distsync.internal.recipe.Callbacks;
 import io.distsync.internal.recipe.Listeners;
 import io.distsync.internal.recipe.RecipeRuntime;
 import io.distsync.lease.LossReason;
-import io.distsync.log.LogEvent;
 import io.distsync.registry.RegistrationState.Next;
 import io.distsync.time.Scheduler;
 import io.distsync.version.Version;

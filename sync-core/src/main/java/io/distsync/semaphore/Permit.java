@@ -1,9 +1,9 @@
 package io.distsync.semaphore;
 
+import io.distsync.internal.message.Text;
+import io.distsync.internal.queue.HoldHandle;
 import io.distsync.lease.LossReason;
 import io.distsync.lease.Release;
-import io.distsync.log.Text;
-import io.distsync.queue.HoldHandle;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;

@@ -4,10 +4,10 @@ import io.distsync.MapEntry;
 import io.distsync.MapPage;
 import io.distsync.backend.Selection;
 import io.distsync.backend.Subscription;
-import io.distsync.queue.Contender;
-import io.distsync.queue.LockRequest;
-import io.distsync.queue.QueueRule;
-import io.distsync.queue.Waiter;
+import io.distsync.internal.queue.Contender;
+import io.distsync.internal.queue.LockRequest;
+import io.distsync.internal.queue.QueueRule;
+import io.distsync.internal.queue.Waiter;
 import java.util.List;
 
 /** A waiter for permits. Any holder may release next, so the waiters of a node share one {@link QueueView} of the whole queue. */

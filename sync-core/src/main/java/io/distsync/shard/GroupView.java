@@ -6,7 +6,7 @@ import io.distsync.MapListener;
 import io.distsync.MapReplica;
 import io.distsync.SyncMap;
 import io.distsync.Versioned;
-import io.distsync.concurrent.Mailbox;
+import io.distsync.internal.concurrent.Mailbox;
 import io.distsync.internal.recipe.Callbacks;
 import io.distsync.version.Version;
 import java.util.List;

@@ -2,10 +2,10 @@ package io.distsync.shard;
 
 import io.distsync.CommitBuilder;
 import io.distsync.internal.lease.LeasedEntry;
+import io.distsync.internal.log.LogEvent;
+import io.distsync.internal.message.Text;
 import io.distsync.internal.recipe.RecipeRuntime;
 import io.distsync.lease.FencingToken;
-import io.distsync.log.LogEvent;
-import io.distsync.log.Text;
 import io.distsync.shard.OwnershipRule.Claim;
 import java.time.Duration;
 import java.util.function.Consumer;

@@ -1,12 +1,12 @@
 package io.distsync.shard;
 
-import io.distsync.concurrent.Backoff;
-import io.distsync.concurrent.Mailbox;
-import io.distsync.concurrent.Timers;
+import io.distsync.internal.concurrent.Backoff;
+import io.distsync.internal.concurrent.Mailbox;
+import io.distsync.internal.concurrent.Timers;
 import io.distsync.internal.lease.LeasedEntry;
+import io.distsync.internal.log.LogEvent;
+import io.distsync.internal.message.Text;
 import io.distsync.internal.recipe.RecipeRuntime;
-import io.distsync.log.LogEvent;
-import io.distsync.log.Text;
 import io.distsync.shard.OwnershipRule.Claim;
 import io.distsync.time.Scheduler;
 import java.time.Duration;

@@ -1,13 +1,13 @@
 package io.distsync.shard;
 
-import io.distsync.concurrent.Mailbox;
-import io.distsync.concurrent.Timers;
+import io.distsync.internal.concurrent.Mailbox;
+import io.distsync.internal.concurrent.Timers;
 import io.distsync.internal.lease.LeasedEntry;
+import io.distsync.internal.log.LogEvent;
 import io.distsync.internal.recipe.CloseAwaiter;
 import io.distsync.internal.recipe.RecipeRuntime;
 import io.distsync.lease.FencingToken;
 import io.distsync.lease.LossReason;
-import io.distsync.log.LogEvent;
 import io.distsync.shard.GroupState.ShardEntry;
 import io.distsync.shard.OwnershipRule.Claim;
 import io.distsync.shard.OwnershipRule.Plan;

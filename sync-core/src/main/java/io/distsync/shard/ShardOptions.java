@@ -2,7 +2,7 @@ package io.distsync.shard;
 
 import io.distsync.Topic;
 import io.distsync.internal.lease.LeaseKeeper;
-import io.distsync.log.Text;
+import io.distsync.internal.message.Text;
 import io.distsync.version.Limits;
 import java.time.Duration;
 import java.util.List;

@@ -1,6 +1,6 @@
 package io.distsync.time;
 
-import io.distsync.log.LogEvent;
+import io.distsync.internal.log.LogEvent;
 import java.time.Duration;
 import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledThreadPoolExecutor;

@@ -1,6 +1,6 @@
 package io.distsync.version;
 
-import io.distsync.log.Text;
+import io.distsync.internal.message.Text;
 import java.time.Duration;
 import java.util.Map;
 

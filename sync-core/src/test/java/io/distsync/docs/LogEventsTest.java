@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.tuple;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
-import io.distsync.log.LogEvent;
+import io.distsync.internal.log.LogEvent;
 import io.distsync.testsupport.docs.DeclaredLogEvent;
 import io.distsync.testsupport.docs.LogStatement;
 import io.distsync.testsupport.docs.Repository;

@@ -10,7 +10,7 @@ import io.distsync.backend.faults.Processes;
 import io.distsync.backend.faults.Release;
 import io.distsync.backend.faults.Servers;
 import io.distsync.backend.faults.Servers.Mode;
-import io.distsync.queue.MinimumHoldMarkers;
+import io.distsync.internal.queue.MinimumHoldMarkers;
 import io.distsync.testsupport.redis.RedisServer.Durability;
 import io.distsync.testsupport.tier.ServerTest;
 import io.distsync.time.TimeSource;

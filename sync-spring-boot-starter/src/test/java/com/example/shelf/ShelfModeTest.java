@@ -236,7 +236,7 @@ class ShelfModeTest {
         noClasses()
                 .should()
                 .dependOnClassesThat()
-                .resideInAnyPackage("io.distsync..internal..", "io.distsync.log", "io.distsync.backend.support")
+                .resideInAnyPackage("io.distsync..internal..", "io.distsync.backend.support")
                 .check(new ClassFileImporter().importPackagesOf(getClass()));
     }
 

@@ -15,7 +15,7 @@ import io.distsync.backend.Change.Cause;
 import io.distsync.backend.Scope;
 import io.distsync.backend.Subscription;
 import io.distsync.error.NotAppliedException;
-import io.distsync.log.Text;
+import io.distsync.internal.message.Text;
 import io.distsync.version.Version;
 import java.io.IOException;
 import java.time.Duration;

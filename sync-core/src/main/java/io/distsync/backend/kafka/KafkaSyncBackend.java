@@ -15,7 +15,7 @@ import io.distsync.backend.Subscription;
 import io.distsync.backend.SyncBackend;
 import io.distsync.backend.redis.Outbox;
 import io.distsync.backend.redis.RedisSyncBackend;
-import io.distsync.log.Text;
+import io.distsync.internal.message.Text;
 import io.distsync.time.Scheduler;
 import io.distsync.time.TimeSource;
 import io.distsync.version.Version;

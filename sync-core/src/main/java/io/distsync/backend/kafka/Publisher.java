@@ -2,7 +2,7 @@ package io.distsync.backend.kafka;
 
 import io.distsync.backend.Change;
 import io.distsync.backend.redis.Outbox;
-import io.distsync.concurrent.Backoff;
+import io.distsync.internal.concurrent.Backoff;
 import io.distsync.time.Scheduler;
 import io.distsync.version.Version;
 import java.time.Duration;

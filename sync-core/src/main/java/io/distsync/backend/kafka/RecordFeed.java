@@ -4,7 +4,7 @@ import io.distsync.backend.Change;
 import io.distsync.backend.kafka.KafkaTopics.KafkaTopic;
 import io.distsync.backend.redis.Outbox;
 import io.distsync.backend.support.MalformedDataException;
-import io.distsync.log.LogEvent;
+import io.distsync.internal.log.LogEvent;
 import io.distsync.time.Scheduler;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;

@@ -19,7 +19,7 @@ import io.distsync.backend.support.Follower;
 import io.distsync.backend.support.SubscriberIndex;
 import io.distsync.backend.support.TopicStore;
 import io.distsync.backend.support.TopicStores;
-import io.distsync.log.Text;
+import io.distsync.internal.message.Text;
 import io.distsync.time.Scheduler;
 import io.distsync.time.TimeSource;
 import io.distsync.version.Limits;

@@ -2,8 +2,8 @@ package io.distsync.backend.redis;
 
 import io.distsync.backend.CacheStore.Reply;
 import io.distsync.backend.CacheStore.State;
-import io.distsync.concurrent.Mailbox;
 import io.distsync.error.BackendUnavailableException;
+import io.distsync.internal.concurrent.Mailbox;
 import io.distsync.time.Scheduler;
 import io.distsync.time.TimeSource;
 import io.lettuce.core.RedisChannelHandler;

@@ -1,6 +1,6 @@
 package io.distsync.backend.redis;
 
-import io.distsync.concurrent.Mailbox;
+import io.distsync.internal.concurrent.Mailbox;
 import java.util.ArrayDeque;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;

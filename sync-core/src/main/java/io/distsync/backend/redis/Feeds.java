@@ -3,7 +3,7 @@ package io.distsync.backend.redis;
 import io.distsync.backend.Change;
 import io.distsync.backend.Scope;
 import io.distsync.backend.support.Follower;
-import io.distsync.log.LogEvent;
+import io.distsync.internal.log.LogEvent;
 import io.distsync.time.Scheduler;
 import io.distsync.version.Version;
 import java.nio.charset.StandardCharsets;

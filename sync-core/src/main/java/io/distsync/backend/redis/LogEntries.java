@@ -7,7 +7,6 @@ import io.distsync.backend.RequestId;
 import io.distsync.backend.support.KeyEncoding;
 import io.distsync.backend.support.MalformedDataException;
 import io.distsync.internal.backend.VersionEncoding;
-import io.distsync.log.LogEvent;
 import io.distsync.version.Version;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;

@@ -3,7 +3,7 @@ package io.distsync.backend.redis;
 import io.distsync.backend.Change;
 import io.distsync.backend.redis.Scripts.Kind;
 import io.distsync.backend.support.MalformedDataException;
-import io.distsync.log.LogEvent;
+import io.distsync.internal.log.LogEvent;
 import io.distsync.time.Scheduler;
 import io.distsync.version.Version;
 import io.lettuce.core.Range;

@@ -11,7 +11,7 @@ import io.distsync.backend.Scope;
 import io.distsync.backend.Selection;
 import io.distsync.backend.support.AbstractSyncBackend;
 import io.distsync.backend.support.Follower;
-import io.distsync.log.Text;
+import io.distsync.internal.message.Text;
 import io.distsync.time.Scheduler;
 import io.distsync.time.TimeSource;
 import io.distsync.version.Limits;

@@ -2,9 +2,9 @@ package io.distsync.backend.redis;
 
 import io.distsync.backend.redis.SentinelReport.Address;
 import io.distsync.backend.redis.SentinelReport.Phase;
-import io.distsync.concurrent.Mailbox;
 import io.distsync.error.BackendUnavailableException;
-import io.distsync.log.Text;
+import io.distsync.internal.concurrent.Mailbox;
+import io.distsync.internal.message.Text;
 import io.distsync.time.Scheduler;
 import io.lettuce.core.RedisChannelHandler;
 import io.lettuce.core.RedisClient;

@@ -1,6 +1,6 @@
 package io.distsync.backend.redis;
 
-import io.distsync.concurrent.Backoff;
+import io.distsync.internal.concurrent.Backoff;
 import java.time.Duration;
 
 /**

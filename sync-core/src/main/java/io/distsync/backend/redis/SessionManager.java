@@ -2,7 +2,7 @@ package io.distsync.backend.redis;
 
 import io.distsync.error.BackendUnavailableException;
 import io.distsync.error.NotAppliedException;
-import io.distsync.log.Text;
+import io.distsync.internal.message.Text;
 import io.distsync.time.Scheduler;
 import io.distsync.time.TimeSource;
 import java.time.Duration;

@@ -4,7 +4,7 @@ import io.distsync.backend.redis.Scripts.Kind;
 import io.distsync.backend.support.KeyEncoding;
 import io.distsync.backend.support.MalformedDataException;
 import io.distsync.internal.backend.VersionEncoding;
-import io.distsync.log.LogEvent;
+import io.distsync.internal.log.LogEvent;
 import io.distsync.time.Scheduler;
 import io.distsync.version.Limits;
 import io.distsync.version.Version;

@@ -1,7 +1,7 @@
 package io.distsync.backend.support;
 
-import io.distsync.concurrent.Backoff;
-import io.distsync.log.Text;
+import io.distsync.internal.concurrent.Backoff;
+import io.distsync.internal.message.Text;
 import io.distsync.time.Scheduler;
 import java.time.Duration;
 import java.util.concurrent.CompletionStage;

@@ -7,7 +7,7 @@ import io.distsync.backend.History;
 import io.distsync.backend.Page;
 import io.distsync.backend.Scope;
 import io.distsync.backend.Selection;
-import io.distsync.log.LogEvent;
+import io.distsync.internal.log.LogEvent;
 import io.distsync.time.Scheduler;
 import io.distsync.version.Version;
 import java.util.List;

@@ -1,7 +1,7 @@
 package io.distsync.internal.codec;
 
 import io.distsync.error.UndecodableStateException;
-import io.distsync.log.LogEvent;
+import io.distsync.internal.log.LogEvent;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;

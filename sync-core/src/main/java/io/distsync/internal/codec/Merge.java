@@ -4,7 +4,7 @@ import io.distsync.error.NotAppliedException;
 import io.distsync.internal.codec.Outline.Part;
 import io.distsync.internal.codec.UnknownProperties.Owner;
 import io.distsync.internal.codec.UnknownProperties.Property;
-import io.distsync.log.Text;
+import io.distsync.internal.message.Text;
 import java.io.ByteArrayOutputStream;
 import java.util.ArrayDeque;
 import java.util.ArrayList;

@@ -1,6 +1,6 @@
 package io.distsync.internal.context;
 
-import io.distsync.log.LogEvent;
+import io.distsync.internal.log.LogEvent;
 import io.distsync.time.Scheduler;
 import java.time.Duration;
 import java.util.concurrent.Executor;

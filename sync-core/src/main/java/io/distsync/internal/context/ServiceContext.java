@@ -7,7 +7,7 @@ import io.distsync.backend.BackendInfo;
 import io.distsync.backend.SyncBackend;
 import io.distsync.backend.TopicOptions;
 import io.distsync.codec.Codec;
-import io.distsync.concurrent.AdaptiveYield;
+import io.distsync.internal.concurrent.AdaptiveYield;
 import io.distsync.time.Scheduler;
 import io.distsync.time.TimeSource;
 import java.time.Duration;

@@ -1,6 +1,6 @@
 package io.distsync.internal.context;
 
-import io.distsync.log.LogEvent;
+import io.distsync.internal.log.LogEvent;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
 import java.lang.reflect.ParameterizedType;

@@ -3,7 +3,7 @@ package io.distsync.internal.context;
 import io.distsync.backend.PayloadFormat;
 import io.distsync.codec.Codec;
 import io.distsync.internal.codec.ExactFormat;
-import io.distsync.log.LogEvent;
+import io.distsync.internal.log.LogEvent;
 import java.lang.reflect.Type;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;

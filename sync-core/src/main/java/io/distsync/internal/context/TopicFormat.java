@@ -14,7 +14,7 @@ import io.distsync.backend.Payload;
 import io.distsync.backend.PayloadFormat;
 import io.distsync.error.AbsentStateException;
 import io.distsync.error.UndecodableStateException;
-import io.distsync.log.Text;
+import io.distsync.internal.message.Text;
 import io.distsync.version.Version;
 import java.util.ArrayList;
 import java.util.List;

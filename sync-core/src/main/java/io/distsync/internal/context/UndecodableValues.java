@@ -1,7 +1,7 @@
 package io.distsync.internal.context;
 
 import io.distsync.error.UndecodableStateException;
-import io.distsync.log.LogEvent;
+import io.distsync.internal.log.LogEvent;
 import io.distsync.version.Version;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

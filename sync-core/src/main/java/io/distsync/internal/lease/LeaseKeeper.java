@@ -2,10 +2,10 @@ package io.distsync.internal.lease;
 
 import io.distsync.SyncMap;
 import io.distsync.backend.Lease;
+import io.distsync.internal.log.LogEvent;
+import io.distsync.internal.message.Text;
 import io.distsync.internal.service.RecipeMap;
 import io.distsync.lease.LossReason;
-import io.distsync.log.LogEvent;
-import io.distsync.log.Text;
 import io.distsync.time.Scheduler;
 import io.distsync.time.TimeSource;
 import io.distsync.version.Limits;

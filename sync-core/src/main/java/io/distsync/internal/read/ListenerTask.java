@@ -6,7 +6,7 @@ import io.distsync.SyncMetrics;
 import io.distsync.SyncStatus;
 import io.distsync.SyncTracing;
 import io.distsync.internal.context.ServiceContext;
-import io.distsync.log.LogEvent;
+import io.distsync.internal.log.LogEvent;
 import io.distsync.version.Version;
 import java.util.Map;
 import org.slf4j.Logger;

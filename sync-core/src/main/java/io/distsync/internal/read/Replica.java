@@ -13,7 +13,7 @@ import io.distsync.internal.context.CachedEntry;
 import io.distsync.internal.context.LocalView;
 import io.distsync.internal.context.ServiceContext;
 import io.distsync.internal.context.TopicFormat;
-import io.distsync.log.LogEvent;
+import io.distsync.internal.log.LogEvent;
 import io.distsync.version.Version;
 import java.time.Instant;
 import java.util.List;

@@ -1,9 +1,9 @@
 package io.distsync.internal.read;
 
 import io.distsync.backend.Subscription;
-import io.distsync.concurrent.Mailbox;
+import io.distsync.internal.concurrent.Mailbox;
 import io.distsync.internal.context.Dispatcher;
-import io.distsync.log.LogEvent;
+import io.distsync.internal.log.LogEvent;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;

@@ -1,7 +1,7 @@
 package io.distsync.internal.recipe;
 
 import io.distsync.backend.Subscription;
-import io.distsync.concurrent.Mailbox;
+import io.distsync.internal.concurrent.Mailbox;
 import java.util.ArrayDeque;
 import java.util.LinkedHashSet;
 import java.util.Queue;

@@ -2,7 +2,7 @@ package io.distsync.internal.recipe;
 
 import io.distsync.SyncService;
 import io.distsync.internal.lease.LeaseKeeper;
-import io.distsync.log.LogEvent;
+import io.distsync.internal.log.LogEvent;
 import io.distsync.time.Scheduler;
 import io.distsync.time.TimeSource;
 import java.time.Duration;

@@ -6,7 +6,7 @@ import io.distsync.MapPage;
 import io.distsync.SyncMap;
 import io.distsync.backend.Lease;
 import io.distsync.backend.Selection;
-import io.distsync.concurrent.AdaptiveYield;
+import io.distsync.internal.concurrent.AdaptiveYield;
 import io.distsync.internal.context.ServiceContext;
 import java.util.Collection;
 import java.util.List;
@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * A {@link SyncMap} with the additional calls that the library's recipes need. Every map of a service implements this
  * interface.
  *
- * <p>The methods that end in {@code On} continue on an executor, usually a {@link io.distsync.concurrent.HelpingWaiter}. The
+ * <p>The methods that end in {@code On} continue on an executor, usually a {@link io.distsync.internal.concurrent.HelpingWaiter}. The
  * executor processes the store's reply and completes the future. It receives these tasks from I/O threads, so it must neither
  * run a task inline nor reject it. Other commits to the topic wait until the task has run. If the executor is {@code null},
  * the service's dispatcher does this work.

@@ -1,11 +1,11 @@
 package io.distsync.internal.write;
 
-import io.distsync.concurrent.CombiningLock;
-import io.distsync.concurrent.HelpingWaiter;
 import io.distsync.error.DeadlineExceededException;
 import io.distsync.error.NotAppliedException;
 import io.distsync.error.OutcomeUnknownException;
 import io.distsync.error.ServiceClosedException;
+import io.distsync.internal.concurrent.CombiningLock;
+import io.distsync.internal.concurrent.HelpingWaiter;
 import io.distsync.internal.context.Dispatcher;
 import io.distsync.internal.context.TopicFormat;
 import io.distsync.time.Scheduler;

@@ -2,11 +2,11 @@ package io.distsync.internal.write;
 
 import io.distsync.backend.Page;
 import io.distsync.backend.Selection;
-import io.distsync.concurrent.Backoff;
 import io.distsync.error.BackendUnavailableException;
 import io.distsync.error.NotAppliedException;
 import io.distsync.error.OutcomeUnknownException;
 import io.distsync.error.SyncException;
+import io.distsync.internal.concurrent.Backoff;
 import io.distsync.internal.context.ServiceContext;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;

@@ -8,7 +8,7 @@ import io.distsync.backend.Selection;
 import io.distsync.error.ServiceClosedException;
 import io.distsync.internal.context.ServiceContext;
 import io.distsync.internal.context.TopicFormat;
-import io.distsync.log.Text;
+import io.distsync.internal.message.Text;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;

@@ -1,6 +1,6 @@
 package io.distsync.internal.write;
 
-import io.distsync.concurrent.CombiningLock;
+import io.distsync.internal.concurrent.CombiningLock;
 import io.distsync.version.Limits;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -2,8 +2,8 @@ package io.distsync.internal.write;
 
 import io.distsync.SyncTracing;
 import io.distsync.backend.CommitResult.Committed;
-import io.distsync.concurrent.CombiningLock;
 import io.distsync.error.ConflictException;
+import io.distsync.internal.concurrent.CombiningLock;
 import io.distsync.internal.context.PropagatedHeaders;
 import io.distsync.internal.context.SpanOutcomes;
 import io.distsync.version.Version;

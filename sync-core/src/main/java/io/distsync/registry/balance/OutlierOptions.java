@@ -1,6 +1,6 @@
 package io.distsync.registry.balance;
 
-import io.distsync.log.Text;
+import io.distsync.internal.message.Text;
 import io.distsync.version.Limits;
 import java.time.Duration;
 import java.util.function.Predicate;

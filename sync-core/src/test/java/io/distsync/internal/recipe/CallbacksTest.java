@@ -2,7 +2,7 @@ package io.distsync.internal.recipe;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.distsync.concurrent.Mailbox;
+import io.distsync.internal.concurrent.Mailbox;
 import io.distsync.time.VirtualTime;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;

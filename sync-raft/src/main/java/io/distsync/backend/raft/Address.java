@@ -1,6 +1,6 @@
 package io.distsync.backend.raft;
 
-import io.distsync.log.Text;
+import io.distsync.internal.message.Text;
 import java.util.Locale;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;

@@ -2,7 +2,7 @@ package io.distsync.backend.raft;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
-import io.distsync.log.Text;
+import io.distsync.internal.message.Text;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;

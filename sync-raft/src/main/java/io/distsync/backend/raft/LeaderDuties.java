@@ -2,8 +2,8 @@ package io.distsync.backend.raft;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
-import io.distsync.log.LogEvent;
-import io.distsync.log.Text;
+import io.distsync.internal.log.LogEvent;
+import io.distsync.internal.message.Text;
 import io.distsync.time.TimeSource;
 import java.time.Duration;
 import java.util.Set;

@@ -1,6 +1,6 @@
 package io.distsync.backend.raft;
 
-import io.distsync.log.Text;
+import io.distsync.internal.message.Text;
 import java.util.regex.Pattern;
 import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
 import org.apache.ratis.protocol.RaftPeer;

@@ -1,6 +1,6 @@
 package io.distsync.backend.raft;
 
-import io.distsync.log.LogEvent;
+import io.distsync.internal.log.LogEvent;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.ReadWriteLock;

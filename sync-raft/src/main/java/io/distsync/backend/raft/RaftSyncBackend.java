@@ -13,7 +13,7 @@ import io.distsync.backend.Scope;
 import io.distsync.backend.Selection;
 import io.distsync.backend.Subscription;
 import io.distsync.backend.SyncBackend;
-import io.distsync.log.Text;
+import io.distsync.internal.message.Text;
 import io.distsync.time.TimeSource;
 import io.distsync.version.Limits;
 import io.distsync.version.Version;

@@ -1,7 +1,7 @@
 package io.distsync.backend.raft;
 
-import io.distsync.concurrent.Backoff;
-import io.distsync.log.LogEvent;
+import io.distsync.internal.concurrent.Backoff;
+import io.distsync.internal.log.LogEvent;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;

@@ -1,6 +1,6 @@
 package io.distsync.backend.raft;
 
-import io.distsync.log.Text;
+import io.distsync.internal.message.Text;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.UUID;

@@ -3,8 +3,8 @@ package io.distsync.backend.raft;
 import static java.util.Objects.requireNonNull;
 
 import io.distsync.backend.raft.RaftStartupException.Reason;
-import io.distsync.concurrent.Backoff;
-import io.distsync.log.LogEvent;
+import io.distsync.internal.concurrent.Backoff;
+import io.distsync.internal.log.LogEvent;
 import io.distsync.time.TimeSource;
 import java.io.IOException;
 import java.nio.file.Path;

@@ -13,7 +13,7 @@ import io.distsync.backend.Scope;
 import io.distsync.backend.Selection;
 import io.distsync.backend.Subscription;
 import io.distsync.backend.SyncBackend;
-import io.distsync.log.LogEvent;
+import io.distsync.internal.log.LogEvent;
 import io.distsync.version.Version;
 import java.util.Collection;
 import java.util.List;

@@ -1,6 +1,6 @@
 package io.distsync.boot.autoconfigure;
 
-import io.distsync.log.LogEvent;
+import io.distsync.internal.log.LogEvent;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;

@@ -1,7 +1,7 @@
 package io.distsync.boot.autoconfigure;
 
 import io.distsync.boot.internal.StoreOrigin;
-import io.distsync.log.LogEvent;
+import io.distsync.internal.log.LogEvent;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.beans.factory.BeanFactory;

@@ -4,7 +4,7 @@ import io.distsync.backend.PayloadFormat;
 import io.distsync.codec.Codec;
 import io.distsync.config.ConfigSnapshot;
 import io.distsync.error.UndecodableStateException;
-import io.distsync.log.LogEvent;
+import io.distsync.internal.log.LogEvent;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

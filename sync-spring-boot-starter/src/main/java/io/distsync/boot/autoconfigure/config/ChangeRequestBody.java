@@ -1,6 +1,6 @@
 package io.distsync.boot.autoconfigure.config;
 
-import io.distsync.log.Text;
+import io.distsync.internal.message.Text;
 import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;

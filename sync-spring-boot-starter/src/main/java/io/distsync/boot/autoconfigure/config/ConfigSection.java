@@ -5,7 +5,7 @@ import io.distsync.boot.autoconfigure.StatusSection;
 import io.distsync.boot.internal.StoreResetListener;
 import io.distsync.config.ConfigSnapshot;
 import io.distsync.config.ConfigStatus;
-import io.distsync.log.LogEvent;
+import io.distsync.internal.log.LogEvent;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;

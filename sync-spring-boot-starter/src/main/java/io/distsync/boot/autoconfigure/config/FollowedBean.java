@@ -4,7 +4,7 @@ import io.distsync.boot.autoconfigure.config.PropertiesBinder.Instance;
 import io.distsync.boot.autoconfigure.config.PropertiesBinder.Result;
 import io.distsync.boot.autoconfigure.config.SharedStateGuard.SharedStateException;
 import io.distsync.config.InvalidConfigException;
-import io.distsync.log.LogEvent;
+import io.distsync.internal.log.LogEvent;
 import java.lang.reflect.Field;
 import java.util.List;
 import java.util.Objects;

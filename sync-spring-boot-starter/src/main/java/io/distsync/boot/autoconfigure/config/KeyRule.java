@@ -1,7 +1,7 @@
 package io.distsync.boot.autoconfigure.config;
 
 import io.distsync.config.InvalidConfigException;
-import io.distsync.log.Text;
+import io.distsync.internal.message.Text;
 import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;

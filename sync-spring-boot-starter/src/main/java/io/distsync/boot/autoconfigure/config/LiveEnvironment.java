@@ -10,7 +10,7 @@ import io.distsync.config.ConfigStatus;
 import io.distsync.config.InvalidConfigException;
 import io.distsync.config.LiveConfig;
 import io.distsync.config.SyncConfig;
-import io.distsync.log.LogEvent;
+import io.distsync.internal.log.LogEvent;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;

@@ -10,7 +10,7 @@ import io.distsync.config.SyncConfig;
 import io.distsync.error.NotAppliedException;
 import io.distsync.error.OutcomeUnknownException;
 import io.distsync.error.RejectedException;
-import io.distsync.log.Text;
+import io.distsync.internal.message.Text;
 import java.nio.charset.Charset;
 import java.security.Principal;
 import java.util.Base64;

@@ -1,7 +1,7 @@
 package io.distsync.boot.autoconfigure.config;
 
 import io.distsync.boot.autoconfigure.InvalidSyncPropertyException;
-import io.distsync.log.Text;
+import io.distsync.internal.message.Text;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;

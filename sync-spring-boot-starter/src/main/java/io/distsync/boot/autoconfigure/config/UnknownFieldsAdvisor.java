@@ -1,6 +1,6 @@
 package io.distsync.boot.autoconfigure.config;
 
-import io.distsync.log.Text;
+import io.distsync.internal.message.Text;
 import java.util.List;
 import org.springframework.boot.actuate.endpoint.EndpointId;
 import org.springframework.boot.actuate.endpoint.OperationType;

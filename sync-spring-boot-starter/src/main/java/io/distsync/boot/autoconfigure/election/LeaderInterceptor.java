@@ -7,7 +7,7 @@ import io.distsync.boot.autoconfigure.method.AnnotatedMethods;
 import io.distsync.boot.internal.method.CallerTransaction;
 import io.distsync.boot.internal.method.MissedCalls;
 import io.distsync.election.LeaderTerm;
-import io.distsync.log.Text;
+import io.distsync.internal.message.Text;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;

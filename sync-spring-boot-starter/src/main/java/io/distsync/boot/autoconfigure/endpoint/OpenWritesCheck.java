@@ -1,6 +1,6 @@
 package io.distsync.boot.autoconfigure.endpoint;
 
-import io.distsync.log.LogEvent;
+import io.distsync.internal.log.LogEvent;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

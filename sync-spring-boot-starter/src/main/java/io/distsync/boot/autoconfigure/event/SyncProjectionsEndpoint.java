@@ -3,7 +3,7 @@ package io.distsync.boot.autoconfigure.event;
 import io.distsync.error.RejectedException;
 import io.distsync.event.Projection;
 import io.distsync.event.ProjectionStatus;
-import io.distsync.log.Text;
+import io.distsync.internal.message.Text;
 import java.util.List;
 import java.util.function.Supplier;
 import java.util.stream.Stream;

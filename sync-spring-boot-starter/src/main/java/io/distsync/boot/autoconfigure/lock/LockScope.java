@@ -1,8 +1,8 @@
 package io.distsync.boot.autoconfigure.lock;
 
 import io.distsync.error.NotAppliedException;
+import io.distsync.internal.message.Text;
 import io.distsync.lock.LockGrant;
-import io.distsync.log.Text;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;

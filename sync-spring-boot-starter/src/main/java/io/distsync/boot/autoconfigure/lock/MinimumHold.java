@@ -1,7 +1,7 @@
 package io.distsync.boot.autoconfigure.lock;
 
+import io.distsync.internal.queue.MinimumHoldMarkers;
 import io.distsync.lock.LockGrant;
-import io.distsync.queue.MinimumHoldMarkers;
 import java.time.Duration;
 import java.util.Optional;
 

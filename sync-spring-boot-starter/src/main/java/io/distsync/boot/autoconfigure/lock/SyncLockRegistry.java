@@ -2,11 +2,11 @@ package io.distsync.boot.autoconfigure.lock;
 
 import io.distsync.error.NotAppliedException;
 import io.distsync.internal.lease.LeaseKeeper;
+import io.distsync.internal.message.Text;
 import io.distsync.lease.Release;
 import io.distsync.lock.LockGrant;
 import io.distsync.lock.LockOptions;
 import io.distsync.lock.SyncLocks;
-import io.distsync.log.Text;
 import java.lang.ref.WeakReference;
 import java.time.Duration;
 import java.util.ConcurrentModificationException;

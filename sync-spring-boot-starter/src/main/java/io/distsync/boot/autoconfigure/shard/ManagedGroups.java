@@ -6,7 +6,7 @@ import io.distsync.boot.autoconfigure.InvalidSyncPropertyException;
 import io.distsync.boot.autoconfigure.method.ThreadStack;
 import io.distsync.boot.internal.method.CallerTransaction;
 import io.distsync.boot.internal.method.MissedCalls;
-import io.distsync.log.Text;
+import io.distsync.internal.message.Text;
 import io.distsync.shard.Shard;
 import io.distsync.shard.ShardGroup;
 import io.distsync.shard.ShardListener;

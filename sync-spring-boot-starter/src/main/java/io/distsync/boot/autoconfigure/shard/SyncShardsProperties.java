@@ -1,7 +1,7 @@
 package io.distsync.boot.autoconfigure.shard;
 
 import io.distsync.boot.autoconfigure.InvalidSyncPropertyException;
-import io.distsync.log.Text;
+import io.distsync.internal.message.Text;
 import io.distsync.shard.ShardOptions;
 import io.distsync.shard.SyncShards;
 import io.distsync.version.Limits;

@@ -10,7 +10,7 @@ import io.distsync.boot.ErrorHandling;
 import io.distsync.boot.SyncListenerErrorHandler;
 import io.distsync.boot.autoconfigure.InvalidSyncTopicException;
 import io.distsync.error.ServiceClosedException;
-import io.distsync.log.LogEvent;
+import io.distsync.internal.log.LogEvent;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;

@@ -1,5 +1,0 @@
-/** Concurrency building blocks that the service, the backends and the recipes share. Internal: not for applications. */
-@NullMarked
-package io.distsync.concurrent;
-
-import org.jspecify.annotations.NullMarked;

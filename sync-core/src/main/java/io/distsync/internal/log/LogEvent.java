@@ -1,0 +1,209 @@
+package io.distsync.internal.log;
+
+import io.distsync.logging.DocumentedLogEvent;
+import org.slf4j.event.Level;
+
+/** The events that the service, the recipes and the starter log. Each backend declares its own. */
+public enum LogEvent implements DocumentedLogEvent {
+    DISPATCHER_FAILED("sync.dispatcher.failed", Level.ERROR, "a bug in the library"),
+    LISTENERS_INTERRUPTED(
+            "sync.listeners.interrupted",
+            Level.WARN,
+            "listeners were still running when the shutdown grace period ended"),
+    TIMER_FAILED("sync.timer.failed", Level.ERROR, "a bug in the library"),
+    CALLBACK_FAILED(
+            "sync.callback.failed",
+            Level.ERROR,
+            "an application's callback for a lock, permit or other leased resource threw, or a step of a registration or counter failed"),
+    CALLBACK_OUTLASTED_CLOSE(
+            "sync.callback.outlasted_close",
+            Level.WARN,
+            "a listener of a configuration or an event store did not return within the shutdown grace"),
+    LEASE_LOSS_CALLBACK_FAILED("sync.lease.loss_untold", Level.ERROR, "a callback for a lost lease threw"),
+    PIPELINE_FORESIGHT_FAILED(
+            "sync.pipeline.foresight_failed",
+            Level.WARN,
+            "only release 0.1.0 logs this event; the name stays reserved"),
+    PIPELINE_FAILED("sync.pipeline.failed", Level.ERROR, "a bug in the library; the affected calls fail"),
+    HANDLE_NOT_CLOSED("sync.handle.not_closed", Level.ERROR, "a handle failed to close during shutdown"),
+    VIEW_RESET("sync.view.reset", Level.WARN, "history was lost, rewound or trimmed; listeners are reset"),
+    VALUE_UNDECODABLE("sync.value.undecodable", Level.ERROR, "the codec cannot read a stored value"),
+    TYPE_MUTABLE(
+            "sync.type.mutable",
+            Level.WARN,
+            "a state type has setters; mutating the object does not write it to the store"),
+    TYPE_NOT_STORABLE(
+            "sync.type.not_storable",
+            Level.WARN,
+            "values of a type work in local mode, but could not be stored in Redis"),
+    PROPERTY_AMBIGUOUS(
+            "sync.type.ambiguous_property",
+            Level.WARN,
+            "a stored value lacks a property that is either new or was omitted by the mapper's default inclusion"),
+    LISTENER_FAILED("sync.listener.failed", Level.ERROR, "a listener threw"),
+    LISTENER_ERROR_CALLBACK_FAILED("sync.listener.error_callback_failed", Level.ERROR, "its `onError` threw, too"),
+    LISTENER_OUTLASTED_CLOSE(
+            "sync.listener.outlasted_close",
+            Level.WARN,
+            "a callback did not return in time when its subscription was closed"),
+    FOLLOWER_FAILED(
+            "sync.follower.failed",
+            Level.ERROR,
+            "a bug in the library; the subscription reads the missed changes again"),
+    FOLLOWER_RESET(
+            "sync.follower.reset",
+            Level.INFO,
+            "the log no longer contains the subscription's position: the node fell too far behind, or "
+                    + "history was lost or deleted"),
+    FOLLOWER_READ_FAILED(
+            "sync.follower.read_failed", Level.WARN, "three reads in a row failed although the store is connected"),
+    FOLLOWER_LISTENER_FAILED("sync.follower.listener_failed", Level.ERROR, "a listener of the SPI threw"),
+    QUEUE_EVENT_FAILED("sync.queue.answer_lost", Level.ERROR, "a bug in the library"),
+    REGISTRY_REGISTERED("sync.registry.registered", Level.INFO, "the instance is listed for the first time"),
+    REGISTRY_HEALTH_TURNED("sync.registry.health_turned", Level.INFO, "`up` or `down`"),
+    REGISTRY_ENTRY_LOST(
+            "sync.registry.entry_lost",
+            Level.WARN,
+            "the process paused, the store was unreachable for too long, or the store lost its data"),
+    REGISTRY_ENTRY_BACK("sync.registry.entry_back", Level.INFO, "a lost registration was restored"),
+    REGISTRY_REFUSED("sync.registry.refused", Level.WARN, "the store rejected the write; the line gives the reason"),
+    REGISTRY_REPLACED("sync.registry.replaced", Level.WARN, "two processes use the same instance id"),
+    REGISTRY_CHECK_FAILED(
+            "sync.registry.check_failed",
+            Level.WARN,
+            "a health check threw; further failures in a row are logged at `DEBUG`"),
+    REGISTRY_LISTENER_FAILED("sync.registry.listener_failed", Level.ERROR, "a listener of a service threw"),
+    REGISTRY_LISTENER_OUTLASTED_CLOSE(
+            "sync.registry.listener_outlasted_close",
+            Level.WARN,
+            "a listener did not return in time when its subscription was closed"),
+    ELECTION_WON("sync.election.won", Level.INFO, "this node is the leader"),
+    ELECTION_TERM_ENDED(
+            "sync.election.term_ended", Level.INFO, "this node is no longer the leader; the line gives the reason"),
+    ELECTION_LISTENER_FAILED("sync.election.listener_failed", Level.ERROR, "`elected` or `revoked` threw"),
+    ELECTION_LISTENER_NOT_CALLED(
+            "sync.election.listener_not_called", Level.ERROR, "no thread was available for the listener"),
+    ELECTION_HEALTH_TURNED("sync.election.health_turned", Level.INFO, "`healthy` or `not healthy`"),
+    ELECTION_HEALTH_FAILED("sync.election.health_failed", Level.WARN, "the health check threw"),
+    ELECTION_REFUSED("sync.election.refused", Level.WARN, "the store rejected the write; the line gives the reason"),
+    ELECTION_FAILED("sync.election.failed", Level.ERROR, "a bug in the library"),
+    ELECTION_NO_THREAD("sync.election.no_thread", Level.ERROR, "the process has reached its thread limit"),
+    CIRCUIT_FAILED("sync.circuit.failed", Level.ERROR, "a consumer of circuit breaker events threw"),
+    CIRCUIT_CLOSED("sync.circuit.closed", Level.INFO, "calls go to the store again"),
+    CIRCUIT_OPEN(
+            "sync.circuit.open",
+            Level.WARN,
+            "calls fail fast; the store did not respond, or the circuit was opened manually"),
+    LISTENER_STOPPED("sync.listener.stopped", Level.ERROR, "a method with `STOP_LISTENER` threw"),
+    LISTENER_ERROR_HANDLER_FAILED(
+            "sync.listener.error_handler_failed", Level.ERROR, "a `SyncListenerErrorHandler` threw"),
+    LOCK_LOST_IN_CALL(
+            "sync.lock.lost_in_call", Level.WARN, "a `@SyncLocked` method lost its lock while it was running"),
+    CONFIG_APPLIED("sync.config.applied", Level.INFO, "this node uses new versions of the configuration documents"),
+    CONFIG_REJECTED(
+            "sync.config.rejected", Level.WARN, "the stored configuration is invalid; the last valid one stays in use"),
+    CONFIG_REWOUND("sync.config.rewound", Level.WARN, "the store has lost versions of a configuration document"),
+    CONFIG_MISSING(
+            "sync.config.missing", Level.WARN, "the store has no configuration, but `sync.config.cache-file` has one"),
+    CONFIG_LISTENER_FAILED("sync.config.listener_failed", Level.ERROR, "a configuration listener threw"),
+    STORE_SELECTED("sync.startup.store", Level.INFO, "the application uses this mode, store and prefix"),
+    MODE_NOT_SET(
+            "sync.startup.mode_not_set",
+            Level.WARN,
+            "a lock, semaphore, election, shard group, registration or `sync:` import is used without `sync.mode`, so no other instance sees it"),
+    SETTINGS_IGNORED("sync.startup.settings_ignored", Level.WARN, "these `sync.*` settings have no effect"),
+    JSON_LIBRARY_DISPLACED(
+            "sync.startup.json_library_displaced",
+            Level.WARN,
+            "Spring's default HTTP converters prefer Jackson 3 to the application's JSON library"),
+    ENDPOINT_WRITES_OPEN(
+            "sync.startup.endpoint_writes_open",
+            Level.WARN,
+            "the default access of all endpoints opens the write operations of this endpoint"),
+    CONFIG_IMPORT_SKIPPED(
+            "sync.config.import_skipped",
+            Level.WARN,
+            "the application started although the import could not read the store"),
+    CONFIG_READ_EARLY(
+            "sync.config.read_early",
+            Level.WARN,
+            "a condition or a bean has read these keys before they were imported"),
+    CONFIG_KEYS_IGNORED(
+            "sync.config.keys_ignored", Level.WARN, "stored keys are reserved or outside `sync.config.prefixes`"),
+    CONFIG_CACHE_FAILED("sync.config.cache_failed", Level.WARN, "the node could not write `sync.config.cache-file`"),
+    CONFIG_IMPORTED("sync.config.imported", Level.INFO, "the application starts with these stored versions"),
+    CONFIG_NOT_LIVE("sync.config.not_live", Level.WARN, "a `LiveProperties` cannot follow its bean"),
+    PROJECTION_FAILED(
+            "sync.projection.failed", Level.ERROR, "a projection stopped at an event, or its checkpoint is gone"),
+    PROJECTION_EVENT_OMITTED(
+            "sync.projection.event_omitted", Level.WARN, "a projection skipped or parked a failing event"),
+    PROJECTION_RETRYING(
+            "sync.projection.retrying",
+            Level.WARN,
+            "a projection retries after an outage, a failed event or a failed deletion of old rows"),
+    PROJECTION_REBUILT(
+            "sync.projection.rebuilt", Level.INFO, "a rebuilt read model has replaced the previous generation"),
+    SNAPSHOT_FAILED(
+            "sync.snapshot.failed",
+            Level.WARN,
+            "the snapshot of an event stream was not stored; the command succeeded. At most one line per minute and decider"),
+    CACHE_DEGRADED("sync.cache.degraded", Level.WARN, "the caches lost their feed or their store"),
+    CACHE_RECOVERED("sync.cache.recovered", Level.INFO, "the caches are in normal mode again"),
+    CACHE_UNDECODABLE(
+            "sync.cache.undecodable",
+            Level.WARN,
+            "a cached value cannot be decoded and counts as a miss; logged once per cache"),
+    CACHE_INVALIDATIONS_LOST(
+            "sync.cache.invalidations_lost",
+            Level.ERROR,
+            "a node closed before the store received its invalidations; clear the cache"),
+    CACHE_KEY_INEXACT(
+            "sync.cache.key_inexact",
+            Level.WARN,
+            "the fields of a key do not determine its equality, which costs hits; logged once per cache"),
+    CACHE_UNCOPYABLE(
+            "sync.cache.uncopyable",
+            Level.WARN,
+            "a cache with `copy-values` cannot copy a value, so it does not cache it; logged once per cache"),
+    CACHE_UNSHARED(
+            "sync.cache.unshared",
+            Level.WARN,
+            "a value is too large or cannot be encoded, so it stays in the memory of one node; logged once per cache"),
+    SHARDS_ASSIGNED("sync.shards.assigned", Level.INFO, "this node has written a new target assignment"),
+    SHARDS_LEASE_LOST(
+            "sync.shards.lease_lost", Level.WARN, "the member lost its lease; it stops its shards and joins again"),
+    SHARDS_COUNT_DIFFERS(
+            "sync.shards.count_differs",
+            Level.WARN,
+            "the group uses another number of shards, so this member owns none"),
+    SHARDS_WRITE_REJECTED(
+            "sync.shards.write_rejected",
+            Level.ERROR,
+            "the store rejected a write of a member, or an entry of the group cannot be decoded"),
+    SHARDS_FENCE_FAILED(
+            "sync.shards.fence_failed",
+            Level.WARN,
+            "a new owner could not raise its fences; the shards start after a back-off"),
+    SHARDS_LISTENER_FAILED("sync.shards.listener_failed", Level.ERROR, "a shard listener threw"),
+    SHARDS_STOP_TIMED_OUT(
+            "sync.shards.stop_timed_out",
+            Level.WARN,
+            "the work on a shard outlasted the stop timeout; the shard moves unless its member is closing");
+
+    @SuppressWarnings("ImmutableEnumChecker") // The definition is immutable.
+    private final Definition definition;
+
+    LogEvent(String id, Level level, String meaning) {
+        this.definition = new Definition(id, level, meaning);
+    }
+
+    /** Returns whether the count is a power of two. Callers use this to rate-limit repeated warnings. */
+    public static boolean shouldLogOccurrence(long count) {
+        return Long.bitCount(count) == 1;
+    }
+
+    @Override
+    public Definition definition() {
+        return definition;
+    }
+}
