@@ -36,14 +36,14 @@ final class HitCounter {
             slot.setOpaque(slot.getPlain() + 1);
         } else {
             if (owner == null) {
-                claim(index, thread);
+                occupy(index, thread);
             }
             others.increment();
         }
     }
 
     @SuppressWarnings("ReferenceEquality") // UNUSED is a marker
-    private synchronized void claim(int index, Thread thread) {
+    private synchronized void occupy(int index, Thread thread) {
         if (slots[index] == UNUSED) {
             slots[index] = new Slot();
         }

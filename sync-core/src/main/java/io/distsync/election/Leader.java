@@ -10,7 +10,7 @@ import java.time.Instant;
  * @param owner the display name of the leader's process
  * @param priority the priority of the candidate
  * @param token the fencing token of the term
- * @param since the time when the candidate claimed leadership, by the clock of its machine
+ * @param since the time when the candidate became the leader, by the clock of its machine
  */
 public record Leader(String owner, int priority, FencingToken token, Instant since) {
 

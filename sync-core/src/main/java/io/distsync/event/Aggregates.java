@@ -98,7 +98,7 @@ public final class Aggregates<S, C, E> {
      *     aggregate type has stored a snapshot of the stream
      * @throws DeadlineExceededException if other writers keep replacing the snapshot until the service's timeout
      * @throws IllegalStateException if the decider has no snapshots or no {@linkplain Decider#withAggregateType aggregate
-     *     type}, or if two aggregate types of this event store claim the stream
+     *     type}, or if two aggregate types of this event store cover the stream
      */
     public Aggregate<S> saveSnapshot(String stream) {
         SnapshotWriter<S> writer = requireSnapshots();

@@ -143,7 +143,7 @@ public final class MapReadModel<E, V> extends ReadModel<E> {
     }
 
     @Override
-    void claim(FencingToken token) {
+    void takeOver(FencingToken token) {
         commit(token, commit -> {});
     }
 

@@ -60,7 +60,7 @@ public final class MemoryReadModel<E, S> extends ReadModel<E> {
     }
 
     @Override
-    void claim(FencingToken token) {}
+    void takeOver(FencingToken token) {}
 
     @Override
     long activeGeneration() {

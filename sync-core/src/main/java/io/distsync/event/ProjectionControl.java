@@ -98,7 +98,7 @@ final class ProjectionControl implements MapListener<ProjectionRecord> {
     }
 
     /** Creates the record if necessary, excludes the reports of earlier owners, and returns the stored record. */
-    ProjectionRecord claim(FencingToken token) {
+    ProjectionRecord takeOver(FencingToken token) {
         if (definition.model().isShared()) {
             return updateReport(token.version(), report -> report.withToken(token.version()));
         }
@@ -115,7 +115,7 @@ final class ProjectionControl implements MapListener<ProjectionRecord> {
         completeWaiters();
     }
 
-    /** Stores the report unless a newer owner has claimed the record. */
+    /** Stores the report unless a newer owner has taken over the record. */
     void store(Report report) {
         if (definition.model().isShared()) {
             updateReport(report.token(), previous -> report);

@@ -66,7 +66,7 @@ final class Projector<E> implements Runnable {
 
     /** Returns when the commands change, a rebuild finishes or the term ends. */
     private void runUntilCommand() throws SQLException {
-        Commands commands = claim();
+        Commands commands = takeOver();
         GenerationWriter<E> active = writer(report.active(), commands);
         GenerationWriter<E> rebuild = report.rebuild() == null ? null : writer(report.rebuild(), commands);
         if (!commands.stopped() && commands.parkedRetries() != report.parkedRetries()) {
@@ -104,13 +104,13 @@ final class Projector<E> implements Runnable {
     }
 
     /** The read model decides which generation is active, because the record may have been lost separately. */
-    private Commands claim() throws SQLException {
+    private Commands takeOver() throws SQLException {
         control.takeCommandsChanged();
-        ProjectionRecord record = control.claim(token);
+        ProjectionRecord record = control.takeOver(token);
         report = record.report();
         storedReport = report;
         long requested = record.commands().generation();
-        model.claim(token);
+        model.takeOver(token);
         long active = model.activeGeneration();
         verifiedAtNanos = time.nanos();
         if (active == 0) {

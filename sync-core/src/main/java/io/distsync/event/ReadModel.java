@@ -19,7 +19,7 @@ public abstract sealed class ReadModel<E> permits MemoryReadModel, MapReadModel,
     abstract boolean isShared();
 
     /** Records the token, so that the writes of earlier owners fail. */
-    abstract void claim(FencingToken token) throws SQLException;
+    abstract void takeOver(FencingToken token) throws SQLException;
 
     /** Returns the active generation, or 0 if there is none. */
     abstract long activeGeneration() throws SQLException;

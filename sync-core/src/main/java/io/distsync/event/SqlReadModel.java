@@ -129,7 +129,7 @@ public final class SqlReadModel<E> extends ReadModel<E> {
     }
 
     @Override
-    void claim(FencingToken token) throws SQLException {
+    void takeOver(FencingToken token) throws SQLException {
         String start = Checkpoint.START.text();
         transactions.run(connection -> {
             if (select(connection).isEmpty()) {

@@ -7,7 +7,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * The target distribution of the shards. It grants no ownership: a member must still claim each shard.
+ * The target distribution of the shards. It grants no ownership: a member must still acquire each shard.
  *
  * @param count the number of shards
  * @param shards the shards by member id, without the members that have none

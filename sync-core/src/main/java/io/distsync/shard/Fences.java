@@ -5,7 +5,7 @@ import io.distsync.CommitOutcome;
 import io.distsync.SyncMap;
 import io.distsync.error.StaleTokenException;
 import io.distsync.lease.FencingToken;
-import io.distsync.shard.OwnershipRule.Claim;
+import io.distsync.shard.OwnershipRule.Ownership;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
@@ -19,11 +19,11 @@ import java.util.concurrent.CompletableFuture;
  */
 record Fences(String groupTopic, List<SyncMap<?>> maps) {
 
-    <V> CommitBuilder<V> addTo(CommitBuilder<V> commit, int shard, Claim claim) {
-        return commit.fence(groupTopic + "#generation", claim.generation().version())
+    <V> CommitBuilder<V> addTo(CommitBuilder<V> commit, int shard, Ownership ownership) {
+        return commit.fence(groupTopic + "#generation", ownership.generation().version())
                 .fence(
                         groupTopic + "#" + shard,
-                        FencingToken.of(claim.version()).version());
+                        FencingToken.of(ownership.version()).version());
     }
 
     /** Raises the fences of at most {@link OwnershipRule#MAX_BATCH} shards, with one commit for each topic. */

@@ -13,18 +13,18 @@ final class GroupCommits {
 
     private GroupCommits() {}
 
-    /** Claims shards, with one mutation for each. The new version of an entry is the shard's fencing token. */
-    static Consumer<CommitBuilder<Stored>> claim(String memberId, List<ShardEntry> entries, Version assignment) {
+    /** Acquires shards, with one mutation for each. The new version of an entry is the shard's fencing token. */
+    static Consumer<CommitBuilder<Stored>> acquire(String memberId, List<ShardEntry> entries, Version assignment) {
         return commit -> {
             commit.expectExists(Stored.memberKey(memberId)).expect(Stored.ASSIGNMENT_KEY, assignment);
             entries.stream()
-                    .map(ShardEntry::claimant)
+                    .map(ShardEntry::ownerId)
                     .filter(Objects::nonNull)
                     .distinct()
                     .forEach(previous -> commit.expectAbsent(Stored.memberKey(previous)));
             for (ShardEntry entry : entries) {
                 String key = Stored.shardKey(entry.shard());
-                commit.expect(key, entry.version()).put(key, Stored.ofClaim(memberId));
+                commit.expect(key, entry.version()).put(key, Stored.ofOwner(memberId));
             }
         };
     }
@@ -45,13 +45,13 @@ final class GroupCommits {
         return commit -> commit.expect(Stored.ASSIGNMENT_KEY, expected).put(Stored.ASSIGNMENT_KEY, value);
     }
 
-    /** Rewrites a member's entry. An expired member must not return, because its claims would count again. */
+    /** Rewrites a member's entry. An expired member must not return, because its ownerships would count again. */
     static Consumer<CommitBuilder<Stored>> update(String memberId, Member member) {
         String key = Stored.memberKey(memberId);
         return commit -> commit.expectExists(key).put(key, Stored.ofMember(member), LeaseOptions.keep());
     }
 
-    /** Removes a member, which ends all its claims. */
+    /** Removes a member, which ends its ownership of all shards. */
     static Consumer<CommitBuilder<Stored>> remove(String memberId) {
         return commit -> commit.delete(Stored.memberKey(memberId));
     }

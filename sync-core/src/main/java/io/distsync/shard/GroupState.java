@@ -28,7 +28,7 @@ final class GroupState {
 
     private final Map<String, Member> members = new ConcurrentHashMap<>();
     private final Map<Integer, ShardEntry> entries = new ConcurrentHashMap<>();
-    private final Map<String, Set<Integer>> claimsByMember = new HashMap<>();
+    private final Map<String, Set<Integer>> shardsByOwner = new HashMap<>();
 
     private volatile Assignment assignment = Assignment.NONE;
     private Version assignmentVersion = Version.ABSENT;
@@ -37,8 +37,8 @@ final class GroupState {
     private @Nullable Proposal proposal;
     private boolean proposalIsCurrent;
 
-    /** The entry of a shard. An absent entry has no claimant and the version {@link Version#ABSENT}. */
-    record ShardEntry(int shard, @Nullable String claimant, Version version) {}
+    /** The entry of a shard. An absent entry has no owner id and the version {@link Version#ABSENT}. */
+    record ShardEntry(int shard, @Nullable String ownerId, Version version) {}
 
     static GroupState of(List<MapEntry<Stored>> snapshot, Version head) {
         GroupState state = new GroupState();
@@ -58,7 +58,7 @@ final class GroupState {
                     key.substring(Stored.MEMBER_PREFIX.length()), (id, old) -> value == null ? null : value.member());
             proposalIsCurrent = false;
         } else if (SHARD_KEY.matcher(key).matches()) {
-            applyClaim(Integer.parseInt(key.substring(Stored.SHARD_PREFIX.length())), value, version);
+            applyShardEntry(Integer.parseInt(key.substring(Stored.SHARD_PREFIX.length())), value, version);
         }
     }
 
@@ -69,18 +69,18 @@ final class GroupState {
         proposalIsCurrent = false;
     }
 
-    private void applyClaim(int shard, @Nullable Stored value, Version version) {
+    private void applyShardEntry(int shard, @Nullable Stored value, Version version) {
         ShardEntry previous = value == null
                 ? entries.remove(shard)
                 : entries.put(shard, new ShardEntry(shard, value.claimant(), version));
-        if (previous != null && previous.claimant() != null) {
-            claimsByMember.computeIfPresent(previous.claimant(), (id, shards) -> {
+        if (previous != null && previous.ownerId() != null) {
+            shardsByOwner.computeIfPresent(previous.ownerId(), (id, shards) -> {
                 shards.remove(shard);
                 return shards.isEmpty() ? null : shards;
             });
         }
         if (value != null && value.claimant() != null) {
-            claimsByMember
+            shardsByOwner
                     .computeIfAbsent(value.claimant(), id -> new TreeSet<>())
                     .add(shard);
         }
@@ -122,8 +122,8 @@ final class GroupState {
         return entry == null ? new ShardEntry(shard, null, Version.ABSENT) : entry;
     }
 
-    Set<Integer> claimsOf(String memberId) {
-        return claimsByMember.getOrDefault(memberId, Set.of());
+    Set<Integer> shardsOf(String memberId) {
+        return shardsByOwner.getOrDefault(memberId, Set.of());
     }
 
     Optional<ShardOwner> owner(String key) {
@@ -140,7 +140,7 @@ final class GroupState {
 
     private Optional<ShardOwner> owner(int shard, int count) {
         ShardEntry entry = entry(shard);
-        Member member = entry.claimant() == null ? null : members.get(entry.claimant());
+        Member member = entry.ownerId() == null ? null : members.get(entry.ownerId());
         return member == null || member.count() != count
                 ? Optional.empty()
                 : Optional.of(new ShardOwner(shard, member.name(), FencingToken.of(entry.version())));

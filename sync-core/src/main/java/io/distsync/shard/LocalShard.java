@@ -7,13 +7,14 @@ import io.distsync.internal.message.Text;
 import io.distsync.internal.recipe.RecipeRuntime;
 import io.distsync.lease.FencingToken;
 import io.distsync.shard.OwnershipRule.Claim;
+import io.distsync.shard.OwnershipRule.Ownership;
 import java.time.Duration;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** A shard that this member has claimed. It orders the listener's calls and counts the running tasks. */
+/** A shard that this member has acquired. It orders the listener's calls and counts the running tasks. */
 final class LocalShard implements Shard {
 
     /*
@@ -42,7 +43,7 @@ final class LocalShard implements Shard {
 
     private final Host host;
     private final int index;
-    private final Claim claim;
+    private final Ownership ownership;
     private final LeasedEntry<Stored> lease;
 
     private volatile boolean prepared;
@@ -54,10 +55,10 @@ final class LocalShard implements Shard {
 
     private record Stop(StopReason reason, long deadlineNanos) {}
 
-    LocalShard(Host host, int index, Claim claim, LeasedEntry<Stored> lease) {
+    LocalShard(Host host, int index, Ownership ownership, LeasedEntry<Stored> lease) {
         this.host = host;
         this.index = index;
-        this.claim = claim;
+        this.ownership = ownership;
         this.lease = lease;
     }
 
@@ -66,8 +67,8 @@ final class LocalShard implements Shard {
         return IN_SHARD_WORK.get();
     }
 
-    Claim claim() {
-        return claim;
+    Ownership ownership() {
+        return ownership;
     }
 
     @Override
@@ -87,7 +88,7 @@ final class LocalShard implements Shard {
 
     @Override
     public FencingToken token() {
-        return FencingToken.of(claim.version());
+        return FencingToken.of(ownership.version());
     }
 
     @Override
@@ -117,7 +118,7 @@ final class LocalShard implements Shard {
 
     @Override
     public <V> CommitBuilder<V> fence(CommitBuilder<V> commit) {
-        return host.fences().addTo(commit, index, claim);
+        return host.fences().addTo(commit, index, ownership);
     }
 
     /** Calls the listener asynchronously, unless the shard stops first. */

@@ -8,6 +8,7 @@ import io.distsync.internal.log.LogEvent;
 import io.distsync.internal.message.Text;
 import io.distsync.internal.recipe.RecipeRuntime;
 import io.distsync.shard.OwnershipRule.Claim;
+import io.distsync.shard.OwnershipRule.Ownership;
 import io.distsync.time.Scheduler;
 import java.time.Duration;
 import java.util.Collections;
@@ -25,7 +26,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The shards of one member, each from its confirmed claim until its work has ended or its hand-over has timed out. A
+ * The shards of one member, each from its confirmed acquisition until its work has ended or its hand-over has timed out. A
  * shard is revoked before it leaves this set, and only then does {@link OwnershipRule} release it.
  */
 final class LocalShards {
@@ -82,18 +83,18 @@ final class LocalShards {
         return shards.isEmpty();
     }
 
-    Map<Integer, Claim> claims() {
-        return shards.values().stream().collect(Collectors.toMap(Shard::index, LocalShard::claim));
+    Map<Integer, Ownership> ownerships() {
+        return shards.values().stream().collect(Collectors.toMap(Shard::index, LocalShard::ownership));
     }
 
     Set<Integer> backingOff() {
         return Collections.unmodifiableSet(backingOff);
     }
 
-    /** Raises the fences of newly claimed shards, and then starts the shards. */
-    void start(Map<Integer, Claim> claims, LeasedEntry<Stored> lease) {
-        List<LocalShard> batch = claims.entrySet().stream()
-                .map(claim -> new LocalShard(host, claim.getKey(), claim.getValue(), lease))
+    /** Raises the fences of newly acquired shards, and then starts the shards. */
+    void start(Map<Integer, Ownership> ownerships, LeasedEntry<Stored> lease) {
+        List<LocalShard> batch = ownerships.entrySet().stream()
+                .map(owned -> new LocalShard(host, owned.getKey(), owned.getValue(), lease))
                 .toList();
         batch.forEach(shard -> shards.put(shard.index(), shard));
         var unused = host.fences()

@@ -5,7 +5,7 @@ import java.util.Objects;
 /**
  * The stored description of a member.
  *
- * @param count the number of shards with which the member joined; all its claims refer to this number
+ * @param count the number of shards with which the member joined; all shards that it owns refer to this number
  * @param weight 0 while the member hands over its shards
  */
 record Member(String name, int count, int weight, int maxShards) {

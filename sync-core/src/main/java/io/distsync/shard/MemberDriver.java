@@ -9,7 +9,7 @@ import io.distsync.internal.recipe.RecipeRuntime;
 import io.distsync.lease.FencingToken;
 import io.distsync.lease.LossReason;
 import io.distsync.shard.GroupState.ShardEntry;
-import io.distsync.shard.OwnershipRule.Claim;
+import io.distsync.shard.OwnershipRule.Ownership;
 import io.distsync.shard.OwnershipRule.Plan;
 import io.distsync.shard.OwnershipRule.Self;
 import io.distsync.shard.ShardStatus.Role;
@@ -172,7 +172,7 @@ final class MemberDriver {
             writer.commit(GroupCommits.update(membership.id(), member));
         } else if (membership.isValid()) {
             logMismatch(state);
-            Self self = new Self(membership.id(), member, shards.claims(), shards.backingOff());
+            Self self = new Self(membership.id(), member, shards.ownerships(), shards.backingOff());
             perform(OwnershipRule.next(self, state), state);
         }
     }
@@ -186,8 +186,8 @@ final class MemberDriver {
             assign(Objects.requireNonNull(state.proposal()).assignment(), state);
         } else if (!plan.release().isEmpty()) {
             writer.commit(GroupCommits.release(plan.release()));
-        } else if (!plan.claim().isEmpty()) {
-            claim(plan.claim(), state);
+        } else if (!plan.acquire().isEmpty()) {
+            acquire(plan.acquire(), state);
         } else if (untilProposal != null) {
             proposalTimer.schedule(untilProposal, this::requestStep);
         }
@@ -197,19 +197,21 @@ final class MemberDriver {
         writer.commit(GroupCommits.assign(next, state), List.of(), committed -> logAssignment(next));
     }
 
-    private void claim(List<ShardEntry> entries, GroupState state) {
+    private void acquire(List<ShardEntry> entries, GroupState state) {
         LeasedEntry<Stored> lease = membership.lease();
         FencingToken generation = state.generation();
-        writer.commit(GroupCommits.claim(membership.id(), entries, state.assignmentVersion()), List.of(), committed -> {
-            if (lease.isValid() && member.requestsShards()) {
-                Map<Integer, Claim> claims = new TreeMap<>();
-                for (int i = 0; i < entries.size(); i++) {
-                    Version version = committed.written().get(i).versioned().version();
-                    claims.put(entries.get(i).shard(), new Claim(version, generation));
-                }
-                shards.start(claims, lease);
-            }
-        });
+        writer.commit(
+                GroupCommits.acquire(membership.id(), entries, state.assignmentVersion()), List.of(), committed -> {
+                    if (lease.isValid() && member.requestsShards()) {
+                        Map<Integer, Ownership> ownerships = new TreeMap<>();
+                        for (int i = 0; i < entries.size(); i++) {
+                            Version version =
+                                    committed.written().get(i).versioned().version();
+                            ownerships.put(entries.get(i).shard(), new Ownership(version, generation));
+                        }
+                        shards.start(ownerships, lease);
+                    }
+                });
     }
 
     private void logAssignment(Assignment assignment) {

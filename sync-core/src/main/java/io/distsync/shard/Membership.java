@@ -10,8 +10,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The leased entry of a member. The member takes a new id whenever its lease ends, so the claims under an earlier id
- * never become valid again.
+ * The leased entry of a member. The member takes a new id whenever its lease ends, so the ownerships under an earlier
+ * id never become valid again.
  */
 final class Membership {
 

@@ -35,7 +35,7 @@ public interface Shard {
 
     /**
      * Returns whether this process still owns the shard, judged by its monotonic clock. A shard stays valid during an
-     * orderly stop. The result turns permanently false before another member can claim the shard.
+     * orderly stop. The result turns permanently false before another member can acquire the shard.
      */
     boolean isValid();
 

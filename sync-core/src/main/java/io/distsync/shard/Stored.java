@@ -7,7 +7,8 @@ import org.jspecify.annotations.Nullable;
  * The value of an entry in the topic of a group. The key determines which components are present.
  *
  * @param member the value of {@code member/ID}, the only kind of entry that has a lease
- * @param claimant the value of {@code shard/N}: a member id. The claim counts only while that member exists
+ * @param claimant the value of {@code shard/N}: the id of the shard's owner. The ownership counts only while that
+ *     member exists. The name of this component is part of the stored format
  * @param assignment the value of {@code assignment}
  * @param generation the version of the assignment that introduced the current number of shards, or {@code null} in
  *     that assignment itself
@@ -26,7 +27,7 @@ record Stored(
         return new Stored(member, null, null, null);
     }
 
-    static Stored ofClaim(String memberId) {
+    static Stored ofOwner(String memberId) {
         return new Stored(null, memberId, null, null);
     }
 

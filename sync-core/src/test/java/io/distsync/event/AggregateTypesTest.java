@@ -28,7 +28,7 @@ class AggregateTypesTest {
             SUM.withAggregateType("account", stream -> stream.startsWith("account-"));
     private static final Decider<Long, Long, Event> ORDERS =
             COUNT.withAggregateType("order", stream -> stream.startsWith("order-"));
-    private static final Decider<Long, Long, Event> CLAIMS_ALL = SUM.withAggregateType("account", stream -> true);
+    private static final Decider<Long, Long, Event> COVERS_ALL = SUM.withAggregateType("account", stream -> true);
 
     private final SyncService service = SyncService.local();
     private final List<EventStore<Event>> nodes = new ArrayList<>();
@@ -85,15 +85,15 @@ class AggregateTypesTest {
     }
 
     @Test
-    void streamThatTwoTypesClaimIsNeitherSavedNorTrimmed() {
+    void streamThatTwoTypesCoverIsNeitherSavedNorTrimmed() {
         orders.handle("order-1", 70L);
-        var accounts = events.aggregates(CLAIMS_ALL);
+        var accounts = events.aggregates(COVERS_ALL);
 
         assertThatIllegalStateException()
                 .isThrownBy(() -> accounts.saveSnapshot("order-1"))
                 .withMessageContainingAll("'order-1'", "[account, order]");
 
-        newNode().aggregates(CLAIMS_ALL).saveSnapshot("order-1");
+        newNode().aggregates(COVERS_ALL).saveSnapshot("order-1");
         assertThatThrownBy(() -> events.trim(events.position())).isInstanceOf(RejectedException.class);
     }
 
@@ -102,7 +102,7 @@ class AggregateTypesTest {
         orders.handle("order-1", 70L);
         orders.saveSnapshot("order-1");
         orders.handle("order-1", 70L);
-        var accounts = newNode().aggregates(CLAIMS_ALL);
+        var accounts = newNode().aggregates(COVERS_ALL);
 
         assertThatThrownBy(() -> accounts.saveSnapshot("order-1"))
                 .isInstanceOf(RejectedException.class)
@@ -116,7 +116,7 @@ class AggregateTypesTest {
     @Test
     void snapshotOfAnotherTypeIsNotUsedUntilCommandReplacesIt() {
         orders.handle("order-1", 70L);
-        newNode().aggregates(CLAIMS_ALL).saveSnapshot("order-1");
+        newNode().aggregates(COVERS_ALL).saveSnapshot("order-1");
 
         assertThat(orders.load("order-1").state()).isEqualTo(1);
         assertThatThrownBy(() -> events.trim(events.position())).isInstanceOf(RejectedException.class);

@@ -26,18 +26,18 @@ class OwnershipRuleTest {
                         entry(Stored.memberKey("new"), Stored.ofMember(self.member()), 2),
                         entry(Stored.ASSIGNMENT_KEY, assignment, 4)),
                 version(2));
-        assertThat(claims(state)).isEmpty();
+        assertThat(acquisitions(state)).isEmpty();
 
-        state.apply(Stored.shardKey(1), Stored.ofClaim("old"), version(3));
+        state.apply(Stored.shardKey(1), Stored.ofOwner("old"), version(3));
         state.apply(Stored.ASSIGNMENT_KEY, assignment, version(4));
-        assertThat(claims(state)).isEmpty();
+        assertThat(acquisitions(state)).isEmpty();
 
         state.apply(Stored.shardKey(1), null, version(5));
-        assertThat(claims(state)).map(ShardEntry::shard).containsExactly(0);
+        assertThat(acquisitions(state)).map(ShardEntry::shard).containsExactly(0);
     }
 
-    private List<ShardEntry> claims(GroupState state) {
-        return OwnershipRule.next(self, state).claim();
+    private List<ShardEntry> acquisitions(GroupState state) {
+        return OwnershipRule.next(self, state).acquire();
     }
 
     private static MapEntry<Stored> entry(String key, Stored value, long revision) {

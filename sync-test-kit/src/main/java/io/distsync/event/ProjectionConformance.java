@@ -207,7 +207,7 @@ abstract class ProjectionConformance extends ProjectionTestBase {
                 })
                 .contents();
         FencingToken oldToken = new FencingToken(0, 1);
-        previous.claim(oldToken);
+        previous.takeOver(oldToken);
         Checkpoint from = previous.open(oldToken, 1);
         previous.activate(oldToken, 1);
         CompletableFuture<Throwable> lateWrite = inBackground(
@@ -226,7 +226,7 @@ abstract class ProjectionConformance extends ProjectionTestBase {
         claimed.release();
 
         assertThat(successor.sumAt(end)).isEqualTo(3);
-        assertThatThrownBy(() -> previous.claim(oldToken)).hasMessageContaining("has a newer owner");
+        assertThatThrownBy(() -> previous.takeOver(oldToken)).hasMessageContaining("has a newer owner");
     }
 
     @Test

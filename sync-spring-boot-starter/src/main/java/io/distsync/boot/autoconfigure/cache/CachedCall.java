@@ -66,7 +66,7 @@ final class CachedCall {
         return resultInDoubt;
     }
 
-    /** Abandons the miss at the end of the call, unless it was claimed. Other callers then stop waiting for it. */
+    /** Abandons the miss at the end of the call, unless {@link #take} has removed it. Other callers then stop waiting for it. */
     void track(String cache, Object key, CacheLookup.Miss<?> miss) {
         synchronized (this) {
             if (!ended) {
@@ -78,7 +78,7 @@ final class CachedCall {
     }
 
     /** Transfers the responsibility for a miss to the caller, or returns {@code false} if it was abandoned. */
-    synchronized boolean claim(CacheLookup.Miss<?> miss) {
+    synchronized boolean take(CacheLookup.Miss<?> miss) {
         return unfilled.removeIf(load -> load.miss().equals(miss));
     }
 

@@ -57,7 +57,7 @@ final class OperationCache extends SpringCache {
     public void put(Object key, @Nullable Object value) {
         if (!hasRead) {
             write(new CacheWrite.Put(key, fromSpring(value), null));
-        } else if (miss != null && call.claim(miss)) {
+        } else if (miss != null && call.take(miss)) {
             write(new CacheWrite.Fill(key, fromSpring(value), miss));
         }
     }
