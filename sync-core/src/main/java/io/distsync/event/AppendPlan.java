@@ -19,7 +19,7 @@ final class AppendPlan {
     /** The group, the index entry and {@link Keys#APPENDED}. This also covers the two checks of the group. */
     static final int OWN_MUTATIONS = 3;
 
-    /** A seal and a membership. With at least one chunk, this also covers the three checks of a {@link Tail}. */
+    /** A seal and a pointer. With at least one chunk, this also covers the three checks of a {@link Tail}. */
     static final int MUTATIONS_PER_STREAM = 2;
 
     private final List<Addition> additions = new ArrayList<>();

@@ -72,12 +72,12 @@ record Chunk(String key, Version version, Version end, List<Run> runs) {
         });
     }
 
-    /** Reads the chunks that exist. After a failover, a membership can have the key of a lost chunk. */
+    /** Reads the chunks that exist. After a failover, a pointer can have the key of a lost chunk. */
     static List<Chunk> read(SyncMap<byte[]> map, List<String> keys) {
         return keys.isEmpty()
                 ? List.of()
                 : map.read(Selection.keys(keys)).entries().stream()
-                        .filter(entry -> !Membership.matches(entry))
+                        .filter(entry -> !GroupPointer.matches(entry))
                         .map(Chunk::of)
                         .toList();
     }

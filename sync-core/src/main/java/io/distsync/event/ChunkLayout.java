@@ -18,7 +18,7 @@ final class ChunkLayout {
 
     private final List<Draft> drafts = new ArrayList<>();
     private final Map<String, Placement> placements;
-    private final Map<String, Membership> memberships = new LinkedHashMap<>();
+    private final Map<String, GroupPointer> pointers = new LinkedHashMap<>();
     private final @Nullable Group extendedGroup;
 
     /** A chunk that can still grow. */
@@ -66,7 +66,7 @@ final class ChunkLayout {
             if (draft != null
                     && (draft.events + each.events().size() > Chunk.MAX_EVENTS
                             || draft.bytes >= GroupRule.FULL_CHUNK_BYTES)) {
-                extended = extended.withChunk(Arrays.copyOf(counts, group.members() + memberships.size()));
+                extended = extended.withChunk(Arrays.copyOf(counts, group.members() + pointers.size()));
                 Arrays.fill(counts, 0);
                 draft = null;
             }
@@ -75,19 +75,19 @@ final class ChunkLayout {
             }
             counts[addMember(group, each, draft)] = each.events().size();
         }
-        return draft == null ? null : extended.withChunk(Arrays.copyOf(counts, group.members() + memberships.size()));
+        return draft == null ? null : extended.withChunk(Arrays.copyOf(counts, group.members() + pointers.size()));
     }
 
     private int addMember(Group group, Addition addition, Draft draft) {
         Tail tail = addition.tail();
         boolean joins = !tail.isIn(group);
         int member = joins
-                ? group.members() + memberships.size()
+                ? group.members() + pointers.size()
                 : Objects.requireNonNull(tail.shared()).member();
         Run run =
                 new Run(addition.stream(), tail.number() + 1, joins ? tail.first() : Run.CONTINUED, addition.events());
         if (joins) {
-            memberships.put(Keys.chunk(run.stream(), run.first()), new Membership(group.key(), member));
+            pointers.put(Keys.chunk(run.stream(), run.first()), new GroupPointer(group.key(), member));
         }
         draft.bytes += addition.bytes() + run.stream().length();
         place(run, draft, member);
@@ -127,7 +127,7 @@ final class ChunkLayout {
         if (drafts.isEmpty()) {
             return;
         }
-        memberships.forEach((key, membership) -> commit.put(key, membership.encode()));
+        pointers.forEach((key, pointer) -> commit.put(key, pointer.encode()));
         if (extendedGroup != null) {
             commit.put(extendedGroup.key(), extendedGroup.encode());
         }

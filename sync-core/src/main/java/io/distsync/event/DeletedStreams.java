@@ -52,7 +52,7 @@ final class DeletedStreams {
         }
         List<MapEntry<byte[]>> entries =
                 topic.map().read(Selection.first(Keys.stream(stream), 3)).entries();
-        if (entries.size() != 2 || Membership.matches(entries.get(1))) {
+        if (entries.size() != 2 || GroupPointer.matches(entries.get(1))) {
             return;
         }
         Chunk last = Chunk.of(entries.get(1));

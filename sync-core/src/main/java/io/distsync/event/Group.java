@@ -38,11 +38,11 @@ record Group(String key, Version version, int members, int chunks, byte[] conten
                 in -> new Group(key, stored.version(), in.readUnsignedByte(), in.readUnsignedByte(), in.readBytes()));
     }
 
-    /** Reads the existing groups of the memberships among the entries, by key. */
+    /** Reads the existing groups of the pointers among the entries, by key. */
     static Map<String, Group> read(SyncMap<byte[]> map, List<MapEntry<byte[]>> entries) {
         List<String> keys = entries.stream()
-                .filter(Membership::matches)
-                .map(entry -> Membership.of(entry).group())
+                .filter(GroupPointer::matches)
+                .map(entry -> GroupPointer.of(entry).group())
                 .distinct()
                 .toList();
         return keys.isEmpty()

@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Decides which streams of a commit share their chunks. The cost of a commit depends mainly on its number of entries.
- * A membership costs one entry, so it pays off only for a stream that soon receives further small appends.
+ * A pointer costs one entry, so it pays off only for a stream that soon receives further small appends.
  */
 final class GroupRule {
 

@@ -18,7 +18,7 @@ record IndexItem(String key, int events, int size, long revision, Version index)
     /** The approximate memory that a store needs for an entry in addition to its key and value. */
     static final int ENTRY_OVERHEAD = 300;
 
-    /** Estimates the memory of a chunk. A shared chunk also accounts for the memberships that start with it. */
+    /** Estimates the memory of a chunk. A shared chunk also accounts for the pointers that start with it. */
     static int sizeOf(String key, List<Run> runs) {
         boolean shared = Keys.isOfGroup(key);
         boolean startsGroup = shared && Keys.numberOf(key) == 0;

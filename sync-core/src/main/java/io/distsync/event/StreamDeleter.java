@@ -53,7 +53,7 @@ record StreamDeleter(RawTopic topic, ProjectionRegistry projections, String stre
                         // Like the rewritten chunk of a stream, this defeats a command that was decided before.
                         commit.expect(shared.group(), shared.groupVersion())
                                 .expect(tailKey, tail.version())
-                                .put(tailKey, new Membership(shared.group(), shared.member()).encode());
+                                .put(tailKey, new GroupPointer(shared.group(), shared.member()).encode());
                     }
                     long added = earlier.version().isAbsent() ? DeletedStreams.markBytes(stream) : 0;
                     Totals.resize(commit, added + erase(commit, List.of(newest), last.number()));

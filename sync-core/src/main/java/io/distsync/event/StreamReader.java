@@ -21,7 +21,7 @@ import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Finds the chunks of one stream. It reads the entries of the stream, and follows memberships to shared chunks. */
+/** Finds the chunks of one stream. It reads the entries of the stream, and follows pointers to shared chunks. */
 record StreamReader(SyncMap<byte[]> map, String stream) {
 
     private static final int MAX_PAGE_CHUNKS = 64;
@@ -115,17 +115,17 @@ record StreamReader(SyncMap<byte[]> map, String stream) {
 
     /** Returns {@code null} if a group or a chunk is missing. */
     private @Nullable Page slices(MapPage<byte[]> page, int limit, UnaryOperator<Stream<Group.Extent>> wanted) {
-        if (page.entries().stream().noneMatch(Membership::matches)) {
+        if (page.entries().stream().noneMatch(GroupPointer::matches)) {
             return toPage(page.entries().stream().map(Chunk::of).toList(), Map.of(), page.more());
         }
         Map<String, Group> groups = Group.read(map, page.entries());
         List<String> keys = new ArrayList<>();
-        Map<String, Tail> memberships = new HashMap<>();
+        Map<String, Tail> pointers = new HashMap<>();
         for (MapEntry<byte[]> entry : page.entries()) {
             if (keys.size() > limit) {
                 break;
             }
-            if (!Membership.matches(entry)) {
+            if (!GroupPointer.matches(entry)) {
                 keys.add(entry.key());
                 continue;
             }
@@ -133,21 +133,21 @@ record StreamReader(SyncMap<byte[]> map, String stream) {
             if (tail == null) {
                 return null;
             }
-            Membership membership = Membership.of(entry);
-            memberships.put(membership.group(), tail);
-            Group group = Objects.requireNonNull(groups.get(membership.group()));
-            wanted.apply(group.extents(membership.member(), tail.first()).stream())
+            GroupPointer pointer = GroupPointer.of(entry);
+            pointers.put(pointer.group(), tail);
+            Group group = Objects.requireNonNull(groups.get(pointer.group()));
+            wanted.apply(group.extents(pointer.member(), tail.first()).stream())
                     .forEach(extent -> keys.add(Keys.sharedChunk(group.key(), extent.chunk())));
         }
         List<String> selected = keys.subList(0, Math.min(limit, keys.size()));
         List<Chunk> chunks = Chunk.read(map, selected);
-        return chunks.size() < selected.size() ? null : toPage(chunks, memberships, page.more() || keys.size() > limit);
+        return chunks.size() < selected.size() ? null : toPage(chunks, pointers, page.more() || keys.size() > limit);
     }
 
-    private Page toPage(List<Chunk> chunks, Map<String, Tail> memberships, boolean more) {
+    private Page toPage(List<Chunk> chunks, Map<String, Tail> pointers, boolean more) {
         List<Slice> slices = new ArrayList<>();
         for (Chunk chunk : chunks) {
-            Tail entry = Keys.isOfGroup(chunk.key()) ? memberships.get(Keys.groupOf(chunk.key())) : chunk.tail();
+            Tail entry = Keys.isOfGroup(chunk.key()) ? pointers.get(Keys.groupOf(chunk.key())) : chunk.tail();
             slices.add(new Slice(Objects.requireNonNull(entry), chunk, chunk.eventsOf(stream)));
         }
         return new Page(slices, more);

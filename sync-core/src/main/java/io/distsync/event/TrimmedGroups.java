@@ -67,21 +67,20 @@ final class TrimmedGroups {
         }
         Map<String, byte[]> replacements = replacements(chunks);
         // A stream that was deleted and trimmed starts again, so it can have a new entry under the same key.
-        List<MapEntry<byte[]>> memberships =
+        List<MapEntry<byte[]>> pointers =
                 topic.map().read(Selection.keys(List.copyOf(replacements.keySet()))).entries().stream()
-                        .filter(entry -> Membership.matches(entry)
-                                && Membership.of(entry).group().equals(group.key()))
+                        .filter(entry -> GroupPointer.matches(entry)
+                                && GroupPointer.of(entry).group().equals(group.key()))
                         .toList();
         topic.commit(commit -> {
             commit.expect(group.key(), group.version()).expect(Keys.TRIMMED, trimMark.version());
-            memberships.forEach(
-                    entry -> commit.put(entry.key(), Objects.requireNonNull(replacements.get(entry.key()))));
+            pointers.forEach(entry -> commit.put(entry.key(), Objects.requireNonNull(replacements.get(entry.key()))));
             keys.forEach(commit::delete);
             commit.delete(group.key()).delete(Keys.seal(group.key())).delete(Keys.TRIMMED_GROUPS + group.key());
         });
     }
 
-    /** Returns a chunk of tombstones for the key of each membership. It keeps the stream's version and last position. */
+    /** Returns a chunk of tombstones for the key of each pointer. It keeps the stream's version and last position. */
     private static Map<String, byte[]> replacements(List<Chunk> chunks) {
         Map<String, byte[]> replacements = new HashMap<>();
         chunks.stream()

@@ -38,7 +38,7 @@ final class MemberDriver {
     private final Timers proposalTimer;
     private final Timers leaveTimer;
     private final GroupWriter writer;
-    private final Membership membership;
+    private final MemberLease memberLease;
     private final LocalShards shards;
     private final ProposalSchedule proposals;
     private final Runnable onTerminated;
@@ -65,7 +65,7 @@ final class MemberDriver {
         leaveTimer = new Timers(mailbox, runtime.scheduler());
         var entries = new LeasedEntry.Context<>(view.map(), runtime.keeper(), mailbox::post);
         writer = new GroupWriter(view, entries, runtime.scheduler(), this::requestStep, this::terminate);
-        membership = new Membership(entries, writer, settings.options().lease(), this::onLeaseLost);
+        memberLease = new MemberLease(entries, writer, settings.options().lease(), this::onLeaseLost);
         shards = new LocalShards(runtime, view, settings, this::requestStep);
         proposals = new ProposalSchedule(settings.options());
     }
@@ -84,7 +84,7 @@ final class MemberDriver {
             return Role.OBSERVER;
         }
         int count = view.state().assignment().count();
-        if (!membership.isValid() || count == 0) {
+        if (!memberLease.isValid() || count == 0) {
             return Role.JOINING;
         }
         return count == member.count() ? Role.MEMBER : Role.COUNT_MISMATCH;
@@ -148,31 +148,31 @@ final class MemberDriver {
             return;
         }
         if (!member.requestsShards() && shards.isEmpty()) {
-            membership.end();
+            memberLease.end();
         }
-        if (membership.hasFormerEntry()) {
-            membership.removeFormerEntry();
-        } else if (membership.isJoined()) {
+        if (memberLease.hasFormerEntry()) {
+            memberLease.removeFormerEntry();
+        } else if (memberLease.isJoined()) {
             follow(view.state());
         } else if (member.requestsShards()) {
-            membership.join(member);
+            memberLease.join(member);
         } else if (phase == Phase.LEAVING) {
             terminate();
         }
     }
 
     private void follow(GroupState state) {
-        Member stored = state.members().get(membership.id());
+        Member stored = state.members().get(memberLease.id());
         if (writer.isViewBehind()) {
             writer.scheduleRewindCheck();
         } else if (stored == null) {
             // Only the store can confirm the loss, because the view may show a history that the store has lost.
-            var unused = membership.lease().renewNow(null);
+            var unused = memberLease.lease().renewNow(null);
         } else if (!stored.equals(member)) {
-            writer.commit(GroupCommits.update(membership.id(), member));
-        } else if (membership.isValid()) {
+            writer.commit(GroupCommits.update(memberLease.id(), member));
+        } else if (memberLease.isValid()) {
             logMismatch(state);
-            Self self = new Self(membership.id(), member, shards.ownerships(), shards.backingOff());
+            Self self = new Self(memberLease.id(), member, shards.ownerships(), shards.backingOff());
             perform(OwnershipRule.next(self, state), state);
         }
     }
@@ -181,7 +181,7 @@ final class MemberDriver {
         plan.stop().forEach(shards::stop);
         proposalTimer.cancelAll();
         Duration untilProposal =
-                proposals.remaining(state, membership.id(), runtime.time().nanos());
+                proposals.remaining(state, memberLease.id(), runtime.time().nanos());
         if (Duration.ZERO.equals(untilProposal)) {
             assign(Objects.requireNonNull(state.proposal()).assignment(), state);
         } else if (!plan.release().isEmpty()) {
@@ -198,10 +198,10 @@ final class MemberDriver {
     }
 
     private void acquire(List<ShardEntry> entries, GroupState state) {
-        LeasedEntry<Stored> lease = membership.lease();
+        LeasedEntry<Stored> lease = memberLease.lease();
         FencingToken generation = state.generation();
         writer.commit(
-                GroupCommits.acquire(membership.id(), entries, state.assignmentVersion()), List.of(), committed -> {
+                GroupCommits.acquire(memberLease.id(), entries, state.assignmentVersion()), List.of(), committed -> {
                     if (lease.isValid() && member.requestsShards()) {
                         Map<Integer, Ownership> ownerships = new TreeMap<>();
                         for (int i = 0; i < entries.size(); i++) {
@@ -243,7 +243,7 @@ final class MemberDriver {
             phase = Phase.TERMINATED;
             member = member.withWeight(0);
             writer.stop();
-            membership.end();
+            memberLease.end();
             shards.abandon();
             proposalTimer.cancelAll();
             leaveTimer.cancelAll();

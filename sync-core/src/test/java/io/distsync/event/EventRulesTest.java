@@ -63,7 +63,7 @@ class EventRulesTest {
         assertThat(Chunk.encode(Keys.sharedChunk("g", 0), null, runs))
                 .asHexString()
                 .isEqualTo("0200" + "0161" + "AC02" + "08" + "01" + "0109");
-        assertThat(new Membership("g", 3).encode()).asHexString().isEqualTo("024D" + "0167" + "03");
+        assertThat(new GroupPointer("g", 3).encode()).asHexString().isEqualTo("024D" + "0167" + "03");
         assertThat(Group.create().withChunk(new int[] {1, 2}).encode())
                 .asHexString()
                 .isEqualTo("02" + "02" + "01" + "02010D");

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * The leased entry of a member. The member takes a new id whenever its lease ends, so the ownerships under an earlier
  * id never become valid again.
  */
-final class Membership {
+final class MemberLease {
 
     /* Threads. The group's mailbox calls all methods and the loss callback. Any thread may call isValid(). */
 
@@ -28,7 +28,7 @@ final class Membership {
     /** An id whose lease has ended locally, but whose entry may still exist. */
     private @Nullable String formerId;
 
-    Membership(LeasedEntry.Context<Stored> entries, GroupWriter writer, Duration ttl, Consumer<LossReason> onLost) {
+    MemberLease(LeasedEntry.Context<Stored> entries, GroupWriter writer, Duration ttl, Consumer<LossReason> onLost) {
         this.entries = entries;
         this.writer = writer;
         this.ttl = ttl;

@@ -8,7 +8,7 @@ import io.distsync.MapEntry;
  * @param group the key of the group
  * @param member the number that identifies the stream within the group
  */
-record Membership(String group, int member) {
+record GroupPointer(String group, int member) {
 
     /** A chunk has 0 or 1 in this place. */
     private static final byte TAG = 'M';
@@ -17,10 +17,10 @@ record Membership(String group, int member) {
         return entry.value().length > 1 && entry.value()[1] == TAG;
     }
 
-    static Membership of(MapEntry<byte[]> entry) {
+    static GroupPointer of(MapEntry<byte[]> entry) {
         return Binary.decode(entry.key(), entry.value(), in -> {
             in.readUnsignedByte(); // the tag
-            return new Membership(in.readText(), in.readUnsignedByte());
+            return new GroupPointer(in.readText(), in.readUnsignedByte());
         });
     }
 
