@@ -16,7 +16,7 @@ import java.util.Set;
  */
 final class AppendPlan {
 
-    /** The group, the index entry and {@link Keys#APPENDED}. This also covers the two checks of the group. */
+    /** The cohort, the index entry and {@link Keys#APPENDED}. This also covers the two checks of the cohort. */
     static final int OWN_MUTATIONS = 3;
 
     /** A seal and a pointer. With at least one chunk, this also covers the three checks of a {@link Tail}. */
@@ -25,7 +25,7 @@ final class AppendPlan {
     private final List<Addition> additions = new ArrayList<>();
     private final List<Verdict> verdicts;
     private final Map<String, Receipt> receipts = new HashMap<>();
-    private final GroupRule.Division division;
+    private final CohortRule.Division division;
     private final ChunkLayout layout;
 
     /**
@@ -39,7 +39,7 @@ final class AppendPlan {
     AppendPlan(List<PendingAppend> batch, Tails tails, int maxPayloadBytes) {
         verdicts = new ArrayList<>(batch.size());
         Addition addition = null;
-        long bytes = GroupRule.RESERVED_BYTES;
+        long bytes = CohortRule.RESERVED_BYTES;
         for (PendingAppend pending : batch) {
             if (addition == null || !addition.stream().equals(pending.stream())) {
                 addition = tails.startAddition(pending.stream());
@@ -49,8 +49,8 @@ final class AppendPlan {
             bytes += pending.append().payloadBytes();
         }
         division = bytes > maxPayloadBytes
-                ? GroupRule.Division.withoutGroup(additions)
-                : GroupRule.divide(additions, tails.group(), Group::create);
+                ? CohortRule.Division.withoutCohort(additions)
+                : CohortRule.divide(additions, tails.cohort(), Cohort::create);
         layout = new ChunkLayout(division);
     }
 
@@ -64,29 +64,29 @@ final class AppendPlan {
     }
 
     void writeTo(CommitBuilder<byte[]> commit, LeaseOptions receiptLease) {
-        Group group = division.group();
-        if (group != null && !division.shared().isEmpty()) {
-            commit.expect(group.key(), group.version()).expectAbsent(Keys.seal(group.key()));
+        Cohort cohort = division.cohort();
+        if (cohort != null && !division.shared().isEmpty()) {
+            commit.expect(cohort.key(), cohort.version()).expectAbsent(Keys.seal(cohort.key()));
         }
-        Set<Check.VersionIs> formerGroups = new HashSet<>();
+        Set<Check.VersionIs> formerCohorts = new HashSet<>();
         Set<String> seals = new HashSet<>();
         for (Addition each : additions) {
             Tail tail = each.tail();
-            if (group != null && tail.isIn(group)) {
+            if (cohort != null && tail.isIn(cohort)) {
                 continue;
             }
             commit.expect(Keys.chunk(each.stream(), tail.first()), tail.version())
                     .expectAbsent(Keys.chunk(each.stream(), tail.number() + 1));
             Tail.Shared former = tail.shared();
             if (former != null) {
-                formerGroups.add(new Check.VersionIs(former.group(), former.groupVersion()));
+                formerCohorts.add(new Check.VersionIs(former.cohort(), former.cohortVersion()));
                 if (!each.events().isEmpty()) {
-                    seals.add(former.group());
+                    seals.add(former.cohort());
                 }
             }
         }
-        formerGroups.forEach(check -> commit.expect(check.key(), check.version()));
-        seals.forEach(former -> Group.seal(commit, former));
+        formerCohorts.forEach(check -> commit.expect(check.key(), check.version()));
+        seals.forEach(former -> Cohort.seal(commit, former));
         receipts.forEach((key, receipt) -> commit.expectAbsent(key).put(key, receipt.encode(), receiptLease));
         layout.writeTo(commit);
     }
@@ -95,7 +95,7 @@ final class AppendPlan {
         return verdicts.get(index);
     }
 
-    GroupRule.Division division() {
+    CohortRule.Division division() {
         return division;
     }
 
@@ -103,11 +103,11 @@ final class AppendPlan {
         return layout;
     }
 
-    /** Returns the streams whose assumed tails are in the group. */
-    List<String> membersOf(String group) {
+    /** Returns the streams whose assumed tails are in the cohort. */
+    List<String> membersOf(String cohort) {
         return additions.stream()
                 .filter(each -> each.tail().shared() != null
-                        && each.tail().shared().group().equals(group))
+                        && each.tail().shared().cohort().equals(cohort))
                 .map(Addition::stream)
                 .toList();
     }

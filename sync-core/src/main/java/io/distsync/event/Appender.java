@@ -89,7 +89,7 @@ final class Appender {
             try {
                 queue.putBack(commitWithRetries(batch));
             } catch (RuntimeException | Error e) {
-                tails.endGroup();
+                tails.endCohort();
                 batch.forEach(each -> each.fail(new OutcomeUnknownException("unexpected error during an append", e)));
             }
             tails.evictEldest();
@@ -134,7 +134,7 @@ final class Appender {
             Selection selection = contendedStream == null ? Selection.none() : Tail.selection(contendedStream);
             outcome = topic.commit(commit -> plan.writeTo(commit.select(selection), receiptLease));
         } catch (SyncException e) {
-            tails.endGroup();
+            tails.endCohort();
             batch.forEach(each -> each.fail(e));
             return Retry.NONE;
         }
@@ -196,10 +196,10 @@ final class Appender {
                 .toList();
         removeOverdue(batch);
         if (!batch.isEmpty()) {
-            Map<String, Group> groups = Group.read(topic.map(), entries);
-            // If a trim has just removed a group, the empty tail causes a conflict and another read.
+            Map<String, Cohort> cohorts = Cohort.read(topic.map(), entries);
+            // If a trim has just removed a cohort, the empty tail causes a conflict and another read.
             reads.forEach((stream, read) ->
-                    tails.assume(stream, Objects.requireNonNullElse(Tail.of(read.join(), groups), Tail.EMPTY)));
+                    tails.assume(stream, Objects.requireNonNullElse(Tail.of(read.join(), cohorts), Tail.EMPTY)));
         }
     }
 
@@ -233,9 +233,9 @@ final class Appender {
                 receipts.put(
                         key,
                         Receipt.of(key, Objects.requireNonNull(failed.current()).value()));
-            } else if (Keys.isOfGroup(key)) {
-                staleStreams.addAll(plan.membersOf(Keys.groupOf(key)));
-                stopGroup(Keys.groupOf(key));
+            } else if (Keys.isOfCohort(key)) {
+                staleStreams.addAll(plan.membersOf(Keys.cohortOf(key)));
+                stopCohort(Keys.cohortOf(key));
             } else {
                 staleStreams.add(Keys.streamOf(key));
             }
@@ -254,15 +254,15 @@ final class Appender {
         return retry;
     }
 
-    /** Keeps a group from growing, because appends to its other members could defeat every retry. */
-    private void stopGroup(String key) {
-        Group open = tails.group();
+    /** Keeps a cohort from growing, because appends to its other members could defeat every retry. */
+    private void stopCohort(String key) {
+        Cohort open = tails.cohort();
         if (open != null && open.key().equals(key)) {
-            tails.endGroup();
+            tails.endCohort();
             return;
         }
         try {
-            var unused = topic.map().commitAsync(commit -> Group.seal(commit.expectExists(key), key));
+            var unused = topic.map().commitAsync(commit -> Cohort.seal(commit.expectExists(key), key));
         } catch (SyncException closed) {
             // The next attempt reports the failure as not applied.
         }

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The entry that holds events of one commit. A stream's own chunk has one run, and its key contains the stream and the
- * first number. A shared chunk belongs to a {@link Group} and has runs of several streams.
+ * first number. A shared chunk belongs to a {@link Cohort} and has runs of several streams.
  *
  * <p>The position of an event is the chunk's original version with a scaled revision: the last event has {@link
  * #MAX_EVENTS} times the revision, and the earlier events count down from there.
@@ -31,7 +31,7 @@ record Chunk(String key, Version version, Version end, List<Run> runs) {
 
     /** Encodes a chunk. The end is {@code null} for a new chunk, whose version determines its positions. */
     static byte[] encode(String key, @Nullable Version end, List<Run> runs) {
-        boolean shared = Keys.isOfGroup(key);
+        boolean shared = Keys.isOfCohort(key);
         return Binary.encode(IndexItem.sizeOf(key, runs), out -> {
             out.writeByte(end == null ? 0 : 1);
             if (end != null) {
@@ -53,7 +53,7 @@ record Chunk(String key, Version version, Version end, List<Run> runs) {
 
     static Chunk of(MapEntry<byte[]> entry) {
         String key = entry.key();
-        boolean shared = Keys.isOfGroup(key);
+        boolean shared = Keys.isOfCohort(key);
         Version version = entry.versioned().version();
         return Binary.decode(key, entry.value(), in -> {
             Version end = in.readUnsignedByte() == 1 ? in.readVersion() : position(version, 0);
@@ -77,7 +77,7 @@ record Chunk(String key, Version version, Version end, List<Run> runs) {
         return keys.isEmpty()
                 ? List.of()
                 : map.read(Selection.keys(keys)).entries().stream()
-                        .filter(entry -> !GroupPointer.matches(entry))
+                        .filter(entry -> !CohortPointer.matches(entry))
                         .map(Chunk::of)
                         .toList();
     }

@@ -18,8 +18,8 @@ final class ChunkLayout {
 
     private final List<Draft> drafts = new ArrayList<>();
     private final Map<String, Placement> placements;
-    private final Map<String, GroupPointer> pointers = new LinkedHashMap<>();
-    private final @Nullable Group extendedGroup;
+    private final Map<String, CohortPointer> pointers = new LinkedHashMap<>();
+    private final @Nullable Cohort extendedCohort;
 
     /** A chunk that can still grow. */
     private static final class Draft {
@@ -37,7 +37,7 @@ final class ChunkLayout {
      * The place of a run.
      *
      * @param through the number of events in the chunk up to the end of the run
-     * @param member the stream's number in the group, or -1 for its own chunk
+     * @param member the stream's number in the cohort, or -1 for its own chunk
      * @param earlier the stream's previous run in this commit
      */
     private record Placement(
@@ -47,47 +47,47 @@ final class ChunkLayout {
             int member,
             @Nullable Placement earlier) {}
 
-    ChunkLayout(GroupRule.Division division) {
+    ChunkLayout(CohortRule.Division division) {
         placements = new HashMap<>(
                 2 * (division.shared().size() + division.separate().size()));
-        extendedGroup = division.group() == null ? null : addShared(division.group(), division.shared());
+        extendedCohort = division.cohort() == null ? null : addShared(division.cohort(), division.shared());
         division.separate().forEach(this::addSeparate);
     }
 
-    /** Returns the extended group, or {@code null} if it receives no events. */
-    private @Nullable Group addShared(Group group, List<Addition> additions) {
-        Group extended = group;
+    /** Returns the extended cohort, or {@code null} if it receives no events. */
+    private @Nullable Cohort addShared(Cohort cohort, List<Addition> additions) {
+        Cohort extended = cohort;
         Draft draft = null;
-        int[] counts = new int[GroupRule.MAX_MEMBERS];
+        int[] counts = new int[CohortRule.MAX_MEMBERS];
         for (Addition each : additions) {
             if (each.events().isEmpty()) {
                 continue;
             }
             if (draft != null
                     && (draft.events + each.events().size() > Chunk.MAX_EVENTS
-                            || draft.bytes >= GroupRule.FULL_CHUNK_BYTES)) {
-                extended = extended.withChunk(Arrays.copyOf(counts, group.members() + pointers.size()));
+                            || draft.bytes >= CohortRule.FULL_CHUNK_BYTES)) {
+                extended = extended.withChunk(Arrays.copyOf(counts, cohort.members() + pointers.size()));
                 Arrays.fill(counts, 0);
                 draft = null;
             }
             if (draft == null) {
-                draft = startChunk(Keys.sharedChunk(group.key(), extended.chunks()));
+                draft = startChunk(Keys.sharedChunk(cohort.key(), extended.chunks()));
             }
-            counts[addMember(group, each, draft)] = each.events().size();
+            counts[addMember(cohort, each, draft)] = each.events().size();
         }
-        return draft == null ? null : extended.withChunk(Arrays.copyOf(counts, group.members() + pointers.size()));
+        return draft == null ? null : extended.withChunk(Arrays.copyOf(counts, cohort.members() + pointers.size()));
     }
 
-    private int addMember(Group group, Addition addition, Draft draft) {
+    private int addMember(Cohort cohort, Addition addition, Draft draft) {
         Tail tail = addition.tail();
-        boolean joins = !tail.isIn(group);
+        boolean joins = !tail.isIn(cohort);
         int member = joins
-                ? group.members() + pointers.size()
+                ? cohort.members() + pointers.size()
                 : Objects.requireNonNull(tail.shared()).member();
         Run run =
                 new Run(addition.stream(), tail.number() + 1, joins ? tail.first() : Run.CONTINUED, addition.events());
         if (joins) {
-            pointers.put(Keys.chunk(run.stream(), run.first()), new GroupPointer(group.key(), member));
+            pointers.put(Keys.chunk(run.stream(), run.first()), new CohortPointer(cohort.key(), member));
         }
         draft.bytes += addition.bytes() + run.stream().length();
         place(run, draft, member);
@@ -128,8 +128,8 @@ final class ChunkLayout {
             return;
         }
         pointers.forEach((key, pointer) -> commit.put(key, pointer.encode()));
-        if (extendedGroup != null) {
-            commit.put(extendedGroup.key(), extendedGroup.encode());
+        if (extendedCohort != null) {
+            commit.put(extendedCohort.key(), extendedCohort.encode());
         }
         Map<String, List<Run>> index = new LinkedHashMap<>();
         long bytes = IndexItem.ENTRY_OVERHEAD;
@@ -150,19 +150,19 @@ final class ChunkLayout {
     final class Stored {
 
         private final Map<String, Version> versions = new HashMap<>();
-        private final @Nullable Group group;
+        private final @Nullable Cohort cohort;
 
         private Stored(CommitOutcome.Committed<byte[]> committed) {
             committed
                     .written()
                     .forEach(each -> versions.put(each.key(), each.versioned().version()));
-            group = extendedGroup == null ? null : extendedGroup.at(versionOf(extendedGroup.key()));
+            cohort = extendedCohort == null ? null : extendedCohort.at(versionOf(extendedCohort.key()));
         }
 
-        /** Returns the group if the commit has extended it. */
+        /** Returns the cohort if the commit has extended it. */
         @Nullable
-        Group group() {
-            return group;
+        Cohort cohort() {
+            return cohort;
         }
 
         Version position(String stream, long number) {
@@ -181,10 +181,10 @@ final class ChunkLayout {
                 return addition.tail();
             }
             Run run = place.run();
-            if (group == null || place.member() < 0) {
+            if (cohort == null || place.member() < 0) {
                 return new Tail(run.first(), run.last(), versionOf(place.chunk().key), null);
             }
-            Tail.Shared shared = new Tail.Shared(group.key(), place.member(), group.version());
+            Tail.Shared shared = new Tail.Shared(cohort.key(), place.member(), cohort.version());
             return run.startsEntry()
                     ? new Tail(run.first(), run.last(), versionOf(Keys.chunk(run.stream(), run.first())), shared)
                     : new Tail(

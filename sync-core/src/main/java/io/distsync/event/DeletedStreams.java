@@ -40,7 +40,7 @@ final class DeletedStreams {
         Deletion deletion = Deletion.read(topic.map(), stream);
         Version trimmed = TrimMark.read(topic.map()).position();
         if (trimmed.isNewerThan(deletion.position())) {
-            TrimmedGroups.remove(topic); // An interrupted trim may have left a group that refers to the stream.
+            TrimmedCohorts.remove(topic); // An interrupted trim may have left a cohort that refers to the stream.
             removeIfTrimmed(topic, stream, deletion, trimmed);
         }
     }
@@ -52,7 +52,7 @@ final class DeletedStreams {
         }
         List<MapEntry<byte[]>> entries =
                 topic.map().read(Selection.first(Keys.stream(stream), 3)).entries();
-        if (entries.size() != 2 || GroupPointer.matches(entries.get(1))) {
+        if (entries.size() != 2 || CohortPointer.matches(entries.get(1))) {
             return;
         }
         Chunk last = Chunk.of(entries.get(1));

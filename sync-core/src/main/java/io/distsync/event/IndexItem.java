@@ -20,9 +20,9 @@ record IndexItem(String key, int events, int size, long revision, Version index)
 
     /** Estimates the memory of a chunk. A shared chunk also accounts for the pointers that start with it. */
     static int sizeOf(String key, List<Run> runs) {
-        boolean shared = Keys.isOfGroup(key);
-        boolean startsGroup = shared && Keys.numberOf(key) == 0;
-        int size = (startsGroup ? 3 : 1) * sizeOfEntry(key); // includes the group and its seal
+        boolean shared = Keys.isOfCohort(key);
+        boolean startsCohort = shared && Keys.numberOf(key) == 0;
+        int size = (startsCohort ? 3 : 1) * sizeOfEntry(key); // includes the cohort and its seal
         for (Run run : runs) {
             if (shared) {
                 size += Long.BYTES + run.stream().length() + (run.startsEntry() ? sizeOfEntry(run.stream()) : 0);

@@ -24,10 +24,10 @@ final class Keys {
     /** The prefix of each {@link Deletion}. */
     static final String DELETIONS = "d:";
 
-    /** The prefix of the entries that name the groups with trimmed events. */
-    static final String TRIMMED_GROUPS = "t:";
+    /** The prefix of the entries that name the cohorts with trimmed events. */
+    static final String TRIMMED_COHORTS = "t:";
 
-    private static final String GROUPS = "g";
+    private static final String COHORTS = "g";
 
     private Keys() {}
 
@@ -59,29 +59,29 @@ final class Keys {
         return Long.parseLong(chunkKey, chunkKey.lastIndexOf('/') + 2, chunkKey.length(), 10);
     }
 
-    static String group(UUID id) {
-        return GROUPS + id.toString().replace("-", "");
+    static String cohort(UUID id) {
+        return COHORTS + id.toString().replace("-", "");
     }
 
-    static String sharedChunk(String group, int index) {
-        return group + "/" + sortable(index);
+    static String sharedChunk(String cohort, int index) {
+        return cohort + "/" + sortable(index);
     }
 
-    /** Returns the key whose existence closes the group for further events. */
-    static String seal(String group) {
-        return group + "/sealed";
+    /** Returns the key whose existence closes the cohort for further events. */
+    static String seal(String cohort) {
+        return cohort + "/sealed";
     }
 
-    /** Returns whether this is the key of a group, a shared chunk or a seal. */
-    static boolean isOfGroup(String key) {
-        return key.startsWith(GROUPS);
+    /** Returns whether this is the key of a cohort, a shared chunk or a seal. */
+    static boolean isOfCohort(String key) {
+        return key.startsWith(COHORTS);
     }
 
     static boolean isSharedChunk(String key) {
-        return isOfGroup(key) && key.contains("/") && !key.equals(seal(groupOf(key)));
+        return isOfCohort(key) && key.contains("/") && !key.equals(seal(cohortOf(key)));
     }
 
-    static String groupOf(String key) {
+    static String cohortOf(String key) {
         int slash = key.indexOf('/');
         return slash < 0 ? key : key.substring(0, slash);
     }

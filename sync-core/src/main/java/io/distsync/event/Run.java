@@ -10,7 +10,7 @@ import java.util.List;
  */
 record Run(String stream, long first, long previous, List<byte[]> events) {
 
-    /** Marks a run that adds no entry to its stream, because the stream already has a {@link GroupPointer}. */
+    /** Marks a run that adds no entry to its stream, because the stream already has a {@link CohortPointer}. */
     static final long CONTINUED = -1;
 
     long last() {

@@ -51,9 +51,9 @@ record StreamDeleter(RawTopic topic, ProjectionRegistry projections, String stre
                             .put(Keys.deletion(stream), Deletion.encode(last));
                     if (shared != null) {
                         // Like the rewritten chunk of a stream, this defeats a command that was decided before.
-                        commit.expect(shared.group(), shared.groupVersion())
+                        commit.expect(shared.cohort(), shared.cohortVersion())
                                 .expect(tailKey, tail.version())
-                                .put(tailKey, new GroupPointer(shared.group(), shared.member()).encode());
+                                .put(tailKey, new CohortPointer(shared.cohort(), shared.member()).encode());
                     }
                     long added = earlier.version().isAbsent() ? DeletedStreams.markBytes(stream) : 0;
                     Totals.resize(commit, added + erase(commit, List.of(newest), last.number()));
@@ -61,8 +61,8 @@ record StreamDeleter(RawTopic topic, ProjectionRegistry projections, String stre
                 .isCommitted();
         if (!marked && shared != null) {
             // Appends to the other members could defeat every retry.
-            var unused =
-                    topic.map().commitAsync(commit -> Group.seal(commit.expectExists(shared.group()), shared.group()));
+            var unused = topic.map()
+                    .commitAsync(commit -> Cohort.seal(commit.expectExists(shared.cohort()), shared.cohort()));
         }
         return marked;
     }

@@ -47,7 +47,7 @@ record StreamReader(SyncMap<byte[]> map, String stream) {
 
     /** Returns the last entry that starts at or before the number. */
     Tail entryAt(long number) {
-        return resolve(() -> entriesThrough(number, 1), page -> Tail.of(page, Group.read(map, page.entries())));
+        return resolve(() -> entriesThrough(number, 1), page -> Tail.of(page, Cohort.read(map, page.entries())));
     }
 
     /** Reads the chunks that start at or before the number, newest first. */
@@ -59,7 +59,7 @@ record StreamReader(SyncMap<byte[]> map, String stream) {
                         page,
                         chunks,
                         extents -> extents.filter(extent -> extent.first() <= number)
-                                .sorted(Comparator.comparingLong(Group.Extent::first)
+                                .sorted(Comparator.comparingLong(Cohort.Extent::first)
                                         .reversed())));
     }
 
@@ -113,31 +113,31 @@ record StreamReader(SyncMap<byte[]> map, String stream) {
         }
     }
 
-    /** Returns {@code null} if a group or a chunk is missing. */
-    private @Nullable Page slices(MapPage<byte[]> page, int limit, UnaryOperator<Stream<Group.Extent>> wanted) {
-        if (page.entries().stream().noneMatch(GroupPointer::matches)) {
+    /** Returns {@code null} if a cohort or a chunk is missing. */
+    private @Nullable Page slices(MapPage<byte[]> page, int limit, UnaryOperator<Stream<Cohort.Extent>> wanted) {
+        if (page.entries().stream().noneMatch(CohortPointer::matches)) {
             return toPage(page.entries().stream().map(Chunk::of).toList(), Map.of(), page.more());
         }
-        Map<String, Group> groups = Group.read(map, page.entries());
+        Map<String, Cohort> cohorts = Cohort.read(map, page.entries());
         List<String> keys = new ArrayList<>();
         Map<String, Tail> pointers = new HashMap<>();
         for (MapEntry<byte[]> entry : page.entries()) {
             if (keys.size() > limit) {
                 break;
             }
-            if (!GroupPointer.matches(entry)) {
+            if (!CohortPointer.matches(entry)) {
                 keys.add(entry.key());
                 continue;
             }
-            Tail tail = Tail.of(entry, groups);
+            Tail tail = Tail.of(entry, cohorts);
             if (tail == null) {
                 return null;
             }
-            GroupPointer pointer = GroupPointer.of(entry);
-            pointers.put(pointer.group(), tail);
-            Group group = Objects.requireNonNull(groups.get(pointer.group()));
-            wanted.apply(group.extents(pointer.member(), tail.first()).stream())
-                    .forEach(extent -> keys.add(Keys.sharedChunk(group.key(), extent.chunk())));
+            CohortPointer pointer = CohortPointer.of(entry);
+            pointers.put(pointer.cohort(), tail);
+            Cohort cohort = Objects.requireNonNull(cohorts.get(pointer.cohort()));
+            wanted.apply(cohort.extents(pointer.member(), tail.first()).stream())
+                    .forEach(extent -> keys.add(Keys.sharedChunk(cohort.key(), extent.chunk())));
         }
         List<String> selected = keys.subList(0, Math.min(limit, keys.size()));
         List<Chunk> chunks = Chunk.read(map, selected);
@@ -147,7 +147,7 @@ record StreamReader(SyncMap<byte[]> map, String stream) {
     private Page toPage(List<Chunk> chunks, Map<String, Tail> pointers, boolean more) {
         List<Slice> slices = new ArrayList<>();
         for (Chunk chunk : chunks) {
-            Tail entry = Keys.isOfGroup(chunk.key()) ? pointers.get(Keys.groupOf(chunk.key())) : chunk.tail();
+            Tail entry = Keys.isOfCohort(chunk.key()) ? pointers.get(Keys.cohortOf(chunk.key())) : chunk.tail();
             slices.add(new Slice(Objects.requireNonNull(entry), chunk, chunk.eventsOf(stream)));
         }
         return new Page(slices, more);

@@ -10,7 +10,7 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The last entry of a stream, which is a chunk or a pointer. The stream is unchanged if the entry and its group have
+ * The last entry of a stream, which is a chunk or a pointer. The stream is unchanged if the entry and its cohort have
  * these versions, and no entry starts at the next number.
  *
  * @param first the number in the key of the entry
@@ -24,50 +24,50 @@ record Tail(
     /** The tail of a new stream. Number 0 is absent until the stream is trimmed. */
     static final Tail EMPTY = new Tail(0, 0, Version.ABSENT, null);
 
-    /** A {@link GroupPointer} and the version of its group. */
-    record Shared(String group, int member, Version groupVersion) {}
+    /** A {@link CohortPointer} and the version of its cohort. */
+    record Shared(String cohort, int member, Version cohortVersion) {}
 
     static Selection selection(String stream) {
         return Selection.last(Keys.stream(stream), 1);
     }
 
-    /** Returns {@code null} if the selected entry is a pointer whose group is not among the given groups. */
-    static @Nullable Tail of(MapPage<byte[]> selected, Map<String, Group> groups) {
-        return selected.entries().isEmpty() ? EMPTY : of(selected.entries().get(0), groups);
+    /** Returns {@code null} if the selected entry is a pointer whose cohort is not among the given cohorts. */
+    static @Nullable Tail of(MapPage<byte[]> selected, Map<String, Cohort> cohorts) {
+        return selected.entries().isEmpty() ? EMPTY : of(selected.entries().get(0), cohorts);
     }
 
-    static @Nullable Tail of(MapEntry<byte[]> entry, Map<String, Group> groups) {
-        if (!GroupPointer.matches(entry)) {
+    static @Nullable Tail of(MapEntry<byte[]> entry, Map<String, Cohort> cohorts) {
+        if (!CohortPointer.matches(entry)) {
             return Chunk.of(entry).tail();
         }
-        GroupPointer pointer = GroupPointer.of(entry);
-        Group group = groups.get(pointer.group());
+        CohortPointer pointer = CohortPointer.of(entry);
+        Cohort cohort = cohorts.get(pointer.cohort());
         long first = Keys.numberOf(entry.key());
-        List<Group.Extent> extents = group == null ? List.of() : group.extents(pointer.member(), first);
-        return group == null || extents.isEmpty()
+        List<Cohort.Extent> extents = cohort == null ? List.of() : cohort.extents(pointer.member(), first);
+        return cohort == null || extents.isEmpty()
                 ? null
                 : new Tail(
                         first,
                         extents.get(extents.size() - 1).last(),
                         entry.versioned().version(),
-                        new Shared(group.key(), pointer.member(), group.version()));
+                        new Shared(cohort.key(), pointer.member(), cohort.version()));
     }
 
-    /** Returns whether this is the tail of a member in exactly this version of the group. */
-    boolean isIn(Group group) {
+    /** Returns whether this is the tail of a member in exactly this version of the cohort. */
+    boolean isIn(Cohort cohort) {
         return shared != null
-                && shared.group().equals(group.key())
-                && shared.groupVersion().equals(group.version());
+                && shared.cohort().equals(cohort.key())
+                && shared.cohortVersion().equals(cohort.version());
     }
 
-    /** Returns the tail of a member after only other members have extended the group. */
-    Tail in(Group group) {
-        return isIn(group)
+    /** Returns the tail of a member after only other members have extended the cohort. */
+    Tail in(Cohort cohort) {
+        return isIn(cohort)
                 ? this
                 : new Tail(
                         first,
                         number,
                         version,
-                        new Shared(group.key(), Objects.requireNonNull(shared).member(), group.version()));
+                        new Shared(cohort.key(), Objects.requireNonNull(shared).member(), cohort.version()));
     }
 }

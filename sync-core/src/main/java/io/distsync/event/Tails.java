@@ -6,17 +6,17 @@ import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** The tails that a node assumes for its next commit, and its open group. An outdated tail only causes a conflict. Not thread-safe. */
+/** The tails that a node assumes for its next commit, and its open cohort. An outdated tail only causes a conflict. Not thread-safe. */
 final class Tails {
 
     private static final int MAX_CACHED = 10_000;
 
     private final Map<String, Known> cached = new LinkedHashMap<>(16, 0.75f, true);
 
-    /** Only this node's commits update these tails, so they are valid for the current version of the group. */
+    /** Only this node's commits update these tails, so they are valid for the current version of the cohort. */
     private final Map<String, Known> members = new HashMap<>();
 
-    private @Nullable Group group;
+    private @Nullable Cohort cohort;
     private long commits;
     private int pause;
     private long pausedUntil;
@@ -30,8 +30,8 @@ final class Tails {
     private record Known(Tail tail, int streak, long commit) {}
 
     @Nullable
-    Group group() {
-        return group;
+    Cohort cohort() {
+        return cohort;
     }
 
     /** Returns the assumed version of the stream, or -1 if it is unknown. */
@@ -44,8 +44,8 @@ final class Tails {
     Addition startAddition(String stream) {
         Known member = members.get(stream);
         Known known = member != null ? member : Objects.requireNonNull(cached.get(stream));
-        Tail tail = member != null && group != null ? member.tail().in(group) : known.tail();
-        return new Addition(stream, tail, commits >= pausedUntil && streak(known) == GroupRule.BUSY_ADDITIONS);
+        Tail tail = member != null && cohort != null ? member.tail().in(cohort) : known.tail();
+        return new Addition(stream, tail, commits >= pausedUntil && streak(known) == CohortRule.BUSY_ADDITIONS);
     }
 
     private @Nullable Known find(String stream) {
@@ -54,10 +54,10 @@ final class Tails {
     }
 
     private int streak(@Nullable Known known) {
-        return known == null || commits - known.commit() >= GroupRule.RECENT_COMMITS ? 0 : known.streak();
+        return known == null || commits - known.commit() >= CohortRule.RECENT_COMMITS ? 0 : known.streak();
     }
 
-    /** Replaces a tail, or forgets it for {@code null}. A member keeps its tail until the group ends. */
+    /** Replaces a tail, or forgets it for {@code null}. A member keeps its tail until the cohort ends. */
     void assume(String stream, @Nullable Tail tail) {
         if (tail == null) {
             cached.remove(stream);
@@ -66,13 +66,13 @@ final class Tails {
         }
     }
 
-    void onCommitted(GroupRule.Division division, ChunkLayout.Stored stored) {
-        if (group != null
-                && (division.group() == null || !division.group().key().equals(group.key()))) {
-            endGroup();
+    void onCommitted(CohortRule.Division division, ChunkLayout.Stored stored) {
+        if (cohort != null
+                && (division.cohort() == null || !division.cohort().key().equals(cohort.key()))) {
+            endCohort();
         }
-        if (stored.group() != null) {
-            group = stored.group();
+        if (stored.cohort() != null) {
+            cohort = stored.cohort();
         }
         division.shared().forEach(each -> members.put(each.stream(), after(each, stored)));
         division.separate().forEach(each -> cached.put(each.stream(), after(each, stored)));
@@ -81,29 +81,29 @@ final class Tails {
 
     private Known after(Addition addition, ChunkLayout.Stored stored) {
         int streak = addition.isBusy()
-                ? GroupRule.BUSY_ADDITIONS
-                : Math.min(streak(find(addition.stream())) + 1, GroupRule.BUSY_ADDITIONS);
-        return new Known(stored.tailAfter(addition), GroupRule.canShare(addition) ? streak : 0, commits + 1);
+                ? CohortRule.BUSY_ADDITIONS
+                : Math.min(streak(find(addition.stream())) + 1, CohortRule.BUSY_ADDITIONS);
+        return new Known(stored.tailAfter(addition), CohortRule.canShare(addition) ? streak : 0, commits + 1);
     }
 
     void onConflict(String stream) {
         if (members.containsKey(stream)) {
-            endGroup();
+            endCohort();
         }
         cached.remove(stream);
     }
 
-    /** Stops extending the open group. The next append to one of its members seals it. */
-    void endGroup() {
-        Group ended = group;
+    /** Stops extending the open cohort. The next append to one of its members seals it. */
+    void endCohort() {
+        Cohort ended = cohort;
         if (ended != null) {
-            pause = GroupRule.pauseAfter(ended, pause);
+            pause = CohortRule.pauseAfter(ended, pause);
             pausedUntil = commits + pause;
             members.forEach((stream, known) ->
                     cached.put(stream, new Known(known.tail().in(ended), known.streak(), known.commit())));
         }
         members.clear();
-        group = null;
+        cohort = null;
     }
 
     void evictEldest() {

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 /** One trim, which removes the oldest events in several commits. Not thread-safe. */
 final class Trimmer {
 
-    /** An event needs up to four mutations: its chunk, the previous entry, an index entry and the mark of its group. */
+    /** An event needs up to four mutations: its chunk, the previous entry, an index entry and the mark of its cohort. */
     private static final int EVENTS_PER_COMMIT = 63;
 
     private final RawTopic topic;
@@ -43,7 +43,7 @@ final class Trimmer {
             while (more) {
                 more = step();
             }
-            TrimmedGroups.remove(topic);
+            TrimmedCohorts.remove(topic);
             DeletedStreams.remove(topic);
             return trimmed;
         } catch (NotAppliedException e) {
@@ -147,8 +147,8 @@ final class Trimmer {
 
     /** Returns the growth of the chunk. A stream keeps only its last trimmed entry, for its version. */
     private static long trimChunk(CommitBuilder<byte[]> commit, Chunk chunk, Predicate<StoredEvent> removed) {
-        if (Keys.isOfGroup(chunk.key())) {
-            TrimmedGroups.mark(commit, Keys.groupOf(chunk.key()));
+        if (Keys.isOfCohort(chunk.key())) {
+            TrimmedCohorts.mark(commit, Keys.cohortOf(chunk.key()));
         }
         for (Run run : chunk.runs()) {
             if (run.previous() > 0 && removed.test(chunk.eventsOf(run.stream()).get(0))) {

@@ -63,8 +63,8 @@ class EventRulesTest {
         assertThat(Chunk.encode(Keys.sharedChunk("g", 0), null, runs))
                 .asHexString()
                 .isEqualTo("0200" + "0161" + "AC02" + "08" + "01" + "0109");
-        assertThat(new GroupPointer("g", 3).encode()).asHexString().isEqualTo("024D" + "0167" + "03");
-        assertThat(Group.create().withChunk(new int[] {1, 2}).encode())
+        assertThat(new CohortPointer("g", 3).encode()).asHexString().isEqualTo("024D" + "0167" + "03");
+        assertThat(Cohort.create().withChunk(new int[] {1, 2}).encode())
                 .asHexString()
                 .isEqualTo("02" + "02" + "01" + "02010D");
         assertThat(Chunk.position(new Version(1, 2, 3), 1)).isEqualTo(new Version(1, 127, 3));

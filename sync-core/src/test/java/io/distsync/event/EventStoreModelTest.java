@@ -60,13 +60,13 @@ class EventStoreModelTest {
     @ParameterizedTest
     @CsvSource({"4, 240, 1", "84, 16, 8", "160, 60, 1"})
     @FullBuildTest
-    void fullGroupsAreReadAndTrimmed(int streams, int rounds, int eventsPerAppend) {
+    void fullCohortsAreReadAndTrimmed(int streams, int rounds, int eventsPerAppend) {
         try (EventStore<Event> store = EventStore.open(service, "full", Accounts.TYPES)) {
             for (int round = 0; round < rounds; round++) {
                 gate.append(store, streams(streams), stream -> booked(new long[eventsPerAppend]));
             }
             SyncMap<byte[]> map = new RawTopic(service, "events:full", TopicOptions.Retention.changes(20_000)).map();
-            assertThat(map.read(Selection.first("g", 1_000)).entries()).hasSizeGreaterThan(GroupRule.FULL_CHUNKS);
+            assertThat(map.read(Selection.first("g", 1_000)).entries()).hasSizeGreaterThan(CohortRule.FULL_CHUNKS);
             List<RecordedEvent<Event>> all = store.readAll(Version.ABSENT, 100_000);
             List<RecordedEvent<Event>> backwards = new ArrayList<>(store.readBackwards("s3", Long.MAX_VALUE, 1_000));
             Collections.reverse(backwards);

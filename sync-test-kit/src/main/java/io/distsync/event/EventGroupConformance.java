@@ -19,7 +19,7 @@ import java.util.stream.LongStream;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
-/** The rules for busy streams, which share the chunks of a {@link Group}. */
+/** The rules for busy streams, which share the chunks of a {@link Cohort}. */
 abstract class EventGroupConformance extends EventTestBase {
 
     private static final List<String> STREAMS = List.of("a", "b", "c", "d");
@@ -90,7 +90,7 @@ abstract class EventGroupConformance extends EventTestBase {
         }
 
         assertThat(entries(node, "g").stream()
-                        .map(entry -> Keys.groupOf(entry.key()))
+                        .map(entry -> Keys.cohortOf(entry.key()))
                         .distinct())
                 .hasSizeBetween(1, 12);
         assertThat(node.store.read("s0", 0, 100)).hasSize(40);
@@ -168,7 +168,7 @@ abstract class EventGroupConformance extends EventTestBase {
         other.store.trim(other.book("later", 1));
 
         assertThat(entries(other, "g")).isEmpty();
-        assertThat(entries(other, Keys.TRIMMED_GROUPS)).isEmpty();
+        assertThat(entries(other, Keys.TRIMMED_COHORTS)).isEmpty();
         assertThat(entries(other, Keys.stream("b"))).hasSize(2);
         assertThat(bookAll(owner, 6)).extracting(AppendResult::version).containsOnly(6L);
         assertThat(accounts.load("b").state()).isEqualTo(21);

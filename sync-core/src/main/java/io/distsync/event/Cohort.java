@@ -15,34 +15,34 @@ import java.util.UUID;
 import java.util.stream.Collectors;
 
 /**
- * The entry that lists the shared chunks of some busy streams. Only the node that has created a group extends it, and
- * only while the group has no {@linkplain Keys#seal seal}. Any other append to a member writes that seal, so two checks
+ * The entry that lists the shared chunks of some busy streams. Only the node that has created a cohort extends it, and
+ * only while the cohort has no {@linkplain Keys#seal seal}. Any other append to a member writes that seal, so two checks
  * prove that all members are unchanged.
  *
  * @param contents for each chunk, a length in bytes and then bits: each member has a 1 for each of its events, followed by a 0
  */
 @SuppressWarnings("ArrayRecordComponent") // the array is never modified or compared
-record Group(String key, Version version, int members, int chunks, byte[] contents) {
+record Cohort(String key, Version version, int members, int chunks, byte[] contents) {
 
     /** The numbers that a stream has in a chunk. */
     record Extent(int chunk, long first, long last) {}
 
-    static Group create() {
-        return new Group(Keys.group(UUID.randomUUID()), Version.ABSENT, 0, 0, new byte[0]);
+    static Cohort create() {
+        return new Cohort(Keys.cohort(UUID.randomUUID()), Version.ABSENT, 0, 0, new byte[0]);
     }
 
-    static Group of(String key, Versioned<byte[]> stored) {
+    static Cohort of(String key, Versioned<byte[]> stored) {
         return Binary.decode(
                 key,
                 stored.value(),
-                in -> new Group(key, stored.version(), in.readUnsignedByte(), in.readUnsignedByte(), in.readBytes()));
+                in -> new Cohort(key, stored.version(), in.readUnsignedByte(), in.readUnsignedByte(), in.readBytes()));
     }
 
-    /** Reads the existing groups of the pointers among the entries, by key. */
-    static Map<String, Group> read(SyncMap<byte[]> map, List<MapEntry<byte[]>> entries) {
+    /** Reads the existing cohorts of the pointers among the entries, by key. */
+    static Map<String, Cohort> read(SyncMap<byte[]> map, List<MapEntry<byte[]>> entries) {
         List<String> keys = entries.stream()
-                .filter(GroupPointer::matches)
-                .map(entry -> GroupPointer.of(entry).group())
+                .filter(CohortPointer::matches)
+                .map(entry -> CohortPointer.of(entry).cohort())
                 .distinct()
                 .toList();
         return keys.isEmpty()
@@ -63,12 +63,12 @@ record Group(String key, Version version, int members, int chunks, byte[] conten
         });
     }
 
-    Group at(Version written) {
-        return new Group(key, written, members, chunks, contents);
+    Cohort at(Version written) {
+        return new Cohort(key, written, members, chunks, contents);
     }
 
-    /** Returns the group with a further chunk, in which each member has the given number of events. */
-    Group withChunk(int[] counts) {
+    /** Returns the cohort with a further chunk, in which each member has the given number of events. */
+    Cohort withChunk(int[] counts) {
         BitSet bits = new BitSet(counts.length + Chunk.MAX_EVENTS);
         int next = 0;
         for (int count : counts) {
@@ -81,7 +81,7 @@ record Group(String key, Version version, int members, int chunks, byte[] conten
                 .put((byte) added.length)
                 .put(added)
                 .array();
-        return new Group(key, version, counts.length, chunks + 1, extended);
+        return new Cohort(key, version, counts.length, chunks + 1, extended);
     }
 
     /** Locates the events of a member that has joined with the given number. */

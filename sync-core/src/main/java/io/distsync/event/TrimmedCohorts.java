@@ -17,48 +17,48 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /**
- * Removes a {@link Group} after all its events were trimmed. A trim marks the group in the store, so the next trim
+ * Removes a {@link Cohort} after all its events were trimmed. A trim marks the cohort in the store, so the next trim
  * completes an interrupted removal.
  */
-final class TrimmedGroups {
+final class TrimmedCohorts {
 
-    private TrimmedGroups() {}
+    private TrimmedCohorts() {}
 
-    static void mark(CommitBuilder<byte[]> commit, String group) {
-        commit.put(Keys.TRIMMED_GROUPS + group, new byte[0]);
+    static void mark(CommitBuilder<byte[]> commit, String cohort) {
+        commit.put(Keys.TRIMMED_COHORTS + cohort, new byte[0]);
     }
 
-    /** Keeps the group of the last trimmed event, because readers need that chunk for their anchor. */
+    /** Keeps the cohort of the last trimmed event, because readers need that chunk for their anchor. */
     static void remove(RawTopic topic) {
         SyncMap<byte[]> map = topic.map();
         String after = null;
         MapPage<byte[]> marks;
         do {
             marks = map.read(
-                    new Selection.Range(Keys.TRIMMED_GROUPS, after, Limits.MAX_PAGE, Selection.Order.ASCENDING));
+                    new Selection.Range(Keys.TRIMMED_COHORTS, after, Limits.MAX_PAGE, Selection.Order.ASCENDING));
             for (MapEntry<byte[]> mark : marks.entries()) {
                 after = mark.key();
-                String key = after.substring(Keys.TRIMMED_GROUPS.length());
+                String key = after.substring(Keys.TRIMMED_COHORTS.length());
                 List<MapEntry<byte[]>> found =
                         map.read(Selection.keys(key, Keys.TRIMMED)).entries();
                 if (found.size() == 2) {
                     removeIfTrimmed(
                             topic,
-                            Group.of(key, found.get(0).versioned()),
+                            Cohort.of(key, found.get(0).versioned()),
                             found.get(1).versioned());
                 }
             }
         } while (marks.more());
     }
 
-    /** The commit conflicts if the group has grown, or if another trim runs and will remove the group. */
-    private static void removeIfTrimmed(RawTopic topic, Group group, Versioned<byte[]> trimMark) {
+    /** The commit conflicts if the cohort has grown, or if another trim runs and will remove the cohort. */
+    private static void removeIfTrimmed(RawTopic topic, Cohort cohort, Versioned<byte[]> trimMark) {
         Version trimmed = TrimMark.of(trimMark).position();
-        if (group.version().revision() > Chunk.revisionOf(trimmed)) {
+        if (cohort.version().revision() > Chunk.revisionOf(trimmed)) {
             return;
         }
-        List<String> keys = IntStream.range(0, group.chunks())
-                .mapToObj(index -> Keys.sharedChunk(group.key(), index))
+        List<String> keys = IntStream.range(0, cohort.chunks())
+                .mapToObj(index -> Keys.sharedChunk(cohort.key(), index))
                 .toList();
         List<Chunk> chunks = Chunk.read(topic.map(), keys);
         if (chunks.size() < keys.size()
@@ -69,14 +69,14 @@ final class TrimmedGroups {
         // A stream that was deleted and trimmed starts again, so it can have a new entry under the same key.
         List<MapEntry<byte[]>> pointers =
                 topic.map().read(Selection.keys(List.copyOf(replacements.keySet()))).entries().stream()
-                        .filter(entry -> GroupPointer.matches(entry)
-                                && GroupPointer.of(entry).group().equals(group.key()))
+                        .filter(entry -> CohortPointer.matches(entry)
+                                && CohortPointer.of(entry).cohort().equals(cohort.key()))
                         .toList();
         topic.commit(commit -> {
-            commit.expect(group.key(), group.version()).expect(Keys.TRIMMED, trimMark.version());
+            commit.expect(cohort.key(), cohort.version()).expect(Keys.TRIMMED, trimMark.version());
             pointers.forEach(entry -> commit.put(entry.key(), Objects.requireNonNull(replacements.get(entry.key()))));
             keys.forEach(commit::delete);
-            commit.delete(group.key()).delete(Keys.seal(group.key())).delete(Keys.TRIMMED_GROUPS + group.key());
+            commit.delete(cohort.key()).delete(Keys.seal(cohort.key())).delete(Keys.TRIMMED_COHORTS + cohort.key());
         });
     }
 
