@@ -34,18 +34,18 @@ final class Checks {
     private static final long PAUSE_NANOS = Duration.ofMillis(50).toNanos();
 
     private final RunContext context;
-    private final Cluster cluster;
+    private final RunningNodes runningNodes;
     private final Random random;
 
-    Checks(RunContext context, Cluster cluster, Random random) {
+    Checks(RunContext context, RunningNodes runningNodes, Random random) {
         this.context = context;
-        this.cluster = cluster;
+        this.runningNodes = runningNodes;
         this.random = random;
     }
 
     /** Checks the invariants that hold during load and faults. */
     void checkUnderLoad() {
-        cluster.nodes().forEach(node -> node.stuck(TIMEOUT).forEach(context.violations()::report));
+        runningNodes.all().forEach(node -> node.stuck(TIMEOUT).forEach(context.violations()::report));
         checkCounters();
         checkViews();
         context.operations().add("round of checks");
@@ -59,7 +59,7 @@ final class Checks {
         eventually("all nodes agree on the leaders and the registered instances", this::agreeOnLeadersAndInstances);
         eventually(
                 "leased counters are zero",
-                () -> cluster.nodes().stream()
+                () -> runningNodes.all().stream()
                         .allMatch(node -> node.leasedCounter().total() == 0));
         eventually(
                 "sessions have expired",
@@ -73,14 +73,14 @@ final class Checks {
         eventually(
                 "the leases of departed nodes have expired",
                 () -> Sampler.leases(context.servers())
-                        == (long) cluster.nodes().size() * (Names.ELECTIONS + 1));
+                        == (long) runningNodes.all().size() * (Names.ELECTIONS + 1));
         eventually(
                 "all commits were broadcast",
                 () -> context.servers().kafka() == null || context.servers().number("ZCARD", "outbox") == 0);
     }
 
     private Node first() {
-        return cluster.nodes().get(0);
+        return runningNodes.all().get(0);
     }
 
     // --- sums -------------------------------------------------------------------------------------------------------
@@ -136,7 +136,7 @@ final class Checks {
     }
 
     private Node anyNode() {
-        List<Node> nodes = cluster.nodes();
+        List<Node> nodes = runningNodes.all();
         return nodes.get(random.nextInt(nodes.size()));
     }
 
@@ -151,7 +151,7 @@ final class Checks {
      * deleted state is exempt, because it does not know the version of the deletion.
      */
     private void checkViews() {
-        for (Node node : cluster.nodes()) {
+        for (Node node : runningNodes.all()) {
             node.handles().forEach((topic, handle) -> {
                 Version known = context.newest(topic);
                 eventually(
@@ -164,7 +164,7 @@ final class Checks {
     }
 
     private void checkReplicas() {
-        for (Node node : cluster.nodes()) {
+        for (Node node : runningNodes.all()) {
             for (DistributedSync<?> handle : node.handles().values()) {
                 checkMatchesStore(node, handle);
             }
@@ -189,30 +189,30 @@ final class Checks {
 
     private boolean agreeOnLeadersAndInstances() {
         Set<String> names = new HashSet<>();
-        cluster.nodes().forEach(node -> names.add(node.toString()));
+        runningNodes.all().forEach(node -> names.add(node.toString()));
         for (int i = 0; i < Names.ELECTIONS; i++) {
             int election = i;
-            long leaders = cluster.nodes().stream()
+            long leaders = runningNodes.all().stream()
                     .filter(node -> node.candidacies().get(election).isLeader())
                     .count();
             if (leaders != 1) {
                 return false;
             }
-            for (Node node : cluster.nodes()) {
+            for (Node node : runningNodes.all()) {
                 Optional<String> seen = node.observed().get(i).leader().map(Leader::owner);
                 if (!seen.equals(leader(i))) {
                     return false;
                 }
             }
         }
-        return cluster.nodes().stream()
+        return runningNodes.all().stream()
                 .allMatch(node -> node.registration().status() == RegistrationStatus.REGISTERED
                         && names.equals(ids(node.instances().all()))
                         && names.equals(ids(node.registry().fetch(Names.SERVICE).all())));
     }
 
     private Optional<String> leader(int election) {
-        return cluster.nodes().stream()
+        return runningNodes.all().stream()
                 .filter(node -> node.candidacies().get(election).isLeader())
                 .map(Node::toString)
                 .findFirst();

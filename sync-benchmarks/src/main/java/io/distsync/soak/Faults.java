@@ -20,19 +20,19 @@ final class Faults {
     private record Fault(String name, Runnable inject) {}
 
     private final RunContext context;
-    private final Cluster cluster;
+    private final RunningNodes runningNodes;
     private final Random random;
     private final List<Fault> all = new ArrayList<>();
     private final List<Fault> next = new ArrayList<>();
 
-    Faults(RunContext context, Cluster cluster, Random random) {
+    Faults(RunContext context, RunningNodes runningNodes, Random random) {
         this.context = context;
-        this.cluster = cluster;
+        this.runningNodes = runningNodes;
         this.random = random;
         add("connections of one node are cut", () -> anyProxy().cut());
         add(
                 "all connections are cut",
-                () -> cluster.nodes().forEach(node -> node.proxy().cut()));
+                () -> runningNodes.all().forEach(node -> node.proxy().cut()));
         add("requests are lost", () -> anyProxy().loseRequests(1 + random.nextInt(3)));
         add("replies are lost", () -> anyProxy().loseRepliesTo("EVALSHA", 1 + random.nextInt(3)));
         add("connections of one node are half-open", this::hold);
@@ -81,7 +81,7 @@ final class Faults {
     }
 
     private FaultProxy anyProxy() {
-        List<Node> nodes = cluster.nodes();
+        List<Node> nodes = runningNodes.all();
         return nodes.get(random.nextInt(nodes.size())).proxy();
     }
 

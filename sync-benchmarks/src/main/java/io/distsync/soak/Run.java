@@ -56,20 +56,20 @@ final class Run {
             Map<String, Integer> threads;
             LoggedErrors errors = LoggedErrors.to(context.violations());
             try {
-                try (Cluster cluster = new Cluster(context, random)) {
-                    Checks checks = new Checks(context, cluster, random);
-                    Faults faults = new Faults(context, cluster, random);
-                    prepare(context, cluster.nodes().get(0));
-                    load(context, cluster, checks, faults, sampler, plan.warmUp());
-                    Sample first = idle(cluster, checks, sampler);
+                try (RunningNodes runningNodes = new RunningNodes(context, random)) {
+                    Checks checks = new Checks(context, runningNodes, random);
+                    Faults faults = new Faults(context, runningNodes, random);
+                    prepare(context, runningNodes.all().get(0));
+                    load(context, runningNodes, checks, faults, sampler, plan.warmUp());
+                    Sample first = idle(runningNodes, checks, sampler);
                     load(
                             context,
-                            cluster,
+                            runningNodes,
                             checks,
                             faults,
                             sampler,
                             plan.length().minus(plan.warmUp()));
-                    Sample last = idle(cluster, checks, sampler);
+                    Sample last = idle(runningNodes, checks, sampler);
                     threads = Sampler.kinds();
                     bounds.addAll(bounds(plan, first, last));
                 }
@@ -161,34 +161,40 @@ final class Run {
     }
 
     private void load(
-            RunContext context, Cluster cluster, Checks checks, Faults faults, Sampler sampler, Duration length)
+            RunContext context,
+            RunningNodes runningNodes,
+            Checks checks,
+            Faults faults,
+            Sampler sampler,
+            Duration length)
             throws InterruptedException {
         Violations violations = context.violations();
         if (violations.hasAny()) {
             return;
         }
-        cluster.startWork();
+        runningNodes.startWork();
         PeriodicTask faultTask = new PeriodicTask("faults", plan.faults(), violations, faults::injectNext);
-        PeriodicTask turnoverTask = new PeriodicTask("turnover", plan.turnover(), violations, cluster::replaceNode);
+        PeriodicTask turnoverTask =
+                new PeriodicTask("turnover", plan.turnover(), violations, runningNodes::replaceNode);
         PeriodicTask checkTask = new PeriodicTask("checks", plan.checks(), violations, checks::checkUnderLoad);
         PeriodicTask samplingTask = new PeriodicTask("gauge", plan.sampling(), violations, () -> {
-            var unused = sampler.read("load", cluster.nodes(), sampler.taken() % SAMPLES_PER_GC == 0);
+            var unused = sampler.read("load", runningNodes.all(), sampler.taken() % SAMPLES_PER_GC == 0);
         });
         try {
             boolean unused = violations.await(length.toMillis());
         } finally {
             faultTask.close(); // waits until the current fault is repaired
             turnoverTask.close();
-            cluster.stopWork();
+            runningNodes.stopWork();
             checkTask.close();
             samplingTask.close();
         }
     }
 
-    private Sample idle(Cluster cluster, Checks checks, Sampler sampler) {
+    private Sample idle(RunningNodes runningNodes, Checks checks, Sampler sampler) {
         checks.checkWhileIdle();
         LockSupport.parkNanos(plan.settling().toNanos());
-        return sampler.read("quiet", cluster.nodes(), true);
+        return sampler.read("quiet", runningNodes.all(), true);
     }
 
     // --- verdict ----------------------------------------------------------------------------------------------------

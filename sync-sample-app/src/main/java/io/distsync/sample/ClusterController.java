@@ -20,33 +20,33 @@ final class ClusterController {
 
     private static final long MAX_HOLD_SECONDS = 60;
 
-    private final Cluster cluster;
+    private final NodeLifecycle lifecycle;
     private final LockDemo lock;
     private final GuardedUpdater guarded;
 
-    ClusterController(Cluster cluster, LockDemo lock, GuardedUpdater guarded) {
-        this.cluster = cluster;
+    ClusterController(NodeLifecycle lifecycle, LockDemo lock, GuardedUpdater guarded) {
+        this.lifecycle = lifecycle;
         this.lock = lock;
         this.guarded = guarded;
     }
 
     @GetMapping("/nodes")
     ClusterView nodes() {
-        return cluster.latest();
+        return lifecycle.latest();
     }
 
     @PostMapping("/nodes/resign")
     @ResponseStatus(HttpStatus.ACCEPTED)
     ClusterView resign() {
-        cluster.resign();
-        return cluster.latest();
+        lifecycle.resign();
+        return lifecycle.latest();
     }
 
     @PostMapping("/lock/hold")
     @ResponseStatus(HttpStatus.ACCEPTED)
     ClusterView hold(@RequestParam(defaultValue = "10") long seconds) {
         lock.hold(Duration.ofSeconds(InvalidInputException.inRange("seconds", seconds, 1, MAX_HOLD_SECONDS)));
-        return cluster.latest();
+        return lifecycle.latest();
     }
 
     @PostMapping("/guarded/token")

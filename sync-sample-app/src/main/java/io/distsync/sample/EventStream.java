@@ -23,7 +23,7 @@ import org.springframework.web.servlet.mvc.method.annotation.SseEmitter.SseEvent
 final class EventStream implements SyncListenerCallbacks<AppState> {
 
     private final NodeView view;
-    private final Cluster cluster;
+    private final NodeLifecycle lifecycle;
     private final Runnable onFailure;
     private final SseEmitter emitter = new SseEmitter(0L);
 
@@ -36,9 +36,9 @@ final class EventStream implements SyncListenerCallbacks<AppState> {
     private volatile @Nullable ClusterView lastNodes;
     private @Nullable Version lastVersion;
 
-    EventStream(NodeView view, Cluster cluster, Runnable onFailure) {
+    EventStream(NodeView view, NodeLifecycle lifecycle, Runnable onFailure) {
         this.view = view;
-        this.cluster = cluster;
+        this.lifecycle = lifecycle;
         this.onFailure = onFailure;
     }
 
@@ -68,7 +68,7 @@ final class EventStream implements SyncListenerCallbacks<AppState> {
     void nodesChanged() {
         writeLock.lock();
         try {
-            ClusterView nodes = cluster.latest();
+            ClusterView nodes = lifecycle.latest();
             if (!nodes.equals(lastNodes)) {
                 lastNodes = nodes;
                 write(SseEmitter.event().name("nodes").data(nodes, MediaType.APPLICATION_JSON), lastStatus);
@@ -87,7 +87,7 @@ final class EventStream implements SyncListenerCallbacks<AppState> {
         return !lastStatus.isEmpty()
                 && (idle
                         || !lastStatus.equals(view.status())
-                        || !cluster.latest().equals(lastNodes));
+                        || !lifecycle.latest().equals(lastNodes));
     }
 
     /** Sends the nodes if they have changed, followed by either the new feed status or a keep-alive comment. */

@@ -35,7 +35,7 @@ final class EventStreams implements SmartLifecycle, DisposableBean {
     private static final long TICK_MILLIS = 1_000;
 
     private final NodeView view;
-    private final Cluster cluster;
+    private final NodeLifecycle lifecycle;
     private final long heartbeatNanos;
     private final long tickMillis;
     private final Semaphore permits;
@@ -52,9 +52,9 @@ final class EventStreams implements SmartLifecycle, DisposableBean {
     private @Nullable ScheduledFuture<?> tickTask;
     private volatile boolean running;
 
-    EventStreams(NodeView view, Cluster cluster, SampleProperties properties, MeterRegistry meters) {
+    EventStreams(NodeView view, NodeLifecycle lifecycle, SampleProperties properties, MeterRegistry meters) {
         this.view = view;
-        this.cluster = cluster;
+        this.lifecycle = lifecycle;
         this.heartbeatNanos = properties.heartbeat().toNanos();
         this.tickMillis = Math.min(TICK_MILLIS, properties.heartbeat().toMillis());
         this.permits = new Semaphore(properties.maxStreams());
@@ -120,7 +120,7 @@ final class EventStreams implements SmartLifecycle, DisposableBean {
     /** A stream with its permit and subscriptions, which are released together exactly once. */
     private final class OpenStream {
 
-        private final EventStream events = new EventStream(view, cluster, this::release);
+        private final EventStream events = new EventStream(view, lifecycle, this::release);
         private final AtomicBoolean released = new AtomicBoolean();
         private volatile @Nullable Subscription stateSubscription;
         private volatile @Nullable Subscription nodesSubscription;
@@ -132,7 +132,7 @@ final class EventStreams implements SmartLifecycle, DisposableBean {
             emitter.onError(error -> release());
             stateSubscription = view.subscribe(events);
             events.start(view.versioned());
-            nodesSubscription = cluster.onChange(events::nodesChanged);
+            nodesSubscription = lifecycle.onChange(events::nodesChanged);
             if (released.get()) {
                 unsubscribe();
             }

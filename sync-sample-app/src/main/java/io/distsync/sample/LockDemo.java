@@ -33,12 +33,12 @@ final class LockDemo {
     private static final Duration MAX_WAIT = Duration.ofMinutes(2);
 
     private final SyncLocks locks;
-    private final Cluster cluster;
+    private final NodeLifecycle lifecycle;
     private final AtomicBoolean busy = new AtomicBoolean();
 
-    LockDemo(SyncLocks locks, Cluster cluster) {
+    LockDemo(SyncLocks locks, NodeLifecycle lifecycle) {
         this.locks = locks;
-        this.cluster = cluster;
+        this.lifecycle = lifecycle;
     }
 
     /**
@@ -79,6 +79,6 @@ final class LockDemo {
     }
 
     private void publish(String state, String token, Instant at) {
-        cluster.publish(new LockActivity(state, token, at.toString()));
+        lifecycle.publish(new LockActivity(state, token, at.toString()));
     }
 }

@@ -83,7 +83,7 @@ class RedisModeTest {
                 awaitLeader(one, "one");
                 awaitLeader(other, "one");
 
-                one.getBean(Cluster.class).stop();
+                one.getBean(NodeLifecycle.class).stop();
                 awaitLeader(other, "other");
                 await().atMost(TIMEOUT)
                         .until(() -> node(other, "one")

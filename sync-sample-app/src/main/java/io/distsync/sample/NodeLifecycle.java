@@ -37,9 +37,9 @@ import org.springframework.stereotype.Component;
  * The registry removes the node afterwards.
  */
 @Component
-final class Cluster implements SmartLifecycle {
+final class NodeLifecycle implements SmartLifecycle {
 
-    private static final Logger log = LoggerFactory.getLogger(Cluster.class);
+    private static final Logger log = LoggerFactory.getLogger(NodeLifecycle.class);
 
     private static final String NAME = "sample"; // names both the service and the election
 
@@ -57,7 +57,8 @@ final class Cluster implements SmartLifecycle {
     private volatile @Nullable Registration registration;
     private volatile @Nullable Candidacy candidacy;
 
-    Cluster(SyncRegistry registry, SyncElections elections, SampleProperties properties, Environment environment) {
+    NodeLifecycle(
+            SyncRegistry registry, SyncElections elections, SampleProperties properties, Environment environment) {
         this.registry = registry;
         this.elections = elections;
         this.properties = properties;

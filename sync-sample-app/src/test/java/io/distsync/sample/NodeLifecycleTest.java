@@ -26,9 +26,9 @@ import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.mock.env.MockEnvironment;
 
-/** Tests {@link Cluster} with a registration that the test completes. */
+/** Tests {@link NodeLifecycle} with a registration that the test completes. */
 @ExtendWith(OutputCaptureExtension.class)
-class ClusterTest {
+class NodeLifecycleTest {
 
     private final SyncService service = SyncService.local();
     private final SyncRegistry store = SyncRegistry.using(service);
@@ -44,21 +44,21 @@ class ClusterTest {
         service.close();
     }
 
-    private Cluster startCluster() {
+    private NodeLifecycle startLifecycle() {
         doReturn(pendingRegistration).when(registry).registerAsync(any(), any());
-        Cluster cluster = new Cluster(
+        NodeLifecycle lifecycle = new NodeLifecycle(
                 registry,
                 elections,
                 new SampleProperties("tester", "localhost", 10, Duration.ofSeconds(1)),
                 new MockEnvironment());
-        cluster.start();
-        return cluster;
+        lifecycle.start();
+        return lifecycle;
     }
 
     @Test
     void stoppedNodeDoesNotJoinElectionAfterLateRegistration() {
-        Cluster cluster = startCluster();
-        cluster.stop();
+        NodeLifecycle lifecycle = startLifecycle();
+        lifecycle.stop();
 
         Registration late = store.register(
                 ServiceInstance.of("sample", "localhost", 8080).withId("tester"), RegistrationOptions.defaults());
@@ -71,10 +71,10 @@ class ClusterTest {
 
     @Test
     void rejectedRegistrationIsLogged(CapturedOutput output) {
-        Cluster cluster = startCluster();
+        NodeLifecycle lifecycle = startLifecycle();
         pendingRegistration.completeExceptionally(new RejectedException("permission denied"));
 
         assertThat(output).contains("Node 'tester' is not registered").contains("permission denied");
-        cluster.stop();
+        lifecycle.stop();
     }
 }

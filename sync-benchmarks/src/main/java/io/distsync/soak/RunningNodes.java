@@ -5,9 +5,9 @@ import java.util.Random;
 import java.util.concurrent.CopyOnWriteArrayList;
 
 /** The nodes of a run. Nodes are replaced over time, but their number stays the same. */
-final class Cluster implements AutoCloseable {
+final class RunningNodes implements AutoCloseable {
 
-    /* Threads. One thread at a time changes the cluster. Any thread may read the list of nodes. */
+    /* Threads. One thread at a time starts and stops nodes. Any thread may read the list of nodes. */
 
     private final RunContext context;
     private final Random random;
@@ -15,7 +15,7 @@ final class Cluster implements AutoCloseable {
     private int joined;
     private boolean working;
 
-    Cluster(RunContext context, Random random) {
+    RunningNodes(RunContext context, Random random) {
         this.context = context;
         this.random = random;
         for (int i = 0; i < context.plan().nodes(); i++) {
@@ -28,7 +28,7 @@ final class Cluster implements AutoCloseable {
         return new Node(context, "m" + joined, random.nextLong());
     }
 
-    List<Node> nodes() {
+    List<Node> all() {
         return nodes;
     }
 
