@@ -29,7 +29,7 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Answers memory hits, validates all other calls, and passes them to {@link Levels} and {@link Loads}. */
+/** Answers memory hits, validates all other calls, and passes them to {@link Levels} and {@link LoadRunner}. */
 final class DefaultSyncCache<K, V> implements SyncCache<K, V>, DeferrableCache<V> {
 
     /*
@@ -42,7 +42,7 @@ final class DefaultSyncCache<K, V> implements SyncCache<K, V>, DeferrableCache<V
     private final CacheContext context;
     private final Levels<V> levels;
     private final Claims<V> claims;
-    private final Loads<V> loads;
+    private final LoadRunner<V> loads;
     private final EntryTable<V> table;
     private final HitCounter memoryHits;
     private final Set<CompletableFuture<Void>> writesInFlight = ConcurrentHashMap.newKeySet();
@@ -54,7 +54,7 @@ final class DefaultSyncCache<K, V> implements SyncCache<K, V>, DeferrableCache<V
         this.context = context;
         levels = new Levels<>(storedName, format, options, context);
         claims = new Claims<>(levels);
-        loads = new Loads<>(name, levels, claims);
+        loads = new LoadRunner<>(name, levels, claims);
         table = levels.memory.table;
         memoryHits = levels.counters.memoryHits;
     }

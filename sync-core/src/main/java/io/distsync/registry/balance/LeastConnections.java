@@ -10,12 +10,12 @@ import org.jspecify.annotations.Nullable;
  */
 final class LeastConnections implements LoadBalancer {
 
-    private final TableCache<Loads> loads;
+    private final TableCache<CandidateLoads> loads;
     private final JobCounts counts;
     private final LongSupplier randomness;
 
     LeastConnections(JobCounts counts, LongSupplier randomness) {
-        this.loads = new TableCache<>(candidates -> new Loads(candidates, counts));
+        this.loads = new TableCache<>(candidates -> new CandidateLoads(candidates, counts));
         this.counts = counts;
         this.randomness = randomness;
     }
@@ -25,7 +25,7 @@ final class LeastConnections implements LoadBalancer {
         return candidates.size() == 0 ? null : candidates.get(leastLoaded(loads.of(candidates)));
     }
 
-    private int leastLoaded(Loads present) {
+    private int leastLoaded(CandidateLoads present) {
         int size = present.size();
         int start = present.draw(randomness.getAsLong());
         int best = start;

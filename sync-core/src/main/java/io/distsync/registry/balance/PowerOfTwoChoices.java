@@ -7,12 +7,12 @@ import org.jspecify.annotations.Nullable;
 /** Compares two random instances. If both draws give the same instance, its neighbour becomes the second. */
 final class PowerOfTwoChoices implements LoadBalancer {
 
-    private final TableCache<Loads> loads;
+    private final TableCache<CandidateLoads> loads;
     private final JobCounts counts;
     private final LongSupplier randomness;
 
     PowerOfTwoChoices(JobCounts counts, LongSupplier randomness) {
-        this.loads = new TableCache<>(candidates -> new Loads(candidates, counts));
+        this.loads = new TableCache<>(candidates -> new CandidateLoads(candidates, counts));
         this.counts = counts;
         this.randomness = randomness;
     }
@@ -22,7 +22,7 @@ final class PowerOfTwoChoices implements LoadBalancer {
         return candidates.size() == 0 ? null : candidates.get(lessLoaded(loads.of(candidates)));
     }
 
-    private int lessLoaded(Loads present) {
+    private int lessLoaded(CandidateLoads present) {
         int one = present.draw(randomness.getAsLong());
         int other = present.draw(randomness.getAsLong());
         if (other == one) {

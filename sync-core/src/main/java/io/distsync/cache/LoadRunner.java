@@ -24,7 +24,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Runs the loaders of one cache: once for concurrent callers, with timeouts, stale values and refreshes. */
-final class Loads<V> {
+final class LoadRunner<V> {
 
     /*
      * Threads. The first caller of a key runs the load on its executor, and later callers join it. A joining caller may
@@ -32,7 +32,7 @@ final class Loads<V> {
      * after the result was last known to be current starts again.
      */
 
-    private static final Logger log = LoggerFactory.getLogger(Loads.class);
+    private static final Logger log = LoggerFactory.getLogger(LoadRunner.class);
     private static final int MAX_CONCURRENT_REFRESHES = 16;
     private static final int REFRESH_ATTEMPTS = 10;
     private static final int RENEWALS_PER_HOLD = 3;
@@ -52,7 +52,7 @@ final class Loads<V> {
         CompletionStage<? extends @Nullable V> load();
     }
 
-    Loads(String name, Levels<V> levels, Claims<V> claims) {
+    LoadRunner(String name, Levels<V> levels, Claims<V> claims) {
         this.name = name;
         this.levels = levels;
         this.claims = claims;

@@ -4,13 +4,13 @@ import io.distsync.registry.ServiceInstance;
 import java.util.function.IntSupplier;
 
 /** The jobs and the weights of candidates, by index. */
-final class Loads {
+final class CandidateLoads {
 
     private final IntSupplier[] jobs;
     private final int[] weights;
     private final WeightedDraw draw;
 
-    Loads(Candidates candidates, JobCounts counts) {
+    CandidateLoads(Candidates candidates, JobCounts counts) {
         jobs = new IntSupplier[candidates.size()];
         for (int i = 0; i < jobs.length; i++) {
             jobs[i] = counts.of(candidates.get(i));
