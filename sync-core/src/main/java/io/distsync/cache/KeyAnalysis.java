@@ -1,6 +1,6 @@
 package io.distsync.cache;
 
-import io.distsync.internal.cache.Fields;
+import io.distsync.internal.cache.KeyAndValueFields;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
@@ -38,10 +38,10 @@ final class KeyAnalysis {
     KeyAnalysis(Object key) {
         this.key = key;
         type = key.getClass();
-        if (!Fields.hasEquals(type) && !Fields.overrides(type, "toString")) {
+        if (!KeyAndValueFields.hasEquals(type) && !KeyAndValueFields.overrides(type, "toString")) {
             throw KeyIds.unsuitable(type, "it does not override equals or toString");
         }
-        fields = Fields.of(type).stream()
+        fields = KeyAndValueFields.of(type).stream()
                 .filter(field -> field.trySetAccessible() || isPart(field))
                 .toList();
         if ((!type.isRecord() && fields.stream().noneMatch(KeyAnalysis::isPart))
@@ -49,7 +49,7 @@ final class KeyAnalysis {
             throw KeyIds.unsuitable(type, "its fields are not accessible");
         }
         int hashCode = key.hashCode(); // comes first, because it may assign a field
-        fields.forEach(field -> values.add(Fields.read(field, key)));
+        fields.forEach(field -> values.add(KeyAndValueFields.read(field, key)));
         if (!Twins.hasGeneratedEquals(type)) {
             analyze(hashCode);
         }
@@ -62,14 +62,14 @@ final class KeyAnalysis {
     static Object generalize(Object key) {
         Object general = key;
         for (Class<?> type = key.getClass().getSuperclass();
-                type != null && Fields.hasEquals(type);
+                type != null && KeyAndValueFields.hasEquals(type);
                 type = type.getSuperclass()) {
-            List<Field> fields = Fields.of(type);
+            List<Field> fields = KeyAndValueFields.of(type);
             if (!Modifier.isAbstract(type.getModifiers())
                     && fields.stream().anyMatch(KeyAnalysis::isPart)
                     && fields.stream().allMatch(Field::trySetAccessible)) {
                 List<@Nullable Object> values = new ArrayList<>();
-                fields.forEach(field -> values.add(Fields.read(field, key)));
+                fields.forEach(field -> values.add(KeyAndValueFields.read(field, key)));
                 Object twin = Twins.of(type, fields, values);
                 general = twin != null && isSame(key, twin) ? twin : general;
             }
@@ -106,10 +106,10 @@ final class KeyAnalysis {
     private void analyze(int hashCode) {
         List<Integer> ignored = new ArrayList<>();
         List<@Nullable Object> reduced = new ArrayList<>(values);
-        boolean comparable = Fields.hasEquals(type) && isSame(values);
+        boolean comparable = KeyAndValueFields.hasEquals(type) && isSame(values);
         for (int i = 0; i < fields.size(); i++) {
             Field field = fields.get(i);
-            if (Fields.isHashCode(field) && Objects.equals(values.get(i), hashCode)) {
+            if (KeyAndValueFields.isHashCode(field) && Objects.equals(values.get(i), hashCode)) {
                 includesHashCode |= isPart(field);
             } else if (!isPart(field)) {
                 ambiguous |= !isUnassigned(i) && !reset(reduced, i);
@@ -121,7 +121,7 @@ final class KeyAnalysis {
                 }
             }
         }
-        ambiguous |= Fields.hasEquals(type) && !comparable && Twins.of(type, fields, values) != null;
+        ambiguous |= KeyAndValueFields.hasEquals(type) && !comparable && Twins.of(type, fields, values) != null;
         for (int i : ignored) {
             if (mayBeDerived(fields.get(i), ignored.size())) {
                 unstable = true;
@@ -133,7 +133,7 @@ final class KeyAnalysis {
 
     /** Resets one value, unless a twin without it differs from the key. */
     private boolean reset(List<@Nullable Object> state, int index) {
-        Object before = state.set(index, Fields.initialValue(fields.get(index)));
+        Object before = state.set(index, KeyAndValueFields.initialValue(fields.get(index)));
         if (isSame(state)) {
             return true;
         }
@@ -170,7 +170,9 @@ final class KeyAnalysis {
         state.set(index, other);
         Object twin = Twins.of(type, fields, state);
         // The constructor of a record may have restored the original spelling.
-        return twin != null && !Objects.equals(value, Fields.read(fields.get(index), twin)) && isSame(key, twin);
+        return twin != null
+                && !Objects.equals(value, KeyAndValueFields.read(fields.get(index), twin))
+                && isSame(key, twin);
     }
 
     /**
@@ -179,10 +181,10 @@ final class KeyAnalysis {
      */
     private boolean mayBeDerived(Field field, int ignored) {
         long compared = fields.stream()
-                        .filter(each -> isPart(each) && !Fields.isHashCode(each))
+                        .filter(each -> isPart(each) && !KeyAndValueFields.isHashCode(each))
                         .count()
                 - ignored;
-        return Fields.isFinal(field)
+        return KeyAndValueFields.isFinal(field)
                 && Stream.of(type.getDeclaredConstructors())
                         .filter(constructor -> !constructor.isSynthetic())
                         .allMatch(constructor -> declaredParameters(constructor) <= compared);
@@ -200,7 +202,7 @@ final class KeyAnalysis {
 
     private static boolean isSame(Object key, Object twin) {
         try {
-            return Fields.hasEquals(key.getClass())
+            return KeyAndValueFields.hasEquals(key.getClass())
                     ? key.equals(twin) && twin.equals(key)
                     : key.toString().equals(twin.toString());
         } catch (RuntimeException | AssertionError needsTheField) {
@@ -209,12 +211,12 @@ final class KeyAnalysis {
     }
 
     private boolean isUnassigned(int index) {
-        Object initial = Fields.initialValue(fields.get(index));
+        Object initial = KeyAndValueFields.initialValue(fields.get(index));
         return initial == null ? values.get(index) == null : initial.equals(values.get(index));
     }
 
     /** Excludes transient fields, and those that the compiler adds for an enclosing instance or a captured variable. */
     private static boolean isPart(Field field) {
-        return !field.isSynthetic() && !Fields.isTransient(field);
+        return !field.isSynthetic() && !KeyAndValueFields.isTransient(field);
     }
 }

@@ -2,7 +2,7 @@ package io.distsync.cache;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
-import io.distsync.internal.cache.Fields;
+import io.distsync.internal.cache.KeyAndValueFields;
 import java.io.File;
 import java.lang.reflect.Array;
 import java.lang.reflect.Method;
@@ -127,7 +127,7 @@ final class KeyIds {
     }
 
     private String composite(Object key, Function<@Nullable Object, String> encoder) {
-        if (!Fields.isJdkClass(key.getClass())) {
+        if (!KeyAndValueFields.isJdkClass(key.getClass())) {
             checkContainer(key);
         }
         if (key instanceof Set<?> set) {
@@ -156,7 +156,7 @@ final class KeyIds {
         String id = join(key.getClass().getName(), analysis.parts().stream().map(encoder));
         boolean hashVaries = analysis.includesHashCode() && identityHashes > before;
         doubt(key, analysis.isAmbiguous(), analysis.isUnstable() || hashVaries);
-        return (Fields.hasEquals(key.getClass()) ? "" : IDENTITY) + id;
+        return (KeyAndValueFields.hasEquals(key.getClass()) ? "" : IDENTITY) + id;
     }
 
     private void doubt(Object key, boolean isAmbiguous, boolean isUnstable) {
@@ -180,7 +180,7 @@ final class KeyIds {
             plain = new AbstractMap.SimpleEntry<>(entry);
         }
         boolean ignoresOrder = key instanceof Collection && !(key instanceof List || key instanceof Set);
-        if (plain != key && Fields.hasEquals(key.getClass()) && !key.equals(plain)) {
+        if (plain != key && KeyAndValueFields.hasEquals(key.getClass()) && !key.equals(plain)) {
             doubt(key, true, ignoresOrder);
         }
     }

@@ -3,7 +3,7 @@ package io.distsync.cache;
 import com.fasterxml.jackson.annotation.JsonIgnore;
 import io.distsync.internal.cache.AccessOrder;
 import io.distsync.internal.cache.ConstantSearch;
-import io.distsync.internal.cache.Fields;
+import io.distsync.internal.cache.KeyAndValueFields;
 import java.lang.reflect.Array;
 import java.lang.reflect.Field;
 import java.util.Arrays;
@@ -72,12 +72,12 @@ final class ValueOutline {
         }
         Class<?> type = value.getClass();
         boolean container = value instanceof Collection || value instanceof Map || type.isArray();
-        if (!container && Fields.isJdkClass(type)) {
+        if (!container && KeyAndValueFields.isJdkClass(type)) {
             return 1;
         }
         Long known = sizes.putIfAbsent(value, 1L);
         if (known != null) {
-            if (!container && !Fields.hasEquals(type)) {
+            if (!container && !KeyAndValueFields.hasEquals(type)) {
                 traits.add(new Trait("the identity of a " + type.getName() + " that occurs twice", null));
             }
             return known;
@@ -124,14 +124,14 @@ final class ValueOutline {
                 .map(ConstantSearch::valueOf)
                 .anyMatch(object.getClass()::isInstance);
         long size = 1;
-        for (Field field : Fields.of(object.getClass())) {
-            if (!field.trySetAccessible() || Fields.isHashCode(field)) {
+        for (Field field : KeyAndValueFields.of(object.getClass())) {
+            if (!field.trySetAccessible() || KeyAndValueFields.isHashCode(field)) {
                 continue;
             }
-            Object content = Fields.read(field, object);
-            if (Fields.isTransient(field) || field.isAnnotationPresent(JsonIgnore.class)) {
+            Object content = KeyAndValueFields.read(field, object);
+            if (KeyAndValueFields.isTransient(field) || field.isAnnotationPresent(JsonIgnore.class)) {
                 traits.add(new Trait("the value of the field '" + field + "'", summary(content)));
-            } else if (!Objects.equals(Fields.initialValue(field), content)) {
+            } else if (!Objects.equals(KeyAndValueFields.initialValue(field), content)) {
                 assigned.add(field);
                 size += BYTES_PER_FIELD + visit(content);
             }
@@ -144,6 +144,6 @@ final class ValueOutline {
         if (content != null && content.getClass().isArray()) {
             return Arrays.deepHashCode(new Object[] {content});
         }
-        return content == null || Fields.hasEquals(content.getClass()) ? content : content.getClass();
+        return content == null || KeyAndValueFields.hasEquals(content.getClass()) ? content : content.getClass();
     }
 }

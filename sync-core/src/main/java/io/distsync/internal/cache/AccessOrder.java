@@ -24,7 +24,7 @@ public final class AccessOrder {
         }
         Map<Object, Object> probe = (Map<Object, Object>) linked.clone();
         if (probe.size() < 2) {
-            if (!Fields.isJdkClass(probe.getClass())) {
+            if (!KeyAndValueFields.isJdkClass(probe.getClass())) {
                 return true; // a subclass may reject or react to new entries
             }
             probe.put(new Object(), "");

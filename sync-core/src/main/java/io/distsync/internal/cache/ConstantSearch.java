@@ -50,7 +50,7 @@ public final class ConstantSearch {
 
     /** Returns the static fields that may hold a constant of the class. */
     public List<Field> candidates(Class<?> type) {
-        if (Fields.isJdkClass(type)) {
+        if (KeyAndValueFields.isJdkClass(type)) {
             return List.of();
         }
         if (holders.add(type)) {
@@ -62,7 +62,7 @@ public final class ConstantSearch {
     /** Returns the value of a static field, or {@code null} if its class cannot be initialized. */
     public static @Nullable Object valueOf(Field field) {
         try {
-            return Fields.read(field, null);
+            return KeyAndValueFields.read(field, null);
         } catch (LinkageError e) {
             return null;
         }
@@ -73,15 +73,15 @@ public final class ConstantSearch {
      * no state or belongs to a class that keeps its instances in a static collection.
      */
     public static boolean mayBeUnnamed(Class<?> type) {
-        return !Fields.isJdkClass(type)
+        return !KeyAndValueFields.isJdkClass(type)
                 && !type.isArray()
-                && !Fields.hasEquals(type)
-                && (Fields.of(type).isEmpty()
+                && !KeyAndValueFields.hasEquals(type)
+                && (KeyAndValueFields.of(type).isEmpty()
                         || STATIC_FIELDS.get(type).stream().anyMatch(field -> isRegistry(field, type)));
     }
 
     private List<Field> search(Class<?> type) {
-        boolean hasEquals = Fields.hasEquals(type);
+        boolean hasEquals = KeyAndValueFields.hasEquals(type);
         return (hasEquals ? Stream.<Class<?>>of(type) : holders.stream())
                 .flatMap(holder -> STATIC_FIELDS.get(holder).stream())
                 .filter(field -> field.getType().isAssignableFrom(type))
@@ -101,7 +101,7 @@ public final class ConstantSearch {
     }
 
     private static void addRelated(@Nullable Class<?> type, Set<Class<?>> related) {
-        if (type == null || Fields.isJdkClass(type) || !related.add(type)) {
+        if (type == null || KeyAndValueFields.isJdkClass(type) || !related.add(type)) {
             return;
         }
         try {

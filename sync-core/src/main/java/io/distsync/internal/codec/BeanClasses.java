@@ -77,7 +77,7 @@ final class BeanClasses {
         private static boolean hasState(Class<?> type) {
             for (Class<?> each = type; each != null && each != Object.class; each = each.getSuperclass()) {
                 for (var field : each.getDeclaredFields()) {
-                    if (!Modifier.isStatic(field.getModifiers()) && !Fields.isTransient(field)) {
+                    if (!Modifier.isStatic(field.getModifiers()) && !ApplicationFields.isTransient(field)) {
                         return true;
                     }
                 }

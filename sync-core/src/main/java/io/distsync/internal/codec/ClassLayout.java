@@ -80,7 +80,7 @@ final class ClassLayout {
                                     JsonIgnoreProperties.class,
                                     JsonIncludeProperties.class)
                             .anyMatch(accessor::hasAnnotation)
-                    || (accessor.hasAnnotation(JsonFormat.class) && Fields.isJdk(accessor.getRawType()));
+                    || (accessor.hasAnnotation(JsonFormat.class) && ApplicationFields.isJdk(accessor.getRawType()));
         }
 
         boolean replacesNull() {
@@ -171,8 +171,8 @@ final class ClassLayout {
     }
 
     private boolean storesEveryComponent() {
-        return Fields.of(type).size() == type.getRecordComponents().length
-                && Fields.of(type).stream().allMatch(field -> {
+        return ApplicationFields.of(type).size() == type.getRecordComponents().length
+                && ApplicationFields.of(type).stream().allMatch(field -> {
                     Property property = propertyOf(field);
                     return property != null
                             && property.isReadable()
@@ -231,19 +231,19 @@ final class ClassLayout {
 
     /** Returns whether the application has declared that a field without a property is not stored. */
     boolean ignores(Field field) {
-        return Fields.isTransient(field) || ignoredFields.contains(field.getName());
+        return ApplicationFields.isTransient(field) || ignoredFields.contains(field.getName());
     }
 
     /** Returns the fields that have no property, although the application does not ignore them. */
     List<Field> hiddenFields() {
-        return Fields.of(type).stream()
+        return ApplicationFields.of(type).stream()
                 .filter(field -> propertyOf(field) == null && !ignores(field))
                 .toList();
     }
 
     /** Returns whether the class has more fields without a property than getters without a field. */
     boolean hidesFields() {
-        long withField = Fields.of(type).stream()
+        long withField = ApplicationFields.of(type).stream()
                 .filter(each -> propertyOf(each) != null)
                 .count();
         return isBean && hiddenFields().size() > properties.size() - withField;

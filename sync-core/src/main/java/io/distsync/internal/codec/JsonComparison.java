@@ -51,11 +51,13 @@ final class JsonComparison extends ValueComparison {
                                     == 0);
         }
         if (written.getClass() != read.getClass() && isUntyped(read)) {
-            return Fields.isLeaf(written.getClass())
+            return ApplicationFields.isLeaf(written.getClass())
                     || !form.layout(written.getClass()).hidesFields();
         }
-        if (Fields.isLeaf(written.getClass())) {
-            return Fields.isScalar(written.getClass()) && !(written instanceof Enum) && haveSameJson(written, read);
+        if (ApplicationFields.isLeaf(written.getClass())) {
+            return ApplicationFields.isScalar(written.getClass())
+                    && !(written instanceof Enum)
+                    && haveSameJson(written, read);
         }
         boolean isSameThing = written.getClass().isAnonymousClass()
                 || written.equals(read)
@@ -67,7 +69,7 @@ final class JsonComparison extends ValueComparison {
     private static boolean isUntyped(Object read) {
         return read instanceof String
                 || read instanceof Boolean
-                || (read instanceof Number && Fields.isJdk(read.getClass()))
+                || (read instanceof Number && ApplicationFields.isJdk(read.getClass()))
                 || read.getClass() == LinkedHashMap.class
                 || read.getClass() == ArrayList.class
                 || read.getClass() == Object[].class;
@@ -91,7 +93,7 @@ final class JsonComparison extends ValueComparison {
         if (property == null) {
             return layout.ignores(field) ? null : compareHiddenField(field, written, read);
         }
-        Object value = Fields.get(field, written);
+        Object value = ApplicationFields.get(field, written);
         if (value == null && property.replacesNull()) {
             return null;
         }
@@ -99,7 +101,7 @@ final class JsonComparison extends ValueComparison {
         Object shown = property.valueIn(read);
         Difference difference = value == null && !written.getClass().isRecord()
                 ? compare(property.valueIn(written), shown)
-                : compare(value, Fields.get(field, read));
+                : compare(value, ApplicationFields.get(field, read));
         if (difference != null && property.isConverted()) {
             JsonNode before = form.treeOf(written);
             JsonNode after = form.treeOf(read);
@@ -130,9 +132,11 @@ final class JsonComparison extends ValueComparison {
      */
     private static boolean isLazyTool(Field field, Object written, Object read) {
         Class<?> type = field.getType();
-        boolean mayHoldData =
-                !Fields.isLeaf(type) || Fields.isScalar(type) || type == Object.class || type == Optional.class;
-        return !mayHoldData && Fields.get(field, read) == null && written.equals(read);
+        boolean mayHoldData = !ApplicationFields.isLeaf(type)
+                || ApplicationFields.isScalar(type)
+                || type == Object.class
+                || type == Optional.class;
+        return !mayHoldData && ApplicationFields.get(field, read) == null && written.equals(read);
     }
 
     private boolean haveSameJson(@Nullable Object written, @Nullable Object read) {

@@ -74,7 +74,7 @@ final class TypeInspection {
         } else if (raw.isEnum()) {
             shape.append("enum");
             isSuspect |= !Arrays.stream(raw.getEnumConstants()).allMatch(each -> form.preserves(type, each));
-        } else if (Fields.isJdk(raw)) {
+        } else if (ApplicationFields.isJdk(raw)) {
             shape.append(raw.getName());
             Object sample = sample(raw.getName());
             isSuspect |= sample == null || !form.preserves(type, sample);

@@ -66,7 +66,7 @@ class ValueComparison {
         if (written instanceof AtomicReference<?> one && read instanceof AtomicReference<?> other) {
             return compare(one.get(), other.get());
         }
-        if (Fields.isLeaf(written.getClass())) {
+        if (ApplicationFields.isLeaf(written.getClass())) {
             return areEqualLeaves(written, read) || acceptsConversion(written, read) ? null : changed(written, read);
         }
         if (visited.put(written, read) == read) {
@@ -93,7 +93,8 @@ class ValueComparison {
         if (written.getClass() != read.getClass()) {
             return written.equals(read) && read.equals(written);
         }
-        if (written instanceof URL || !Fields.definesEquals(written.getClass())) { // URL.equals resolves host names
+        if (written instanceof URL
+                || !ApplicationFields.definesEquals(written.getClass())) { // URL.equals resolves host names
             boolean hasText = written instanceof Number
                     || written instanceof CharSequence
                     || written instanceof AtomicBoolean
@@ -124,7 +125,7 @@ class ValueComparison {
         if (difference == null && !acceptsOtherCollection() && !kind(written).equals(kind(read))) {
             return changed(written, read);
         }
-        if (difference == null && Fields.extendsJdkCollection(written.getClass())) {
+        if (difference == null && ApplicationFields.extendsJdkCollection(written.getClass())) {
             return written.getClass() == read.getClass() ? compareFields(written, read) : changed(written, read);
         }
         return difference;
@@ -137,8 +138,8 @@ class ValueComparison {
     }
 
     final @Nullable Difference compareFields(Object written, Object read) {
-        List<Field> fields = Fields.of(written.getClass());
-        if (fields.isEmpty() && Fields.definesEquals(written.getClass()) && !written.equals(read)) {
+        List<Field> fields = ApplicationFields.of(written.getClass());
+        if (fields.isEmpty() && ApplicationFields.definesEquals(written.getClass()) && !written.equals(read)) {
             return changed(written, read); // the module of the class may hide its fields
         }
         for (Field field : fields) {
@@ -153,17 +154,17 @@ class ValueComparison {
     /** Compares one field of two instances of a class. */
     @Nullable
     Difference compareField(Field field, Object written, Object read) {
-        Difference difference = compare(Fields.get(field, written), Fields.get(field, read));
+        Difference difference = compare(ApplicationFields.get(field, written), ApplicationFields.get(field, read));
         return difference == null || isCache(field, written, read) ? null : difference;
     }
 
     /** Returns whether a field that differs only caches the result of {@code hashCode} or {@code toString}. */
     private static boolean isCache(Field field, Object written, Object read) {
-        if (written.getClass().isRecord() || !Fields.isScalar(field.getType()) || !written.equals(read)) {
+        if (written.getClass().isRecord() || !ApplicationFields.isScalar(field.getType()) || !written.equals(read)) {
             return false;
         }
         var unused = List.of(written.hashCode(), read.hashCode(), written.toString(), read.toString());
-        return Objects.equals(Fields.get(field, written), Fields.get(field, read));
+        return Objects.equals(ApplicationFields.get(field, written), ApplicationFields.get(field, read));
     }
 
     private @Nullable Difference compareMaps(Map<?, ?> written, Map<?, ?> read) {
@@ -223,12 +224,13 @@ class ValueComparison {
         Map<Integer, Deque<Optional<E>>> unmatched = new LinkedHashMap<>();
         for (E element : read) {
             unmatched
-                    .computeIfAbsent(Fields.contentHash(identity.apply(element)), hash -> new ArrayDeque<>(2))
+                    .computeIfAbsent(
+                            ApplicationFields.contentHash(identity.apply(element)), hash -> new ArrayDeque<>(2))
                     .add(Optional.ofNullable(element));
         }
         List<E> converted = new ArrayList<>();
         for (E element : written) {
-            Deque<Optional<E>> similar = unmatched.get(Fields.contentHash(identity.apply(element)));
+            Deque<Optional<E>> similar = unmatched.get(ApplicationFields.contentHash(identity.apply(element)));
             if (similar == null || similar.isEmpty() || removeMatch(element, similar, comparison) != null) {
                 converted.add(element);
             }
@@ -236,7 +238,7 @@ class ValueComparison {
         Deque<Optional<E>> rest = new ArrayDeque<>();
         unmatched.values().forEach(rest::addAll);
         for (E element : converted) {
-            Deque<Optional<E>> similar = unmatched.get(Fields.contentHash(identity.apply(element)));
+            Deque<Optional<E>> similar = unmatched.get(ApplicationFields.contentHash(identity.apply(element)));
             Difference difference = removeMatch(element, rest, comparison);
             if (difference != null) {
                 Difference closest =

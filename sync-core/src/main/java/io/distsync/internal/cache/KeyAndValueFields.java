@@ -11,7 +11,7 @@ import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /** Reads the fields of keys and values. */
-public final class Fields {
+public final class KeyAndValueFields {
 
     private static final ClassLoader PLATFORM = ClassLoader.getPlatformClassLoader();
 
@@ -36,7 +36,7 @@ public final class Fields {
         }
     };
 
-    private Fields() {}
+    private KeyAndValueFields() {}
 
     /** Returns the instance fields by name, those of a subclass first. The ids of keys depend on this order. */
     public static List<Field> of(Class<?> type) {

@@ -15,7 +15,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Reads the instance fields of application classes. The fields of JDK classes are out of reach. */
-final class Fields {
+final class ApplicationFields {
 
     private record Facts(
             List<Field> fields, List<Field> stored, boolean definesEquals, boolean isLeaf, boolean isScalar) {}
@@ -49,7 +49,7 @@ final class Fields {
         }
     };
 
-    private Fields() {}
+    private ApplicationFields() {}
 
     /** Returns the accessible instance fields, including transient and inherited ones. */
     static List<Field> of(Class<?> type) {
