@@ -53,14 +53,14 @@ final class Registrant {
     private static final Backoff RETRY_BACKOFF = new Backoff(Duration.ofSeconds(1), Duration.ofSeconds(1));
 
     private final Callbacks callbacks;
-    private final SyncMap<Stored> map;
+    private final SyncMap<StoredInstance> map;
     private final RegistrationOptions options;
     private final String service;
     private final String id;
     private final Mailbox mailbox = Mailbox.direct(Callbacks::logFailure);
     private final Timers timers;
-    private final LeasedEntry<Stored> entry;
-    private final EntryCommitter<Stored> committer;
+    private final LeasedEntry<StoredInstance> entry;
+    private final EntryCommitter<StoredInstance> committer;
     private final @Nullable HealthChecker checker;
     private final PendingCallers callers = new PendingCallers();
     private final Listeners<RegistrationStatus> listeners;
@@ -77,7 +77,8 @@ final class Registrant {
     private Scheduler.@Nullable Cancellable writeTimer;
     private volatile boolean healthy;
 
-    Registrant(RecipeRuntime runtime, SyncMap<Stored> map, ServiceInstance instance, RegistrationOptions options) {
+    Registrant(
+            RecipeRuntime runtime, SyncMap<StoredInstance> map, ServiceInstance instance, RegistrationOptions options) {
         this.map = map;
         this.options = options;
         callbacks = runtime.callbacks();
@@ -255,7 +256,8 @@ final class Registrant {
         ServiceInstance requested = desired();
         lastSent = withHealth(requested);
         callers.startWrite();
-        Stored value = new Stored(entry.leaseId(), options.lease().toMillis(), lastSent);
+        StoredInstance value =
+                new StoredInstance(entry.leaseId(), options.lease().toMillis(), lastSent);
         send(entry.put(value), expected, () -> onWritten(requested), failure -> onWriteFailed(requested, failure));
     }
 
@@ -266,12 +268,15 @@ final class Registrant {
     }
 
     private void send(
-            Write<Stored> write, @Nullable Version expected, Runnable onApplied, Consumer<Throwable> onFailure) {
+            Write<StoredInstance> write,
+            @Nullable Version expected,
+            Runnable onApplied,
+            Consumer<Throwable> onFailure) {
         committer.commit(
                 expected == null ? commit -> {} : commit -> commit.expect(id, expected),
                 List.of(write),
                 outcome -> {
-                    if (outcome instanceof CommitOutcome.Conflict<Stored> conflict) {
+                    if (outcome instanceof CommitOutcome.Conflict<StoredInstance> conflict) {
                         onConflict(conflict.failed().get(0).current());
                     } else {
                         onApplied.run();
@@ -343,7 +348,7 @@ final class Registrant {
         failed.forEach(future -> callbacks.execute(() -> future.completeExceptionally(failure)));
     }
 
-    private void onConflict(@Nullable Versioned<Stored> current) {
+    private void onConflict(@Nullable Versioned<StoredInstance> current) {
         if (current == null || !current.present()) {
             transition(RegistrationState::foundNoEntry);
         } else if (current.value().registration().equals(entry.leaseId())) {

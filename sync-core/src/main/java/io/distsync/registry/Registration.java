@@ -23,7 +23,8 @@ public final class Registration implements AutoCloseable {
     private final Registrant registrant;
     private final RecipeRuntime runtime;
 
-    Registration(RecipeRuntime runtime, SyncMap<Stored> map, ServiceInstance instance, RegistrationOptions options) {
+    Registration(
+            RecipeRuntime runtime, SyncMap<StoredInstance> map, ServiceInstance instance, RegistrationOptions options) {
         this.runtime = runtime;
         registrant = new Registrant(runtime, map, instance, options);
     }

@@ -48,7 +48,7 @@ final class Roster {
     private int suspectCount;
 
     /** Applies a snapshot and returns whether the list changed. */
-    boolean snapshot(Collection<MapEntry<Stored>> entries, Version head, long now) {
+    boolean snapshot(Collection<MapEntry<StoredInstance>> entries, Version head, long now) {
         if (!position.isAbsent() && !continues(head)) {
             hadOutage = true;
             recoveredAt = now;
@@ -56,7 +56,7 @@ final class Roster {
         position = head;
         boolean changed = false;
         Set<String> present = new HashSet<>();
-        for (MapEntry<Stored> entry : entries) {
+        for (MapEntry<StoredInstance> entry : entries) {
             present.add(entry.key());
             changed |= present(entry.key(), entry.value());
         }
@@ -74,9 +74,9 @@ final class Roster {
     }
 
     /** Applies changes and returns whether the list changed. */
-    boolean changes(List<MapChange<Stored>> changes, long now) {
+    boolean changes(List<MapChange<StoredInstance>> changes, long now) {
         boolean changed = false;
-        for (MapChange<Stored> change : changes) {
+        for (MapChange<StoredInstance> change : changes) {
             position = change.versioned().version();
             if (change.versioned().present()) {
                 changed |= present(change.key(), change.versioned().value());
@@ -138,7 +138,7 @@ final class Roster {
         return listings.values().stream().map(Listing::instance).toList();
     }
 
-    private boolean present(String id, Stored stored) {
+    private boolean present(String id, StoredInstance stored) {
         Listing now = new Listing(
                 stored.instance(), Duration.ofMillis(stored.leaseMillis()).toNanos(), false);
         Listing before = listings.put(id, now);

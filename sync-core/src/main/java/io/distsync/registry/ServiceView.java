@@ -44,7 +44,7 @@ public final class ServiceView {
 
     private final RecipeRuntime runtime;
     private final String service;
-    private final SyncMap<Stored> map;
+    private final SyncMap<StoredInstance> map;
     private final Subscription subscription;
     private final Listeners<ServiceSnapshot> listeners;
     private final List<CompletableFuture<ServiceView>> awaiting = new ArrayList<>();
@@ -59,7 +59,7 @@ public final class ServiceView {
     private Scheduler.@Nullable Cancellable timer;
     private boolean closed;
 
-    ServiceView(RecipeRuntime runtime, String service, SyncMap<Stored> map) {
+    ServiceView(RecipeRuntime runtime, String service, SyncMap<StoredInstance> map) {
         this.runtime = runtime;
         this.service = service;
         this.map = map;
@@ -153,15 +153,15 @@ public final class ServiceView {
         return listeners.removeAll();
     }
 
-    private final class Feed implements MapListener<Stored> {
+    private final class Feed implements MapListener<StoredInstance> {
 
         @Override
-        public void onSnapshot(List<MapEntry<Stored>> entries, Version head) {
+        public void onSnapshot(List<MapEntry<StoredInstance>> entries, Version head) {
             applyEvent(head, () -> roster.snapshot(entries, head, runtime.time().nanos()));
         }
 
         @Override
-        public void onChanges(List<MapChange<Stored>> changes) {
+        public void onChanges(List<MapChange<StoredInstance>> changes) {
             Version head = changes.get(changes.size() - 1).versioned().version();
             applyEvent(head, () -> roster.changes(changes, runtime.time().nanos()));
         }

@@ -139,7 +139,7 @@ public final class SyncRegistry implements AutoCloseable {
     private Registration open(ServiceInstance instance, RegistrationOptions options) {
         Objects.requireNonNull(options, "options");
         Limits.checkKey(validate(instance, options).id());
-        Topic<Stored> topic = topic(instance.service());
+        Topic<StoredInstance> topic = topic(instance.service());
         requireOpen("instance '" + instance.id() + "' was not registered");
         Registration registration = new Registration(runtime, runtime.service().map(topic), instance, options);
         registrations.add(registration);
@@ -187,7 +187,7 @@ public final class SyncRegistry implements AutoCloseable {
     }
 
     private ServiceView openView(String name) {
-        Topic<Stored> topic = topic(name);
+        Topic<StoredInstance> topic = topic(name);
         synchronized (views) {
             requireOpen("service '" + name + "' has no live view");
             return views.computeIfAbsent(
@@ -219,9 +219,9 @@ public final class SyncRegistry implements AutoCloseable {
 
     /** Performs {@link #fetch} asynchronously. The future completes on a callback thread. */
     public CompletableFuture<ServiceSnapshot> fetchAsync(String name) {
-        Topic<Stored> topic = topic(name);
+        Topic<StoredInstance> topic = topic(name);
         requireOpen("service '" + name + "' was not read");
-        SyncMap<Stored> map = runtime.service().map(topic);
+        SyncMap<StoredInstance> map = runtime.service().map(topic);
         CompletableFuture<ServiceSnapshot> fetched = new CompletableFuture<>();
         var unused = map.readAllAsync("").whenComplete((stored, failure) -> {
             map.close();
@@ -236,14 +236,14 @@ public final class SyncRegistry implements AutoCloseable {
         return fetched;
     }
 
-    private static ServiceSnapshot snapshot(String service, MapPage<Stored> stored) {
+    private static ServiceSnapshot snapshot(String service, MapPage<StoredInstance> stored) {
         List<ServiceInstance> instances =
                 stored.entries().stream().map(entry -> entry.value().instance()).toList();
         return ServiceSnapshot.of(service, stored.head(), instances);
     }
 
-    private Topic<Stored> topic(String name) {
-        return Topic.of(TopicName.of(runtime.prefix(), name), Stored.class);
+    private Topic<StoredInstance> topic(String name) {
+        return Topic.of(TopicName.of(runtime.prefix(), name), StoredInstance.class);
     }
 
     // --- closing ----------------------------------------------------------------------------------------------------

@@ -24,7 +24,7 @@ final class GroupState {
      * members and the owners, and may then see a part of a commit.
      */
 
-    private static final Pattern SHARD_KEY = Pattern.compile(Stored.SHARD_PREFIX + "(0|[1-9][0-9]{0,8})");
+    private static final Pattern SHARD_KEY = Pattern.compile(StoredGroupEntry.SHARD_PREFIX + "(0|[1-9][0-9]{0,8})");
 
     private final Map<String, Member> members = new ConcurrentHashMap<>();
     private final Map<Integer, ShardEntry> entries = new ConcurrentHashMap<>();
@@ -40,7 +40,7 @@ final class GroupState {
     /** The entry of a shard. An absent entry has no owner id and the version {@link Version#ABSENT}. */
     record ShardEntry(int shard, @Nullable String ownerId, Version version) {}
 
-    static GroupState of(List<MapEntry<Stored>> snapshot, Version head) {
+    static GroupState of(List<MapEntry<StoredGroupEntry>> snapshot, Version head) {
         GroupState state = new GroupState();
         snapshot.forEach(entry ->
                 state.apply(entry.key(), entry.value(), entry.versioned().version()));
@@ -49,27 +49,28 @@ final class GroupState {
     }
 
     /** Applies a write, or a removal if the value is {@code null}. */
-    void apply(String key, @Nullable Stored value, Version version) {
+    void apply(String key, @Nullable StoredGroupEntry value, Version version) {
         head = version;
-        if (key.equals(Stored.ASSIGNMENT_KEY)) {
+        if (key.equals(StoredGroupEntry.ASSIGNMENT_KEY)) {
             applyAssignment(value, version);
-        } else if (key.startsWith(Stored.MEMBER_PREFIX)) {
+        } else if (key.startsWith(StoredGroupEntry.MEMBER_PREFIX)) {
             members.compute(
-                    key.substring(Stored.MEMBER_PREFIX.length()), (id, old) -> value == null ? null : value.member());
+                    key.substring(StoredGroupEntry.MEMBER_PREFIX.length()),
+                    (id, old) -> value == null ? null : value.member());
             proposalIsCurrent = false;
         } else if (SHARD_KEY.matcher(key).matches()) {
-            applyShardEntry(Integer.parseInt(key.substring(Stored.SHARD_PREFIX.length())), value, version);
+            applyShardEntry(Integer.parseInt(key.substring(StoredGroupEntry.SHARD_PREFIX.length())), value, version);
         }
     }
 
-    private void applyAssignment(@Nullable Stored value, Version version) {
+    private void applyAssignment(@Nullable StoredGroupEntry value, Version version) {
         assignment = value == null || value.assignment() == null ? Assignment.NONE : value.assignment();
         assignmentVersion = value == null ? Version.ABSENT : version;
         inheritedGeneration = value == null ? null : value.generation();
         proposalIsCurrent = false;
     }
 
-    private void applyShardEntry(int shard, @Nullable Stored value, Version version) {
+    private void applyShardEntry(int shard, @Nullable StoredGroupEntry value, Version version) {
         ShardEntry previous = value == null
                 ? entries.remove(shard)
                 : entries.put(shard, new ShardEntry(shard, value.claimant(), version));

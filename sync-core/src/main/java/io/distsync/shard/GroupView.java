@@ -21,12 +21,12 @@ final class GroupView implements ShardView {
 
     private final Consumer<ShardView> onClosed;
     private final String name;
-    private final SyncMap<Stored> map;
-    private final MapReplica<Stored> replica;
+    private final SyncMap<StoredGroupEntry> map;
+    private final MapReplica<StoredGroupEntry> replica;
     private final Mailbox mailbox = Mailbox.direct(Callbacks::logFailure);
     private volatile GroupState state = new GroupState();
 
-    GroupView(String name, SyncMap<Stored> map, Consumer<ShardView> onClosed) {
+    GroupView(String name, SyncMap<StoredGroupEntry> map, Consumer<ShardView> onClosed) {
         this.onClosed = onClosed;
         this.name = name;
         this.map = map;
@@ -37,7 +37,7 @@ final class GroupView implements ShardView {
     void start(Runnable onChange) {
         var unused = replica.onChange(new MapListener<>() {
             @Override
-            public void onSnapshot(List<MapEntry<Stored>> entries, Version head) {
+            public void onSnapshot(List<MapEntry<StoredGroupEntry>> entries, Version head) {
                 mailbox.post(() -> {
                     state = GroupState.of(entries, head);
                     onChange.run();
@@ -45,7 +45,7 @@ final class GroupView implements ShardView {
             }
 
             @Override
-            public void onChanges(List<MapChange<Stored>> changes) {
+            public void onChanges(List<MapChange<StoredGroupEntry>> changes) {
                 mailbox.post(() -> {
                     changes.forEach(GroupView.this::apply);
                     onChange.run();
@@ -54,8 +54,8 @@ final class GroupView implements ShardView {
         });
     }
 
-    private void apply(MapChange<Stored> change) {
-        Versioned<Stored> entry = change.versioned();
+    private void apply(MapChange<StoredGroupEntry> change) {
+        Versioned<StoredGroupEntry> entry = change.versioned();
         state.apply(change.key(), entry.present() ? entry.value() : null, entry.version());
     }
 
@@ -63,7 +63,7 @@ final class GroupView implements ShardView {
         return name;
     }
 
-    SyncMap<Stored> map() {
+    SyncMap<StoredGroupEntry> map() {
         return map;
     }
 

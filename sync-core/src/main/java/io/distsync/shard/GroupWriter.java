@@ -33,7 +33,7 @@ final class GroupWriter {
 
     private final GroupView view;
     private final Timers timers;
-    private final EntryCommitter<Stored> committer;
+    private final EntryCommitter<StoredGroupEntry> committer;
     private final Runnable onReady;
     private final Runnable onServiceClosed;
 
@@ -46,7 +46,7 @@ final class GroupWriter {
 
     GroupWriter(
             GroupView view,
-            LeasedEntry.Context<Stored> entries,
+            LeasedEntry.Context<StoredGroupEntry> entries,
             Scheduler scheduler,
             Runnable onReady,
             Runnable onServiceClosed) {
@@ -65,15 +65,15 @@ final class GroupWriter {
         return requiredHead.isNewerThan(view.state().head());
     }
 
-    void commit(Consumer<CommitBuilder<Stored>> prepare) {
+    void commit(Consumer<CommitBuilder<StoredGroupEntry>> prepare) {
         commit(prepare, List.of(), committed -> {});
     }
 
     /** Sends a commit once. After a conflict or a failure, the rules decide again. */
     void commit(
-            Consumer<CommitBuilder<Stored>> prepare,
-            List<Write<Stored>> writes,
-            Consumer<Committed<Stored>> onCommitted) {
+            Consumer<CommitBuilder<StoredGroupEntry>> prepare,
+            List<Write<StoredGroupEntry>> writes,
+            Consumer<Committed<StoredGroupEntry>> onCommitted) {
         commitCount++;
         timers.cancelAll();
         Version headAtSend = view.state().head();
@@ -86,12 +86,15 @@ final class GroupWriter {
         timers.cancelAll();
     }
 
-    private void onReply(CommitOutcome<Stored> outcome, Version headAtSend, Consumer<Committed<Stored>> onCommitted) {
+    private void onReply(
+            CommitOutcome<StoredGroupEntry> outcome,
+            Version headAtSend,
+            Consumer<Committed<StoredGroupEntry>> onCommitted) {
         if (stopped) {
             return;
         }
         requiredHead = outcome.head();
-        if (outcome instanceof Committed<Stored> committed) {
+        if (outcome instanceof Committed<StoredGroupEntry> committed) {
             failures = 0;
             rejectionLogged = false;
             onCommitted.accept(committed);

@@ -44,7 +44,7 @@ final class LocalShard implements Shard {
     private final Host host;
     private final int index;
     private final Ownership ownership;
-    private final LeasedEntry<Stored> lease;
+    private final LeasedEntry<StoredGroupEntry> lease;
 
     private volatile boolean prepared;
     private volatile @Nullable Stop stop;
@@ -55,7 +55,7 @@ final class LocalShard implements Shard {
 
     private record Stop(StopReason reason, long deadlineNanos) {}
 
-    LocalShard(Host host, int index, Ownership ownership, LeasedEntry<Stored> lease) {
+    LocalShard(Host host, int index, Ownership ownership, LeasedEntry<StoredGroupEntry> lease) {
         this.host = host;
         this.index = index;
         this.ownership = ownership;

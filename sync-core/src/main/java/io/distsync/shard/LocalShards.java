@@ -92,7 +92,7 @@ final class LocalShards {
     }
 
     /** Raises the fences of newly acquired shards, and then starts the shards. */
-    void start(Map<Integer, Ownership> ownerships, LeasedEntry<Stored> lease) {
+    void start(Map<Integer, Ownership> ownerships, LeasedEntry<StoredGroupEntry> lease) {
         List<LocalShard> batch = ownerships.entrySet().stream()
                 .map(owned -> new LocalShard(host, owned.getKey(), owned.getValue(), lease))
                 .toList();

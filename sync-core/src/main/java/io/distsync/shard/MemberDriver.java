@@ -198,7 +198,7 @@ final class MemberDriver {
     }
 
     private void acquire(List<ShardEntry> entries, GroupState state) {
-        LeasedEntry<Stored> lease = memberLease.lease();
+        LeasedEntry<StoredGroupEntry> lease = memberLease.lease();
         FencingToken generation = state.generation();
         writer.commit(
                 GroupCommits.acquire(memberLease.id(), entries, state.assignmentVersion()), List.of(), committed -> {

@@ -17,18 +17,22 @@ final class MemberLease {
 
     /* Threads. The group's mailbox calls all methods and the loss callback. Any thread may call isValid(). */
 
-    private final LeasedEntry.Context<Stored> entries;
+    private final LeasedEntry.Context<StoredGroupEntry> entries;
     private final GroupWriter writer;
     private final Duration ttl;
     private final Consumer<LossReason> onLost;
 
-    private volatile @Nullable LeasedEntry<Stored> entry;
+    private volatile @Nullable LeasedEntry<StoredGroupEntry> entry;
     private String id = "";
 
     /** An id whose lease has ended locally, but whose entry may still exist. */
     private @Nullable String formerId;
 
-    MemberLease(LeasedEntry.Context<Stored> entries, GroupWriter writer, Duration ttl, Consumer<LossReason> onLost) {
+    MemberLease(
+            LeasedEntry.Context<StoredGroupEntry> entries,
+            GroupWriter writer,
+            Duration ttl,
+            Consumer<LossReason> onLost) {
         this.entries = entries;
         this.writer = writer;
         this.ttl = ttl;
@@ -39,12 +43,12 @@ final class MemberLease {
         return id;
     }
 
-    LeasedEntry<Stored> lease() {
+    LeasedEntry<StoredGroupEntry> lease() {
         return Objects.requireNonNull(entry);
     }
 
     boolean isValid() {
-        LeasedEntry<Stored> current = entry;
+        LeasedEntry<StoredGroupEntry> current = entry;
         return current != null && current.isValid();
     }
 
@@ -58,9 +62,9 @@ final class MemberLease {
         if (entry == null) {
             String newId = UUID.randomUUID().toString();
             id = newId;
-            entry = entries.entry(Stored.memberKey(newId), ttl, reason -> onLeaseLost(newId, reason));
+            entry = entries.entry(StoredGroupEntry.memberKey(newId), ttl, reason -> onLeaseLost(newId, reason));
         }
-        writer.commit(commit -> {}, List.of(lease().put(Stored.ofMember(member))), committed -> {});
+        writer.commit(commit -> {}, List.of(lease().put(StoredGroupEntry.ofMember(member))), committed -> {});
     }
 
     private void onLeaseLost(String lostId, LossReason reason) {

@@ -108,7 +108,7 @@ public final class SyncShards implements AutoCloseable {
         Objects.requireNonNull(options, "options");
         Objects.requireNonNull(listener, "listener");
         Member member = new Member(owner.get(), count, options.weight(), options.maxShards());
-        Topic<Stored> topic = topic(name);
+        Topic<StoredGroupEntry> topic = topic(name);
         Fences fences = new Fences(
                 topic.name(),
                 options.fencedTopics().stream()
@@ -135,12 +135,13 @@ public final class SyncShards implements AutoCloseable {
         return view;
     }
 
-    private Topic<Stored> topic(String name) {
+    private Topic<StoredGroupEntry> topic(String name) {
         if (closed) {
             throw new ServiceClosedException(
                     "the shards are closed; '" + Text.quote(name) + "' was not joined or observed");
         }
-        return Topic.of(TopicName.of(runtime.prefix(), name), Stored.class).withIdleExpiry(IDLE_EXPIRY);
+        return Topic.of(TopicName.of(runtime.prefix(), name), StoredGroupEntry.class)
+                .withIdleExpiry(IDLE_EXPIRY);
     }
 
     /** Returns the status of each open group and view, sorted by name. Performs no I/O. */

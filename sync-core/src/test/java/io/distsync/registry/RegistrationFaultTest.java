@@ -235,7 +235,7 @@ class RegistrationFaultTest {
             for (int i = 0; i < 60; i++) {
                 all.add(onVirtualTime.register(INSTANCE.withId("i" + i), options));
             }
-            SyncMap<Stored> map = others.map(Topic.of("registry:orders", Stored.class));
+            SyncMap<StoredInstance> map = others.map(Topic.of("registry:orders", StoredInstance.class));
             all.forEach(each -> map.remove(each.instance().id()));
             time.advance(lease.dividedBy(3));
             eventually()

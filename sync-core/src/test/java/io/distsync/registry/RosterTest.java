@@ -32,8 +32,9 @@ class RosterTest {
         return Duration.ofSeconds(seconds).toNanos();
     }
 
-    private static Stored stored(String id) {
-        return new Stored("r", LEASE.toMillis(), ServiceInstance.of("s", "h", 1).withId(id));
+    private static StoredInstance stored(String id) {
+        return new StoredInstance(
+                "r", LEASE.toMillis(), ServiceInstance.of("s", "h", 1).withId(id));
     }
 
     private boolean snapshot(long seconds, String... ids) {
@@ -41,7 +42,7 @@ class RosterTest {
     }
 
     private boolean snapshot(Version head, long seconds, String... ids) {
-        List<MapEntry<Stored>> entries = Arrays.stream(ids)
+        List<MapEntry<StoredInstance>> entries = Arrays.stream(ids)
                 .map(id -> new MapEntry<>(id, new Versioned<>(stored(id), VERSION, true), null))
                 .toList();
         return roster.snapshot(entries, head, at(seconds));
@@ -56,7 +57,7 @@ class RosterTest {
     }
 
     private boolean changed(long seconds, String id, boolean present, Cause cause) {
-        Versioned<Stored> versioned = new Versioned<>(stored(id), VERSION, present);
+        Versioned<StoredInstance> versioned = new Versioned<>(stored(id), VERSION, present);
         return roster.changes(List.of(new MapChange<>(id, versioned, Version.ABSENT, cause)), at(seconds));
     }
 

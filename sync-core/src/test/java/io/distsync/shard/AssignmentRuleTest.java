@@ -101,16 +101,19 @@ class AssignmentRuleTest {
     void laterJoinsDoNotPostponeTheProposal() {
         GroupState state = new GroupState();
         Version version = new Version(1, 1, 0);
-        state.apply("assignment", Stored.ofAssignment(new Assignment(3, Map.of("a", List.of(0, 1, 2))), null), version);
-        state.apply("member/a", Stored.ofMember(member(3, 1)), version);
+        state.apply(
+                "assignment",
+                StoredGroupEntry.ofAssignment(new Assignment(3, Map.of("a", List.of(0, 1, 2))), null),
+                version);
+        state.apply("member/a", StoredGroupEntry.ofMember(member(3, 1)), version);
         ProposalSchedule schedule =
                 new ProposalSchedule(ShardOptions.defaults().withRestartDelay(Duration.ofSeconds(9)));
         long second = Duration.ofSeconds(1).toNanos();
         assertThat(schedule.remaining(state, "a", 0)).isNull();
 
-        state.apply("member/b", Stored.ofMember(member(3, 1)), version);
+        state.apply("member/b", StoredGroupEntry.ofMember(member(3, 1)), version);
         assertThat(schedule.remaining(state, "a", second)).hasSeconds(3);
-        state.apply("member/c", Stored.ofMember(member(3, 1)), version);
+        state.apply("member/c", StoredGroupEntry.ofMember(member(3, 1)), version);
 
         assertThat(schedule.remaining(state, "a", 3 * second)).hasSeconds(1);
         assertThat(schedule.remaining(state, "b", 4 * second)).isEqualTo(ProposalSchedule.STAGGER);
@@ -119,13 +122,13 @@ class AssignmentRuleTest {
 
     @Test
     void storedFormatIsStable() {
-        Stored all =
-                new Stored(member(2, 3), "id", new Assignment(2, Map.of("id", List.of(1))), new FencingToken(4, 5));
+        StoredGroupEntry all = new StoredGroupEntry(
+                member(2, 3), "id", new Assignment(2, Map.of("id", List.of(1))), new FencingToken(4, 5));
         String json = """
                 {"member": {"name": "", "count": 2, "weight": 3, "maxShards": 10000}, "claimant": "id",
                  "assignment": {"count": 2, "shards": {"id": [1]}}, "generation": {"epoch": 4, "revision": 5}}""";
 
-        assertThat(Codec.json().format(Stored.class).decode(json.getBytes(StandardCharsets.UTF_8)))
+        assertThat(Codec.json().format(StoredGroupEntry.class).decode(json.getBytes(StandardCharsets.UTF_8)))
                 .isEqualTo(all);
     }
 

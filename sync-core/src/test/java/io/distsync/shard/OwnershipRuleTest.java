@@ -19,20 +19,23 @@ class OwnershipRuleTest {
     /** The snapshot of a replica includes the writes of its service, even if they are ahead of the feed. */
     @Test
     void assignmentAheadOfTheFeedDoesNotHideAnOwnerWithAnotherCount() {
-        Stored assignment = Stored.ofAssignment(new Assignment(1, Map.of("new", List.of(0))), null);
+        StoredGroupEntry assignment = StoredGroupEntry.ofAssignment(new Assignment(1, Map.of("new", List.of(0))), null);
         GroupState state = GroupState.of(
                 List.of(
-                        entry(Stored.memberKey("old"), Stored.ofMember(new Member("old", 2, 1, 2)), 1),
-                        entry(Stored.memberKey("new"), Stored.ofMember(self.member()), 2),
-                        entry(Stored.ASSIGNMENT_KEY, assignment, 4)),
+                        entry(
+                                StoredGroupEntry.memberKey("old"),
+                                StoredGroupEntry.ofMember(new Member("old", 2, 1, 2)),
+                                1),
+                        entry(StoredGroupEntry.memberKey("new"), StoredGroupEntry.ofMember(self.member()), 2),
+                        entry(StoredGroupEntry.ASSIGNMENT_KEY, assignment, 4)),
                 version(2));
         assertThat(acquisitions(state)).isEmpty();
 
-        state.apply(Stored.shardKey(1), Stored.ofOwner("old"), version(3));
-        state.apply(Stored.ASSIGNMENT_KEY, assignment, version(4));
+        state.apply(StoredGroupEntry.shardKey(1), StoredGroupEntry.ofOwner("old"), version(3));
+        state.apply(StoredGroupEntry.ASSIGNMENT_KEY, assignment, version(4));
         assertThat(acquisitions(state)).isEmpty();
 
-        state.apply(Stored.shardKey(1), null, version(5));
+        state.apply(StoredGroupEntry.shardKey(1), null, version(5));
         assertThat(acquisitions(state)).map(ShardEntry::shard).containsExactly(0);
     }
 
@@ -40,7 +43,7 @@ class OwnershipRuleTest {
         return OwnershipRule.next(self, state).acquire();
     }
 
-    private static MapEntry<Stored> entry(String key, Stored value, long revision) {
+    private static MapEntry<StoredGroupEntry> entry(String key, StoredGroupEntry value, long revision) {
         return new MapEntry<>(key, new Versioned<>(value, version(revision), true), null);
     }
 

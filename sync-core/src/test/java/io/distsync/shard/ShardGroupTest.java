@@ -115,7 +115,8 @@ class ShardGroupTest extends ShardTestBase {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {Stored.MEMBER_PREFIX, Stored.ASSIGNMENT_KEY, Stored.SHARD_PREFIX})
+    @ValueSource(
+            strings = {StoredGroupEntry.MEMBER_PREFIX, StoredGroupEntry.ASSIGNMENT_KEY, StoredGroupEntry.SHARD_PREFIX})
     @DisplayName("H11: a member recovers from a commit that was applied without a confirmation")
     void lostReply(String key) {
         Node node = new Node();
@@ -136,12 +137,13 @@ class ShardGroupTest extends ShardTestBase {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {Stored.MEMBER_PREFIX, Stored.ASSIGNMENT_KEY, Stored.SHARD_PREFIX})
+    @ValueSource(
+            strings = {StoredGroupEntry.MEMBER_PREFIX, StoredGroupEntry.ASSIGNMENT_KEY, StoredGroupEntry.SHARD_PREFIX})
     @DisplayName("H11: a member recovers from the deletion of any entry")
     void deletedEntry(String prefix) {
         Joined member = join(1);
         Shard before = member.awaitShard();
-        SyncMap<Stored> entries = member.node().entries();
+        SyncMap<StoredGroupEntry> entries = member.node().entries();
 
         entries.remove(entries.readAllAsync(prefix).join().entries().get(0).key());
 
@@ -173,7 +175,7 @@ class ShardGroupTest extends ShardTestBase {
         node.connection.holdFeed();
         Joined member = node.join(1, OPTIONS, NO_WORK);
         soon().until(() -> node.connection.applied() == 1);
-        MapPage<Stored> joined = node.entries().readAllAsync("").join();
+        MapPage<StoredGroupEntry> joined = node.entries().readAllAsync("").join();
 
         node.connection.injectSnapshot(new Page(joined.head(), List.of(), false));
         soon().until(() -> node.connection.renewals() > 0);

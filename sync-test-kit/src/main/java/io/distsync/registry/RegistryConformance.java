@@ -437,13 +437,13 @@ public abstract class RegistryConformance extends RecipeConformance {
     @DisplayName("R7: a service that exceeds one page is read completely")
     void manyInstances() {
         Node a = new Node(nodes);
-        SyncMap<Stored> stored = stored(a);
+        SyncMap<StoredInstance> stored = stored(a);
         int count = 2_300;
         for (int i = 0; i < count; i += 100) {
             int from = i;
             stored.commit(commit -> IntStream.range(from, from + 100)
                     .mapToObj(number -> instance(String.format("i%04d", number)))
-                    .forEach(each -> commit.put(each.id(), new Stored("r", 1_000, each))));
+                    .forEach(each -> commit.put(each.id(), new StoredInstance("r", 1_000, each))));
         }
         ServiceView view = a.view("orders");
         eventually().untilAsserted(() -> assertThat(view.all()).hasSize(count));
@@ -741,11 +741,11 @@ public abstract class RegistryConformance extends RecipeConformance {
 
     // --- the store --------------------------------------------------------------------------------------------------
 
-    private Topic<Stored> topic() {
-        return Topic.of("registry:" + nodes.unique("") + "orders", Stored.class);
+    private Topic<StoredInstance> topic() {
+        return Topic.of("registry:" + nodes.unique("") + "orders", StoredInstance.class);
     }
 
-    private SyncMap<Stored> stored(Node by) {
+    private SyncMap<StoredInstance> stored(Node by) {
         return by.service().map(topic());
     }
 
@@ -756,12 +756,12 @@ public abstract class RegistryConformance extends RecipeConformance {
         return recording;
     }
 
-    private static final class Recording implements io.distsync.MapListener<Stored> {
+    private static final class Recording implements io.distsync.MapListener<StoredInstance> {
 
         private final List<Cause> causes = new CopyOnWriteArrayList<>();
 
         @Override
-        public void onChanges(List<MapChange<Stored>> changes) {
+        public void onChanges(List<MapChange<StoredInstance>> changes) {
             changes.forEach(change -> causes.add(change.cause()));
         }
 

@@ -105,7 +105,7 @@ public abstract class HandOverConformance extends ShardTestBase {
     private static Assignment assignment(Joined member) {
         return Objects.requireNonNull(member.node()
                 .entries()
-                .get(Stored.ASSIGNMENT_KEY)
+                .get(StoredGroupEntry.ASSIGNMENT_KEY)
                 .orElseThrow()
                 .value()
                 .assignment());
@@ -116,7 +116,7 @@ public abstract class HandOverConformance extends ShardTestBase {
     void outdatedClaimConflicts() {
         Node slow = new Node();
         CompletableFuture<Void> network = new CompletableFuture<>();
-        slow.connection.intercept(commit -> MemberConnection.writes(commit, Stored.SHARD_PREFIX)
+        slow.connection.intercept(commit -> MemberConnection.writes(commit, StoredGroupEntry.SHARD_PREFIX)
                 ? network.thenCompose(open -> slow.connection.send(commit))
                 : slow.connection.send(commit));
         Joined first = slow.join(4, OPTIONS, NO_WORK);
@@ -205,8 +205,8 @@ public abstract class HandOverConformance extends ShardTestBase {
                 : node.connection.send(commit));
         Joined member = node.join(1, OPTIONS.withFencedTopics(data()), NO_WORK);
 
-        soon().until(() ->
-                rejected.get() > 0 && node.entries().get(Stored.shardKey(0)).isEmpty());
+        soon().until(() -> rejected.get() > 0
+                && node.entries().get(StoredGroupEntry.shardKey(0)).isEmpty());
         assertThat(starts).isEmpty();
 
         node.connection.heal();

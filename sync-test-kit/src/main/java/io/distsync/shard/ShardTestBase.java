@@ -220,8 +220,10 @@ public abstract class ShardTestBase extends RecipeConformance {
                     .isCommitted();
         }
 
-        SyncMap<Stored> entries() {
-            return service().map(Topic.of("shards:" + groupName(), Stored.class).withIdleExpiry(Duration.ofHours(1)));
+        SyncMap<StoredGroupEntry> entries() {
+            return service()
+                    .map(Topic.of("shards:" + groupName(), StoredGroupEntry.class)
+                            .withIdleExpiry(Duration.ofHours(1)));
         }
 
         @Override

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * @param generation the version of the assignment that introduced the current number of shards, or {@code null} in
  *     that assignment itself
  */
-record Stored(
+record StoredGroupEntry(
         @Nullable Member member,
         @Nullable String claimant,
         @Nullable Assignment assignment,
@@ -23,16 +23,16 @@ record Stored(
     static final String MEMBER_PREFIX = "member/";
     static final String SHARD_PREFIX = "shard/";
 
-    static Stored ofMember(Member member) {
-        return new Stored(member, null, null, null);
+    static StoredGroupEntry ofMember(Member member) {
+        return new StoredGroupEntry(member, null, null, null);
     }
 
-    static Stored ofOwner(String memberId) {
-        return new Stored(null, memberId, null, null);
+    static StoredGroupEntry ofOwner(String memberId) {
+        return new StoredGroupEntry(null, memberId, null, null);
     }
 
-    static Stored ofAssignment(Assignment assignment, @Nullable FencingToken generation) {
-        return new Stored(null, null, assignment, generation);
+    static StoredGroupEntry ofAssignment(Assignment assignment, @Nullable FencingToken generation) {
+        return new StoredGroupEntry(null, null, assignment, generation);
     }
 
     static String memberKey(String memberId) {

@@ -6,4 +6,4 @@ package io.distsync.registry;
  * @param registration the lease id, which distinguishes registrations of the same instance id
  * @param leaseMillis how long the entry lives without a heartbeat
  */
-record Stored(String registration, long leaseMillis, ServiceInstance instance) {}
+record StoredInstance(String registration, long leaseMillis, ServiceInstance instance) {}
