@@ -20,7 +20,7 @@ final class CacheRules {
      * @param random a number from 0 to 1 that chooses the jitter
      */
     static Duration timeToLive(CacheOptions options, @Nullable Object value, double random) {
-        if (value instanceof Snapshot.Absent) {
+        if (value instanceof ValueSnapshot.Absent) {
             return Duration.ZERO;
         }
         Duration full = value == null ? min(options.timeToLive(), options.negativeTimeToLive()) : options.timeToLive();

@@ -24,10 +24,10 @@ import org.jspecify.annotations.Nullable;
  */
 final class CopyingCache<K, V> implements SyncCache<K, V>, DeferrableCache<V> {
 
-    private final DefaultSyncCache<K, Snapshot<V>> cache;
-    private final Snapshots<V> snapshots;
+    private final DefaultSyncCache<K, ValueSnapshot<V>> cache;
+    private final ValueSnapshotFormat<V> snapshots;
 
-    CopyingCache(DefaultSyncCache<K, Snapshot<V>> cache, Snapshots<V> snapshots) {
+    CopyingCache(DefaultSyncCache<K, ValueSnapshot<V>> cache, ValueSnapshotFormat<V> snapshots) {
         this.cache = cache;
         this.snapshots = snapshots;
     }
@@ -39,7 +39,7 @@ final class CopyingCache<K, V> implements SyncCache<K, V>, DeferrableCache<V> {
 
     @Override
     public Optional<Copy<V>> copy(V value) {
-        Snapshot<V> snapshot = snapshots.take(value);
+        ValueSnapshot<V> snapshot = snapshots.take(value);
         return Optional.ofNullable(snapshots.restore(snapshot))
                 .map(Found::value)
                 .map(copy -> new Copy<>(copy, () -> Objects.equals(snapshot, snapshots.take(value))));
@@ -53,7 +53,7 @@ final class CopyingCache<K, V> implements SyncCache<K, V>, DeferrableCache<V> {
 
     @Override
     public @Nullable Hit<V> getEntry(K key) {
-        Hit<Snapshot<V>> hit = cache.getEntry(key);
+        Hit<ValueSnapshot<V>> hit = cache.getEntry(key);
         return hit == null ? null : restore(key, hit.value());
     }
 
@@ -70,7 +70,7 @@ final class CopyingCache<K, V> implements SyncCache<K, V>, DeferrableCache<V> {
             K key, Function<? super K, ? extends CompletionStage<? extends @Nullable V>> loader) {
         Objects.requireNonNull(loader, "loader");
         OwnLoad own = new OwnLoad();
-        return cache.getAsync(key, missing -> loader.apply(missing).<@Nullable Snapshot<V>>thenApply(own::capture))
+        return cache.getAsync(key, missing -> loader.apply(missing).<@Nullable ValueSnapshot<V>>thenApply(own::capture))
                 .<@Nullable V>thenCompose(snapshot -> {
                     Hit<V> hit = own.resolve(key, snapshot);
                     return hit != null
@@ -101,14 +101,14 @@ final class CopyingCache<K, V> implements SyncCache<K, V>, DeferrableCache<V> {
         return Collections.unmodifiableMap(values);
     }
 
-    private Map<K, Snapshot<V>> captureAll(
+    private Map<K, ValueSnapshot<V>> captureAll(
             Set<K> keys,
             Function<? super Set<K>, ? extends Map<? extends K, ? extends V>> loader,
             Map<K, OwnLoad> own) {
         Map<? extends K, ? extends V> loaded = Objects.requireNonNull(loader.apply(keys), "the loader returned null");
-        Map<K, Snapshot<V>> captured = new HashMap<>();
+        Map<K, ValueSnapshot<V>> captured = new HashMap<>();
         for (K key : keys) {
-            Snapshot<V> snapshot =
+            ValueSnapshot<V> snapshot =
                     own.computeIfAbsent(key, absent -> new OwnLoad()).capture(loaded.get(key));
             if (snapshot != null) {
                 captured.put(key, snapshot);
@@ -149,7 +149,7 @@ final class CopyingCache<K, V> implements SyncCache<K, V>, DeferrableCache<V> {
 
     @Override
     public @Nullable Hit<V> putIfAbsent(K key, @Nullable V value) {
-        Hit<Snapshot<V>> existing = cache.putIfAbsent(key, snapshots.take(value));
+        Hit<ValueSnapshot<V>> existing = cache.putIfAbsent(key, snapshots.take(value));
         if (existing == null) {
             return null;
         }
@@ -207,14 +207,14 @@ final class CopyingCache<K, V> implements SyncCache<K, V>, DeferrableCache<V> {
         return cache.toString();
     }
 
-    private @Nullable CacheLookup<V> restoreLookup(K key, CacheLookup<Snapshot<V>> lookup) {
-        return lookup instanceof Hit<Snapshot<V>> hit
+    private @Nullable CacheLookup<V> restoreLookup(K key, CacheLookup<ValueSnapshot<V>> lookup) {
+        return lookup instanceof Hit<ValueSnapshot<V>> hit
                 ? restore(key, hit.value())
-                : new CopyingMiss((Miss<Snapshot<V>>) lookup);
+                : new CopyingMiss((Miss<ValueSnapshot<V>>) lookup);
     }
 
     /** Returns a copy. If that fails, removes the snapshot from memory, so that the next read is a miss. */
-    private @Nullable Hit<V> restore(K key, @Nullable Snapshot<V> snapshot) {
+    private @Nullable Hit<V> restore(K key, @Nullable ValueSnapshot<V> snapshot) {
         Found<V> copy = snapshots.restore(snapshot);
         if (copy == null) {
             cache.forget(key);
@@ -226,26 +226,26 @@ final class CopyingCache<K, V> implements SyncCache<K, V>, DeferrableCache<V> {
     private final class OwnLoad {
 
         private @Nullable V value;
-        private volatile @Nullable Snapshot<V> snapshot;
+        private volatile @Nullable ValueSnapshot<V> snapshot;
 
         @Nullable
-        Snapshot<V> capture(@Nullable V loaded) {
+        ValueSnapshot<V> capture(@Nullable V loaded) {
             value = loaded;
             snapshot = snapshots.take(loaded);
             return snapshot;
         }
 
         @Nullable
-        Hit<V> resolve(K key, @Nullable Snapshot<V> result) {
+        Hit<V> resolve(K key, @Nullable ValueSnapshot<V> result) {
             return result != null && result == snapshot ? new Found<V>(value) : restore(key, result);
         }
     }
 
     private final class CopyingMiss implements Miss<V> {
 
-        private final Miss<Snapshot<V>> miss;
+        private final Miss<ValueSnapshot<V>> miss;
 
-        CopyingMiss(Miss<Snapshot<V>> miss) {
+        CopyingMiss(Miss<ValueSnapshot<V>> miss) {
             this.miss = miss;
         }
 

@@ -72,7 +72,7 @@ final class OpenCaches implements CacheStore.Listener {
         if (!options.copyValues()) {
             return register(name, exact, options);
         }
-        Snapshots<V> snapshots = new Snapshots<>(name, exact, options.maxValueBytes());
+        ValueSnapshotFormat<V> snapshots = new ValueSnapshotFormat<>(name, exact, options.maxValueBytes());
         return new CopyingCache<>(register(name, snapshots, options), snapshots);
     }
 

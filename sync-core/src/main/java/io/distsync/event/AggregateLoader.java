@@ -47,10 +47,10 @@ record AggregateLoader<S, E>(EventLog<E> log, Decider<S, ?, E> decider) {
     }
 
     private @Nullable Loaded<S> loadFrom(Origin origin) {
-        Snapshots<S> snapshots = decider.snapshots();
-        Snapshots.Reading<S> snapshot =
-                snapshots == null ? new Snapshots.Absent<>() : snapshots.read(log.topic(), origin.snapshot());
-        if (snapshot instanceof Snapshots.Trusted<S> trusted) {
+        SnapshotSettings<S> snapshots = decider.snapshots();
+        SnapshotSettings.Reading<S> snapshot =
+                snapshots == null ? new SnapshotSettings.Absent<>() : snapshots.read(log.topic(), origin.snapshot());
+        if (snapshot instanceof SnapshotSettings.Trusted<S> trusted) {
             try {
                 return replay(origin, trusted.aggregate());
             } catch (EventsGoneException belongsToAnotherHistory) {
@@ -60,10 +60,10 @@ record AggregateLoader<S, E>(EventLog<E> log, Decider<S, ?, E> decider) {
         try {
             return replayAll(origin);
         } catch (EventsGoneException gone) {
-            if (snapshot instanceof Snapshots.Doubtful<S> onlyCopy) {
+            if (snapshot instanceof SnapshotSettings.Doubtful<S> onlyCopy) {
                 return replay(origin, onlyCopy.aggregate());
             }
-            throw snapshot instanceof Snapshots.Unfit<S> unfit ? unreadable(origin.stream(), unfit, gone) : gone;
+            throw snapshot instanceof SnapshotSettings.Unfit<S> unfit ? unreadable(origin.stream(), unfit, gone) : gone;
         }
     }
 
@@ -91,7 +91,7 @@ record AggregateLoader<S, E>(EventLog<E> log, Decider<S, ?, E> decider) {
     }
 
     private static UndecodableStateException unreadable(
-            String stream, Snapshots.Unfit<?> snapshot, EventsGoneException gone) {
+            String stream, SnapshotSettings.Unfit<?> snapshot, EventsGoneException gone) {
         return new UndecodableStateException(
                 "the snapshot of stream '" + Text.quote(stream) + "' is the only copy of its state, but "
                         + "does not fit the state's class: " + snapshot.problem()

@@ -48,7 +48,7 @@ public final class Aggregates<S, C, E> {
         this.decider = decider;
         this.deciders = deciders;
         this.loader = new AggregateLoader<>(log, decider);
-        Snapshots<S> settings = decider.snapshots();
+        SnapshotSettings<S> settings = decider.snapshots();
         this.snapshots = settings == null ? null : new SnapshotWriter<>(log.topic(), settings);
     }
 
@@ -153,7 +153,7 @@ public final class Aggregates<S, C, E> {
     }
 
     private static void requireNoForeignSnapshot(Origin origin, String type) {
-        Snapshot snapshot = origin.snapshot();
+        AggregateSnapshot snapshot = origin.snapshot();
         if (snapshot != null && snapshot.isForeignTo(type)) {
             throw new RejectedException("the snapshot of stream '" + Text.quote(origin.stream())
                     + "' belongs to aggregate type '" + Text.quote(String.valueOf(snapshot.owner())) + "', not '"

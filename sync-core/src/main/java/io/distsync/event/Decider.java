@@ -20,14 +20,14 @@ public final class Decider<S, C, E> {
     private final S initial;
     private final BiFunction<S, C, List<E>> decide;
     private final BiFunction<S, E, S> evolve;
-    private final @Nullable Snapshots<S> snapshots;
+    private final @Nullable SnapshotSettings<S> snapshots;
     private final @Nullable AggregateType aggregateType;
 
     private Decider(
             S initial,
             BiFunction<S, C, List<E>> decide,
             BiFunction<S, E, S> evolve,
-            @Nullable Snapshots<S> snapshots,
+            @Nullable SnapshotSettings<S> snapshots,
             @Nullable AggregateType aggregateType) {
         this.initial = Objects.requireNonNull(initial, "initial");
         this.decide = Objects.requireNonNull(decide, "decide");
@@ -76,7 +76,7 @@ public final class Decider<S, C, E> {
      */
     public Decider<S, C, E> withGenericSnapshots(Type type, String schema, int everyEvents) {
         return new Decider<>(
-                initial, decide, evolve, new Snapshots<>(type, schema, everyEvents, typeName()), aggregateType);
+                initial, decide, evolve, new SnapshotSettings<>(type, schema, everyEvents, typeName()), aggregateType);
     }
 
     /** A decider without an aggregate type accepts every stream. */
@@ -102,7 +102,7 @@ public final class Decider<S, C, E> {
     }
 
     @Nullable
-    Snapshots<S> snapshots() {
+    SnapshotSettings<S> snapshots() {
         return snapshots;
     }
 }

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 final class Deciders {
 
     /** Keeps the map small if an application registers a decider for each command. */
-    private record Key(@Nullable String type, @Nullable Snapshots<?> snapshots) {}
+    private record Key(@Nullable String type, @Nullable SnapshotSettings<?> snapshots) {}
 
     private final Map<Key, Decider<?, ?, ?>> registered = new ConcurrentHashMap<>();
 

@@ -87,7 +87,9 @@ record Erasures(RawTopic topic) {
     private static void discardSnapshot(CommitBuilder<byte[]> commit, Origin origin, @Nullable Located found) {
         boolean aggregate =
                 origin.marksAggregate() || (found != null && found.event().isCommanded());
-        commit.put(Keys.snapshot(origin.stream()), aggregate ? Snapshot.placeholder() : Snapshot.discarded());
+        commit.put(
+                Keys.snapshot(origin.stream()),
+                aggregate ? AggregateSnapshot.placeholder() : AggregateSnapshot.discarded());
     }
 
     /** Returns the entry versions which prove that the stream is complete or has no snapshot. */

@@ -48,16 +48,16 @@ record Origin(String stream, Versioned<byte[]> snapshotEntry, Deletion deletion)
 
     /** Returns the snapshot, unless it is discarded, malformed or not newer than the deletion. */
     @Nullable
-    Snapshot snapshot() {
-        Snapshot snapshot = Snapshot.of(Keys.snapshot(stream), snapshotEntry.value());
+    AggregateSnapshot snapshot() {
+        AggregateSnapshot snapshot = AggregateSnapshot.of(Keys.snapshot(stream), snapshotEntry.value());
         return snapshot != null && snapshot.number() > deletion.number() ? snapshot : null;
     }
 
     boolean holdsState() {
-        return Snapshot.holdsState(snapshotEntry.value());
+        return AggregateSnapshot.holdsState(snapshotEntry.value());
     }
 
-    /** Returns whether the stream has a snapshot or a {@linkplain Snapshot#placeholder placeholder}. */
+    /** Returns whether the stream has a snapshot or a {@linkplain AggregateSnapshot#placeholder placeholder}. */
     boolean marksAggregate() {
         return snapshotEntry.value().length > 0;
     }

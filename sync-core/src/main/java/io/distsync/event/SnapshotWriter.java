@@ -20,14 +20,14 @@ final class SnapshotWriter<S> {
     private static final int MAX_REFUSALS = 10_000;
 
     private final RawTopic topic;
-    private final Snapshots<S> snapshots;
+    private final SnapshotSettings<S> snapshots;
 
     /** The version at which the state of a stream was last refused. The next attempt waits for a whole interval. */
     private final Map<String, Long> refusals = new ConcurrentHashMap<>();
 
     private final AtomicLong nextWarningNanos;
 
-    SnapshotWriter(RawTopic topic, Snapshots<S> snapshots) {
+    SnapshotWriter(RawTopic topic, SnapshotSettings<S> snapshots) {
         this.topic = topic;
         this.snapshots = snapshots;
         this.nextWarningNanos = new AtomicLong(topic.time().nanos());
@@ -99,7 +99,7 @@ final class SnapshotWriter<S> {
             if (origin.holdsState()) {
                 commit.expectAbsent(TrimmedStream.key(origin.stream())); // A trim may have made it the only copy.
             }
-            commit.expect(key, origin.snapshotEntry().version()).put(key, Snapshot.placeholder());
+            commit.expect(key, origin.snapshotEntry().version()).put(key, AggregateSnapshot.placeholder());
         });
     }
 

@@ -110,7 +110,7 @@ record StreamDeleter(RawTopic topic, ProjectionRegistry projections, String stre
 
     /** Returns the growth of the chunks. A node of release 7b9415ca can store a snapshot of the remaining events. */
     private long erase(CommitBuilder<byte[]> commit, List<Slice> slices, long through) {
-        commit.put(Keys.snapshot(stream), Snapshot.discarded());
+        commit.put(Keys.snapshot(stream), AggregateSnapshot.discarded());
         long growth = 0;
         for (Slice slice : slices) {
             growth += slice.chunk()

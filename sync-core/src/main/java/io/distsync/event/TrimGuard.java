@@ -80,7 +80,7 @@ final class TrimGuard {
 
     private boolean strands(Origin origin, Cut cut) {
         boolean complete = cut.first() <= origin.deletion().number() + 1;
-        Snapshot snapshot = origin.snapshot();
+        AggregateSnapshot snapshot = origin.snapshot();
         if (snapshot == null) {
             return complete && (origin.marksAggregate() || cut.commanded() || hasLaterCommand(origin));
         }
@@ -102,7 +102,7 @@ final class TrimGuard {
     }
 
     /** Without a decider for the stream, this node relies on the check of the snapshot's writer. */
-    private boolean isTrusted(String stream, Snapshot snapshot) {
+    private boolean isTrusted(String stream, AggregateSnapshot snapshot) {
         List<Decider<?, ?, ?>> owners = deciders.ownersOf(stream);
         if (owners.isEmpty()) {
             return snapshot.shape() != null;
@@ -110,10 +110,11 @@ final class TrimGuard {
         return deciders.typesOf(stream).stream().noneMatch(snapshot::isForeignTo)
                 && owners.stream()
                         .map(Decider::snapshots)
-                        .anyMatch(each -> each != null && each.read(topic, snapshot) instanceof Snapshots.Trusted);
+                        .anyMatch(
+                                each -> each != null && each.read(topic, snapshot) instanceof SnapshotSettings.Trusted);
     }
 
-    private boolean matchesHistory(String stream, Snapshot snapshot, Cut cut) {
+    private boolean matchesHistory(String stream, AggregateSnapshot snapshot, Cut cut) {
         if (snapshot.number() == cut.last()) {
             return snapshot.position().equals(cut.lastPosition());
         }

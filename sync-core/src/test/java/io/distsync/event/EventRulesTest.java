@@ -49,7 +49,7 @@ class EventRulesTest {
         assertThat(StoredEvent.commanded(new EventId.Chosen("i"), content))
                 .asHexString()
                 .startsWith("0243");
-        assertThat(new Snapshot("s", 3, new Version(4, 5, 6), new byte[] {9}, "h", "o").encode())
+        assertThat(new AggregateSnapshot("s", 3, new Version(4, 5, 6), new byte[] {9}, "h", "o").encode())
                 .asHexString()
                 .isEqualTo("02" + "0173" + "03" + "040506" + "0109" + "0168" + "016F");
         assertThat(StoredEvent.appended(new EventId.Chosen("i"), content))

@@ -147,7 +147,7 @@ abstract class EventCommandConformance extends EventTestBase {
             topic.map()
                     .put(
                             Keys.snapshot("a"),
-                            new Snapshots<Long>(Long.class, "1", 1, null)
+                            new SnapshotSettings<Long>(Long.class, "1", 1, null)
                                     .take(topic, invalid)
                                     .encode());
             assertThatThrownBy(() -> node.store.trim(last)).isInstanceOf(RejectedException.class);

@@ -118,6 +118,6 @@ final class States {
         topic.map()
                 .put(
                         Keys.snapshot(stream),
-                        new Snapshot(SCHEMA, last.version(), last.position(), state, null, null).encode());
+                        new AggregateSnapshot(SCHEMA, last.version(), last.position(), state, null, null).encode());
     }
 }

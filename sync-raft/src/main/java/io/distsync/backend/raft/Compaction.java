@@ -38,7 +38,7 @@ final class Compaction {
     private static final int RETAINED_ENTRIES = 32;
 
     /** A state with the position of its last entry. */
-    record Capture(Snapshot snapshot, TermIndex position) {}
+    record Capture(StateSnapshot snapshot, TermIndex position) {}
 
     private final Settings settings;
     private final SnapshotFiles files;

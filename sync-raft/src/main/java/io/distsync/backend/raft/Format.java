@@ -14,7 +14,7 @@ final class Format {
 
     private Format() {}
 
-    /** Returns the format of a state with the given {@linkplain Snapshot#epochs() epochs}. */
+    /** Returns the format of a state with the given {@linkplain StateSnapshot#epochs() epochs}. */
     static int of(List<Lineage> epochs) {
         return epochs.isEmpty() ? FIRST : CURRENT;
     }

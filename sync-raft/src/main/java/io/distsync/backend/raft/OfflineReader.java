@@ -23,7 +23,7 @@ final class OfflineReader {
     /** The entries that no later entry has reported as committed yet. */
     private final Deque<LogEntryProto> unconfirmed = new ArrayDeque<>();
 
-    private OfflineReader(Snapshot snapshot, long snapshotIndex) {
+    private OfflineReader(StateSnapshot snapshot, long snapshotIndex) {
         this.topics = new Topics(snapshot);
         this.snapshotIndex = snapshotIndex;
     }
@@ -47,7 +47,7 @@ final class OfflineReader {
         Optional<Path> file = new SnapshotFiles(storage).findLatest();
         OfflineReader reader = file.isPresent()
                 ? new OfflineReader(SnapshotFiles.read(file.get()), SnapshotFiles.indexOf(file.get()))
-                : new OfflineReader(Snapshot.EMPTY, -1);
+                : new OfflineReader(StateSnapshot.EMPTY, -1);
         try {
             new LogFiles(storage).forEach(reader.snapshotIndex, reader::accept);
             return reader.topics.entries(topic);

@@ -88,7 +88,7 @@ final class RaftNode implements AutoCloseable {
     StateDigest digest() {
         return router.group()
                 .map(group -> group.topics().snapshot())
-                .orElse(Snapshot.EMPTY)
+                .orElse(StateSnapshot.EMPTY)
                 .digest();
     }
 

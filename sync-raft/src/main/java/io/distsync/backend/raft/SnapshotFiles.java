@@ -51,12 +51,12 @@ final class SnapshotFiles extends SimpleStateMachineStorage {
     }
 
     /** Reads a snapshot file after verifying its checksum. */
-    static Snapshot read(Path file) throws IOException {
+    static StateSnapshot read(Path file) throws IOException {
         if (!MD5FileUtil.computeMd5ForFile(file.toFile()).equals(MD5FileUtil.readStoredMd5ForFile(file.toFile()))) {
             throw new DamageException("snapshot " + file + " does not match its checksum");
         }
         try (InputStream in = Files.newInputStream(file)) {
-            return Snapshot.readFrom(in);
+            return StateSnapshot.readFrom(in);
         }
     }
 
@@ -158,13 +158,13 @@ final class SnapshotFiles extends SimpleStateMachineStorage {
     }
 
     /** Reads the latest snapshot in the directory, and ends an installation. */
-    synchronized Snapshot load() throws IOException {
+    synchronized StateSnapshot load() throws IOException {
         DurableFiles.force(root);
         SingleFileSnapshotInfo snapshot = loadLatestSnapshot();
         latest = snapshot;
         installing = false;
 
-        return snapshot == null ? Snapshot.EMPTY : read(snapshot.getFile().getPath());
+        return snapshot == null ? StateSnapshot.EMPTY : read(snapshot.getFile().getPath());
     }
 
     /** Forces a received snapshot to disk. Ratis omits this step before it deletes the log. */
@@ -174,7 +174,7 @@ final class SnapshotFiles extends SimpleStateMachineStorage {
     }
 
     /** Stores a snapshot, even in place of one with the same index, unless the leader has sent a newer one in the meantime. */
-    void write(Snapshot snapshot, TermIndex position) throws IOException {
+    void write(StateSnapshot snapshot, TermIndex position) throws IOException {
         Path temporary = root.resolve(TEMPORARY);
         try {
             MD5Hash checksum;

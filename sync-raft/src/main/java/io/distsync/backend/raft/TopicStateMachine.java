@@ -65,7 +65,7 @@ final class TopicStateMachine extends BaseStateMachine {
     /** Keeps the state and its {@code position} together for a snapshot on another thread. */
     private final Object stateLock = new Object();
 
-    private volatile Topics topics = new Topics(Snapshot.EMPTY);
+    private volatile Topics topics = new Topics(StateSnapshot.EMPTY);
     private TermIndex position = TermIndex.INITIAL_VALUE;
     private volatile CompletableFuture<Void> hashing = completedFuture(null);
     private volatile @Nullable StateDigest digest;
@@ -189,9 +189,9 @@ final class TopicStateMachine extends BaseStateMachine {
 
     /** Releases the old state before it loads the new one, so that the heap needs room for only one of them. */
     private void restore() throws IOException {
-        replaceState(Snapshot.EMPTY, TermIndex.INITIAL_VALUE);
+        replaceState(StateSnapshot.EMPTY, TermIndex.INITIAL_VALUE);
         awaitBackgroundWork();
-        Snapshot loaded = files.load();
+        StateSnapshot loaded = files.load();
         SnapshotInfo latest = files.getLatestSnapshot();
         if (latest != null) {
             replaceState(loaded, latest.getTermIndex());
@@ -200,7 +200,7 @@ final class TopicStateMachine extends BaseStateMachine {
         observer.onRestored();
     }
 
-    private void replaceState(Snapshot snapshot, TermIndex at) {
+    private void replaceState(StateSnapshot snapshot, TermIndex at) {
         synchronized (stateLock) {
             topics = new Topics(snapshot);
             position = at;
@@ -223,7 +223,7 @@ final class TopicStateMachine extends BaseStateMachine {
         observer.onApplied(entry.getTerm(), effects);
         compaction.onApplied(entry.getSerializedSize() + ENTRY_OVERHEAD_BYTES);
         if (effects.results().contains(new Command.Digest()) && hashing.isDone()) {
-            Snapshot snapshot = topics.snapshot();
+            StateSnapshot snapshot = topics.snapshot();
             hashing = CompletableFuture.runAsync(() -> digest = snapshot.digest(), executor);
         }
     }

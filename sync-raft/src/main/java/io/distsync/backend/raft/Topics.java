@@ -92,7 +92,7 @@ final class Topics {
     private long wallMillis;
     private Effects effects = Effects.empty(RequestId.NONE);
 
-    Topics(Snapshot snapshot) {
+    Topics(StateSnapshot snapshot) {
         index = snapshot.index();
         logMillis = snapshot.logMillis();
         epochs = snapshot.epochs();
@@ -358,8 +358,8 @@ final class Topics {
         return List.copyOf(idleSince.keySet());
     }
 
-    synchronized Snapshot snapshot() {
+    synchronized StateSnapshot snapshot() {
         List<TopicImage> images = stores.all().stream().map(TopicStore::image).toList();
-        return new Snapshot(index, logMillis, stores.epochs().dropped(), epochs, new HashMap<>(idleSince), images);
+        return new StateSnapshot(index, logMillis, stores.epochs().dropped(), epochs, new HashMap<>(idleSince), images);
     }
 }

@@ -6,7 +6,7 @@
  *
  * <ul>
  *   <li>State: {@code TopicStateMachine} applies each {@code Command} to the {@code Topics}. {@code Compaction}
- *       stores a {@code Snapshot}, and {@code SnapshotSender} transfers it.
+ *       stores a {@code StateSnapshot}, and {@code SnapshotSender} transfers it.
  *   <li>Calls: {@code StoreClient} validates them and {@code ReplicatedStore} admits them. {@code Proposer} and {@code
  *       ReadBarrier} send them through the {@code Router} to the leader's {@code Leadership}, which checks
  *       the {@code Quota}. {@code LeaderDuties} adds the leader's own commands.

@@ -16,7 +16,7 @@ class ReadBarrierTest implements LeaderLink {
 
     private final List<CompletableFuture<Reply>> rounds = new ArrayList<>();
     private long term = 1;
-    private Topics topics = new Topics(Snapshot.EMPTY);
+    private Topics topics = new Topics(StateSnapshot.EMPTY);
     private final ReadBarrier barrier =
             new ReadBarrier(this, () -> Optional.of(new ReadBarrier.Local("a~1", term, topics)), Runnable::run);
 
@@ -86,7 +86,7 @@ class ReadBarrierTest implements LeaderLink {
     }
 
     private void apply(long index) {
-        topics = new Topics(new Snapshot(index, 0, 0, List.of(), Map.of(), List.of()));
+        topics = new Topics(new StateSnapshot(index, 0, 0, List.of(), Map.of(), List.of()));
         barrier.onApplied();
     }
 

@@ -75,7 +75,7 @@ final class ScriptedLeader implements AutoCloseable {
     /** Sends an empty state in one chunk. */
     InstallSnapshotResult install(TermIndex position, LogEntryProto configuration) {
         ByteArrayOutputStream content = new ByteArrayOutputStream();
-        MD5Hash checksum = Snapshot.EMPTY.writeTo(content);
+        MD5Hash checksum = StateSnapshot.EMPTY.writeTo(content);
         var request = InstallSnapshotRequestProto.newBuilder()
                 .setServerRequest(header)
                 .setLeaderTerm(position.getTerm())

@@ -43,8 +43,8 @@ class TopicsTest {
             "A4: a member that reads and restores snapshots has the same results and state as one that only applies")
     void snapshotsAndReadsChangeNothing() {
         RandomTrials.run(20, random -> {
-            Topics plain = new Topics(Snapshot.EMPTY);
-            Topics restored = new Topics(Snapshot.EMPTY);
+            Topics plain = new Topics(StateSnapshot.EMPTY);
+            Topics restored = new Topics(StateSnapshot.EMPTY);
             List<Command<?>> earlier = new ArrayList<>();
             long now = 0;
             for (int index = 0; index < 100; index++) {
@@ -62,7 +62,7 @@ class TopicsTest {
                 assertThat(actual.published()).isEqualTo(expected.published());
                 restored.peek(pick(random, NAMES), Selection.first("", 10), now + 500);
                 if (random.between(0, 9) == 0) {
-                    restored = new Topics(Snapshot.readFrom(new ByteArrayInputStream(bytes(restored))));
+                    restored = new Topics(StateSnapshot.readFrom(new ByteArrayInputStream(bytes(restored))));
                 }
             }
             assertThat(bytes(restored)).isEqualTo(bytes(plain));
@@ -71,7 +71,7 @@ class TopicsTest {
 
     @Test
     void proposalHasNoEffectInAnotherTerm() {
-        Topics topics = new Topics(Snapshot.EMPTY);
+        Topics topics = new Topics(StateSnapshot.EMPTY);
 
         assertThat(topics.apply(2, 1, entry(1_000, LEASED)).proposal()).isEqualTo(RequestId.NONE);
         assertThat(topics.size()).isZero();
@@ -80,7 +80,7 @@ class TopicsTest {
 
     @Test
     void leaderLogsItsTimeOnlyWhileSomethingDependsOnIt() {
-        Topics topics = new Topics(Snapshot.EMPTY);
+        Topics topics = new Topics(StateSnapshot.EMPTY);
         topics.apply(1, 1, entry(0, LEASED));
 
         assertThat(topics.dueSweep(999)).isEmpty();
@@ -91,7 +91,7 @@ class TopicsTest {
 
     @Test
     void readOfAMarkedTopicGoesThroughTheLog() {
-        Topics topics = new Topics(new Snapshot(1, 0, 0, List.of(), Map.of("first", 0L), List.of()));
+        Topics topics = new Topics(new StateSnapshot(1, 0, 0, List.of(), Map.of("first", 0L), List.of()));
 
         assertThat(topics.peek("first", Selection.none(), 0)).isEmpty();
         assertThat(topics.peek("second", Selection.none(), 0)).isPresent();
@@ -100,7 +100,7 @@ class TopicsTest {
     /** Existing directories and running members depend on these bytes. */
     @Test
     void storedFormatsDoNotChange() {
-        Topics topics = new Topics(Snapshot.EMPTY);
+        Topics topics = new Topics(StateSnapshot.EMPTY);
         topics.apply(1, 1, entry(7, LEASED));
 
         assertThat(List.of(
@@ -114,7 +114,7 @@ class TopicsTest {
 
     @Test
     void secondFormatDoesNotChange() {
-        Topics topics = new Topics(Snapshot.EMPTY);
+        Topics topics = new Topics(StateSnapshot.EMPTY);
         topics.apply(1, 1, entry(7, LEASED));
         topics.apply(1, 2, entry(7, new Command.OpenEpoch()));
 
@@ -130,7 +130,7 @@ class TopicsTest {
 
     @Test
     void newEpochExceedsAllStoredOnesEvenIfTheWallClockStandsStill() {
-        Topics topics = new Topics(Snapshot.EMPTY);
+        Topics topics = new Topics(StateSnapshot.EMPTY);
         topics.apply(1, 1, entry(0, LEASED));
 
         assertThat(topics.apply(1, 2, entry(0, new Command.OpenEpoch())).results())

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param owner the name of the decider's aggregate type, if it has one
  */
-record Snapshots<S>(
+record SnapshotSettings<S>(
         Type type, String schema, int everyEvents, @Nullable String owner) {
 
     /** The result of reading a snapshot with these settings. */
@@ -32,17 +32,17 @@ record Snapshots<S>(
     /** There is no snapshot with this decider's schema and aggregate type. */
     record Absent<S>() implements Reading<S> {}
 
-    Snapshots {
+    SnapshotSettings {
         Objects.requireNonNull(type, "type");
         Arguments.name("snapshot schema", schema);
         Arguments.atLeast("everyEvents", everyEvents, 1);
     }
 
-    Snapshots<S> ownedBy(String aggregateType) {
-        return new Snapshots<>(type, schema, everyEvents, aggregateType);
+    SnapshotSettings<S> ownedBy(String aggregateType) {
+        return new SnapshotSettings<>(type, schema, everyEvents, aggregateType);
     }
 
-    Reading<S> read(RawTopic topic, @Nullable Snapshot snapshot) {
+    Reading<S> read(RawTopic topic, @Nullable AggregateSnapshot snapshot) {
         if (snapshot == null || !snapshot.schema().equals(schema) || snapshot.isForeignTo(owner)) {
             return new Absent<>();
         }
@@ -65,7 +65,7 @@ record Snapshots<S>(
         return isTrusted(snapshot, decoded.value(), format) ? new Trusted<>(aggregate) : new Doubtful<>(aggregate);
     }
 
-    private boolean isTrusted(Snapshot snapshot, S state, ExactFormat<S> format) {
+    private boolean isTrusted(AggregateSnapshot snapshot, S state, ExactFormat<S> format) {
         if (snapshot.shape() != null) {
             return snapshot.shape().equals(format.shape());
         }
@@ -85,9 +85,9 @@ record Snapshots<S>(
      *
      * @throws IllegalArgumentException if the snapshot would not decode to the state
      */
-    Snapshot take(RawTopic topic, Aggregate<S> aggregate) {
+    AggregateSnapshot take(RawTopic topic, Aggregate<S> aggregate) {
         ExactFormat<S> format = topic.exactFormat(type);
-        Snapshot snapshot = new Snapshot(
+        AggregateSnapshot snapshot = new AggregateSnapshot(
                 schema,
                 aggregate.version(),
                 aggregate.position(),

@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  * @param index the last log entry with a proposal
  * @param epochs the entry and the value of each {@link Command.OpenEpoch}, oldest first; empty in a state of format 1
  */
-record Snapshot(
+record StateSnapshot(
         long index,
         long logMillis,
         long droppedEpoch,
@@ -34,7 +34,7 @@ record Snapshot(
         Map<String, Long> idleSince,
         List<TopicImage> topics) {
 
-    static final Snapshot EMPTY = new Snapshot(-1, 0, 0, List.of(), Map.of(), List.of());
+    static final StateSnapshot EMPTY = new StateSnapshot(-1, 0, 0, List.of(), Map.of(), List.of());
 
     private static final int BUFFER_BYTES = 1 << 16;
     private static final List<Change.Cause> CAUSES =
@@ -56,13 +56,13 @@ record Snapshot(
         return MD5Hash.newInstance(checksum.digest());
     }
 
-    static Snapshot readFrom(InputStream source) {
+    static StateSnapshot readFrom(InputStream source) {
         Decoder in = new Decoder(CodedInputStream.newInstance(source, BUFFER_BYTES));
         int format = in.integer();
         if (format != Format.FIRST && format != Format.CURRENT) {
             throw Decoder.unknown("snapshot format", format);
         }
-        return new Snapshot(
+        return new StateSnapshot(
                 in.number(),
                 in.number(),
                 in.number(),

@@ -8,36 +8,36 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Converts between the values of one cache and their snapshots. The stored form is the same as without snapshots. */
-final class Snapshots<V> implements CacheFormat<Snapshot<V>> {
+final class ValueSnapshotFormat<V> implements CacheFormat<ValueSnapshot<V>> {
 
-    private static final Logger log = LoggerFactory.getLogger(Snapshots.class);
+    private static final Logger log = LoggerFactory.getLogger(ValueSnapshotFormat.class);
 
     private final String cache;
     private final CacheFormat<V> format;
     private final int maxBytes;
     private final AtomicBoolean warned = new AtomicBoolean();
 
-    Snapshots(String cache, CacheFormat<V> format, int maxBytes) {
+    ValueSnapshotFormat(String cache, CacheFormat<V> format, int maxBytes) {
         this.cache = cache;
         this.format = format;
         this.maxBytes = maxBytes;
     }
 
     @Nullable
-    Snapshot<V> take(@Nullable V value) {
+    ValueSnapshot<V> take(@Nullable V value) {
         if (value == null) {
             return null;
         }
         try {
-            return new Snapshot.Encoded<>(format.encode(value, maxBytes));
+            return new ValueSnapshot.Encoded<>(format.encode(value, maxBytes));
         } catch (Exception | LinkageError | AssertionError | StackOverflowError e) {
             return serialize(value, e.toString());
         }
     }
 
-    private Snapshot<V> serialize(V value, String reason) {
+    private ValueSnapshot<V> serialize(V value, String reason) {
         try {
-            return new Snapshot.Local<>(SerializedValue.of(value), reason);
+            return new ValueSnapshot.Local<>(SerializedValue.of(value), reason);
         } catch (Exception | LinkageError | AssertionError | StackOverflowError e) {
             if (!warned.getAndSet(true)) {
                 LogEvent.CACHE_UNCOPYABLE
@@ -49,17 +49,17 @@ final class Snapshots<V> implements CacheFormat<Snapshot<V>> {
                                 reason,
                                 e.toString());
             }
-            return new Snapshot.Absent<>();
+            return new ValueSnapshot.Absent<>();
         }
     }
 
     /** Returns a new copy of the value, or {@code null} if that fails. */
     @Nullable
-    Found<V> restore(@Nullable Snapshot<V> snapshot) {
+    Found<V> restore(@Nullable ValueSnapshot<V> snapshot) {
         try {
-            if (snapshot instanceof Snapshot.Encoded<V> encoded) {
+            if (snapshot instanceof ValueSnapshot.Encoded<V> encoded) {
                 return new Found<>(format.decode(encoded.bytes()));
-            } else if (snapshot instanceof Snapshot.Local<V> local) {
+            } else if (snapshot instanceof ValueSnapshot.Local<V> local) {
                 return new Found<>(local.copies().get());
             }
             return snapshot == null ? new Found<V>(null) : null;
@@ -70,17 +70,17 @@ final class Snapshots<V> implements CacheFormat<Snapshot<V>> {
     }
 
     @Override
-    public byte[] encode(Snapshot<V> snapshot, int limit) {
-        if (snapshot instanceof Snapshot.Encoded<V> encoded) {
+    public byte[] encode(ValueSnapshot<V> snapshot, int limit) {
+        if (snapshot instanceof ValueSnapshot.Encoded<V> encoded) {
             return encoded.bytes();
         }
         throw new IllegalArgumentException(
-                snapshot instanceof Snapshot.Local<V> local ? local.reason() : "it cannot be copied");
+                snapshot instanceof ValueSnapshot.Local<V> local ? local.reason() : "it cannot be copied");
     }
 
     @Override
-    public Snapshot<V> decode(byte[] bytes) {
+    public ValueSnapshot<V> decode(byte[] bytes) {
         var unused = format.decode(bytes); // a value of another release must be a miss now, not when it is copied
-        return new Snapshot.Encoded<>(bytes);
+        return new ValueSnapshot.Encoded<>(bytes);
     }
 }

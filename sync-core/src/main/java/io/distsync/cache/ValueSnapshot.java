@@ -5,11 +5,11 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** The state of a value at one moment. A cache that returns copies holds snapshots in place of values. */
-sealed interface Snapshot<V> {
+sealed interface ValueSnapshot<V> {
 
     /** The value in the format of the cache, which the store can share. */
     @SuppressWarnings("ArrayRecordComponent") // the bytes are never modified
-    record Encoded<V>(byte[] bytes) implements Snapshot<V> {
+    record Encoded<V>(byte[] bytes) implements ValueSnapshot<V> {
 
         @Override
         public boolean equals(@Nullable Object other) {
@@ -27,8 +27,8 @@ sealed interface Snapshot<V> {
      *
      * @param reason why the format has rejected the value
      */
-    record Local<V>(Supplier<V> copies, String reason) implements Snapshot<V> {}
+    record Local<V>(Supplier<V> copies, String reason) implements ValueSnapshot<V> {}
 
     /** A value that cannot be copied, and is therefore not cached. */
-    record Absent<V>() implements Snapshot<V> {}
+    record Absent<V>() implements ValueSnapshot<V> {}
 }

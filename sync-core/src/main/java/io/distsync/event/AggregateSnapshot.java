@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * @param owner the name of the writer's aggregate type, if it has one. It is stored only after a shape
  */
 @SuppressWarnings("ArrayRecordComponent") // the array is never modified or compared
-record Snapshot(
+record AggregateSnapshot(
         String schema,
         long number,
         Version position,
@@ -33,7 +33,7 @@ record Snapshot(
     }
 
     /** Returns {@code null} for an entry that holds no state or is malformed. */
-    static @Nullable Snapshot of(String key, byte[] entry) {
+    static @Nullable AggregateSnapshot of(String key, byte[] entry) {
         if (!holdsState(entry)) {
             return null;
         }
@@ -41,7 +41,7 @@ record Snapshot(
             return Binary.decode(
                     key,
                     entry,
-                    in -> new Snapshot(
+                    in -> new AggregateSnapshot(
                             in.readText(),
                             in.readNumber(),
                             in.readVersion(),
