@@ -60,7 +60,7 @@ final class Candidate implements Candidacy {
     /** The current term, from the election until {@code revoked} has returned. */
     private volatile @Nullable Term term;
 
-    private @Nullable LeasedEntry<Member> queueEntry;
+    private @Nullable LeasedEntry<StoredCandidate> queueEntry;
     private Scheduler.@Nullable Cancellable idleTimer;
     private boolean electedIsRunning;
     private boolean electedFailedRecently;
@@ -73,7 +73,7 @@ final class Candidate implements Candidacy {
             String name,
             CandidateOptions options,
             LeadershipListener listener,
-            SyncMap<Member> map) {
+            SyncMap<StoredCandidate> map) {
         this.elections = elections;
         this.name = name;
         this.options = options;
@@ -223,8 +223,8 @@ final class Candidate implements Candidacy {
         }
     }
 
-    private void join(Consumer<CommitBuilder<Member>> prepare) {
-        LeasedEntry<Member> entry = topic.newEntry(queueKey, loss -> step());
+    private void join(Consumer<CommitBuilder<StoredCandidate>> prepare) {
+        LeasedEntry<StoredCandidate> entry = topic.newEntry(queueKey, loss -> step());
         topic.commit(prepare, entry.put(member()), () -> {
             releaseQueueEntry();
             queueEntry = entry;
@@ -239,11 +239,11 @@ final class Candidate implements Candidacy {
                 () -> startTerm(next));
     }
 
-    private static Consumer<CommitBuilder<Member>> deletion(String key, Version expected) {
+    private static Consumer<CommitBuilder<StoredCandidate>> deletion(String key, Version expected) {
         return commit -> commit.expect(key, expected).delete(key);
     }
 
-    private Member member() {
+    private StoredCandidate member() {
         return options.member(id, elections.owner(), elections.runtime().time().epochMillis());
     }
 

@@ -107,8 +107,8 @@ public final class CandidateOptions {
     }
 
     /** Returns the value that the store holds for a candidate with these options. */
-    Member member(String id, String owner, long sinceMillis) {
-        return new Member(id, owner, priority, failBack == null ? -1 : failBack.toMillis(), sinceMillis);
+    StoredCandidate member(String id, String owner, long sinceMillis) {
+        return new StoredCandidate(id, owner, priority, failBack == null ? -1 : failBack.toMillis(), sinceMillis);
     }
 
     int priority() {

@@ -18,10 +18,10 @@ final class DefaultElectionView implements ElectionView {
 
     private final SyncElections elections;
     private final String election;
-    private final SyncMap<Member> map;
-    private final MapReplica<Member> replica;
+    private final SyncMap<StoredCandidate> map;
+    private final MapReplica<StoredCandidate> replica;
 
-    DefaultElectionView(SyncElections elections, String election, SyncMap<Member> map) {
+    DefaultElectionView(SyncElections elections, String election, SyncMap<StoredCandidate> map) {
         this.elections = elections;
         this.election = election;
         this.map = map;
@@ -58,7 +58,7 @@ final class DefaultElectionView implements ElectionView {
     }
 
     /** Forwards changes of the leader entry. Calls never overlap, so the fields need no lock. */
-    private static final class LeaderListener implements MapListener<Member> {
+    private static final class LeaderListener implements MapListener<StoredCandidate> {
 
         private final Consumer<Optional<Leader>> listener;
         private Optional<Leader> lastDelivered = Optional.empty();
@@ -69,7 +69,7 @@ final class DefaultElectionView implements ElectionView {
         }
 
         @Override
-        public void onSnapshot(List<MapEntry<Member>> entries, Version head) {
+        public void onSnapshot(List<MapEntry<StoredCandidate>> entries, Version head) {
             deliver(entries.stream()
                     .filter(entry -> entry.key().equals(Succession.LEADER))
                     .findAny()
@@ -77,7 +77,7 @@ final class DefaultElectionView implements ElectionView {
         }
 
         @Override
-        public void onChanges(List<MapChange<Member>> changes) {
+        public void onChanges(List<MapChange<StoredCandidate>> changes) {
             changes.stream()
                     .filter(change -> change.key().equals(Succession.LEADER))
                     .reduce((earlier, later) -> later)

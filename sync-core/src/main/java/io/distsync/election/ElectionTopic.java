@@ -50,10 +50,10 @@ final class ElectionTopic {
     private final RecipeRuntime runtime;
     private final Mailbox mailbox;
     private final Timers timers;
-    private final SyncMap<Member> map;
-    private final MapReplica<Member> replica;
-    private final LeasedEntry.Context<Member> entries;
-    private final EntryCommitter<Member> committer;
+    private final SyncMap<StoredCandidate> map;
+    private final MapReplica<StoredCandidate> replica;
+    private final LeasedEntry.Context<StoredCandidate> entries;
+    private final EntryCommitter<StoredCandidate> committer;
     private final Duration lease;
     private final Runnable onChange;
     private final Runnable onServiceClosed;
@@ -64,7 +64,7 @@ final class ElectionTopic {
     private Version requiredHead = Version.ABSENT;
 
     private Version polledHead = Version.ABSENT;
-    private List<Write<Member>> writesInFlight = List.of();
+    private List<Write<StoredCandidate>> writesInFlight = List.of();
     private Scheduler.@Nullable Cancellable backoffTimer;
     private long commitCount;
     private boolean awaitingSnapshot;
@@ -75,7 +75,7 @@ final class ElectionTopic {
     ElectionTopic(
             RecipeRuntime runtime,
             Mailbox mailbox,
-            SyncMap<Member> map,
+            SyncMap<StoredCandidate> map,
             Duration lease,
             Runnable onChange,
             Runnable onServiceClosed) {
@@ -164,7 +164,8 @@ final class ElectionTopic {
     }
 
     /** Reads from the store, and drops the reply if a commit was sent in the meantime. */
-    private void read(Supplier<CompletableFuture<MapPage<Member>>> request, Consumer<MapPage<Member>> onReply) {
+    private void read(
+            Supplier<CompletableFuture<MapPage<StoredCandidate>>> request, Consumer<MapPage<StoredCandidate>> onReply) {
         long commitsBefore = commitCount;
         try {
             var unused = request.get()
@@ -178,10 +179,10 @@ final class ElectionTopic {
         }
     }
 
-    private final class ReplicaListener implements MapListener<Member> {
+    private final class ReplicaListener implements MapListener<StoredCandidate> {
 
         @Override
-        public void onSnapshot(List<MapEntry<Member>> snapshot, Version head) {
+        public void onSnapshot(List<MapEntry<StoredCandidate>> snapshot, Version head) {
             mailbox.post(() -> {
                 if (awaitingSnapshot || head.isNewerThan(succession.head())) {
                     awaitingSnapshot = false;
@@ -192,7 +193,7 @@ final class ElectionTopic {
         }
 
         @Override
-        public void onChanges(List<MapChange<Member>> changes) {
+        public void onChanges(List<MapChange<StoredCandidate>> changes) {
             mailbox.post(() -> {
                 succession.apply(changes, runtime.time().nanos());
                 if (changes.stream().anyMatch(ElectionTopic::removesLeader)) {
@@ -208,13 +209,13 @@ final class ElectionTopic {
         }
     }
 
-    private static boolean removesLeader(MapChange<Member> change) {
+    private static boolean removesLeader(MapChange<StoredCandidate> change) {
         return change.key().equals(Succession.LEADER) && !change.versioned().present();
     }
 
     // --- writing ----------------------------------------------------------------------------------------------------
 
-    LeasedEntry<Member> newEntry(String key, Consumer<LossReason> onLost) {
+    LeasedEntry<StoredCandidate> newEntry(String key, Consumer<LossReason> onLost) {
         return entries.entry(key, lease, onLost);
     }
 
@@ -224,23 +225,24 @@ final class ElectionTopic {
     }
 
     /** Sends a commit once. After a failure and a back-off, the rule decides the next step. */
-    void commit(Consumer<CommitBuilder<Member>> prepare) {
+    void commit(Consumer<CommitBuilder<StoredCandidate>> prepare) {
         send(prepare, List.of(), () -> {});
     }
 
     /** Sends a commit that ends with the write of a leased entry; see {@link #commit(Consumer)}. */
-    void commit(Consumer<CommitBuilder<Member>> prepare, Write<Member> write, Runnable onApplied) {
+    void commit(Consumer<CommitBuilder<StoredCandidate>> prepare, Write<StoredCandidate> write, Runnable onApplied) {
         send(prepare, List.of(write), onApplied);
     }
 
-    private void send(Consumer<CommitBuilder<Member>> prepare, List<Write<Member>> writes, Runnable onApplied) {
+    private void send(
+            Consumer<CommitBuilder<StoredCandidate>> prepare, List<Write<StoredCandidate>> writes, Runnable onApplied) {
         commitCount++;
         writesInFlight = writes;
         Version headAtSend = succession.head();
         committer.commit(prepare, writes, outcome -> onReply(outcome, headAtSend, onApplied), this::onFailure);
     }
 
-    private void onReply(CommitOutcome<Member> outcome, Version headAtSend, Runnable onApplied) {
+    private void onReply(CommitOutcome<StoredCandidate> outcome, Version headAtSend, Runnable onApplied) {
         writesInFlight = List.of();
         rejectionLogged = false;
         requiredHead = outcome.head();

@@ -14,8 +14,8 @@ import java.time.Instant;
  */
 public record Leader(String owner, int priority, FencingToken token, Instant since) {
 
-    static Leader of(Versioned<Member> stored) {
-        Member member = stored.value();
+    static Leader of(Versioned<StoredCandidate> stored) {
+        StoredCandidate member = stored.value();
         return new Leader(
                 member.owner(),
                 member.priority(),

@@ -31,7 +31,7 @@ final class Succession {
      *
      * @param seenAt the monotonic time when this process first saw the entry
      */
-    record Entry(Version version, Member member, long seenAt) {}
+    record Entry(Version version, StoredCandidate member, long seenAt) {}
 
     private final Map<String, Entry> entriesByKey = new HashMap<>();
     private final TreeSet<Entry> queue = new TreeSet<>(ORDER);
@@ -72,12 +72,12 @@ final class Succession {
     // --- changes ----------------------------------------------------------------------------------------------------
 
     /** Replaces all entries with a snapshot. Unchanged entries keep the time when they were first seen. */
-    void replace(Collection<MapEntry<Member>> entries, Version newHead, long now) {
+    void replace(Collection<MapEntry<StoredCandidate>> entries, Version newHead, long now) {
         Map<String, Entry> before = Map.copyOf(entriesByKey);
         entriesByKey.clear();
         queue.clear();
         head = newHead;
-        for (MapEntry<Member> entry : entries) {
+        for (MapEntry<StoredCandidate> entry : entries) {
             Entry known = before.get(entry.key());
             Version version = entry.versioned().version();
             put(entry.key(), entry.versioned(), known != null && known.version.equals(version) ? known.seenAt : now);
@@ -85,9 +85,9 @@ final class Succession {
     }
 
     /** Applies the changes of a commit, skipping changes that are already known. */
-    void apply(List<MapChange<Member>> changes, long now) {
-        for (MapChange<Member> change : changes) {
-            Versioned<Member> after = change.versioned();
+    void apply(List<MapChange<StoredCandidate>> changes, long now) {
+        for (MapChange<StoredCandidate> change : changes) {
+            Versioned<StoredCandidate> after = change.versioned();
             if (!after.version().isNewerThan(head)) {
                 continue;
             }
@@ -102,7 +102,7 @@ final class Succession {
         }
     }
 
-    private void put(String key, Versioned<Member> stored, long seenAt) {
+    private void put(String key, Versioned<StoredCandidate> stored, long seenAt) {
         Entry entry = new Entry(stored.version(), stored.value(), seenAt);
         entriesByKey.put(key, entry);
         if (key.startsWith(QUEUE_PREFIX)) {

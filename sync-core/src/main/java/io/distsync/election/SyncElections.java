@@ -147,9 +147,9 @@ public final class SyncElections implements AutoCloseable {
         runtime.close();
     }
 
-    private SyncMap<Member> open(String name) {
-        Topic<Member> topic =
-                Topic.of(TopicName.of(runtime.prefix(), name), Member.class).withIdleExpiry(IDLE_EXPIRY);
+    private SyncMap<StoredCandidate> open(String name) {
+        Topic<StoredCandidate> topic = Topic.of(TopicName.of(runtime.prefix(), name), StoredCandidate.class)
+                .withIdleExpiry(IDLE_EXPIRY);
         if (closed) {
             throw closedException(name);
         }

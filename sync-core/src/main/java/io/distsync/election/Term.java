@@ -17,7 +17,7 @@ final class Term implements LeaderTerm {
 
     private final SyncElections elections;
     private final String election;
-    private final LeasedEntry<Member> entry;
+    private final LeasedEntry<StoredCandidate> entry;
 
     private final CompletableFuture<RevocationReason> ended = new CompletableFuture<>();
 
@@ -36,7 +36,7 @@ final class Term implements LeaderTerm {
         return loss == LossReason.GONE ? RevocationReason.GONE : RevocationReason.EXPIRED;
     }
 
-    LeasedEntry<Member> entry() {
+    LeasedEntry<StoredCandidate> entry() {
         return entry;
     }
 

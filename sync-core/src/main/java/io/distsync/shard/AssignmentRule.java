@@ -31,8 +31,8 @@ final class AssignmentRule {
     private AssignmentRule() {}
 
     /** Returns the next assignment, or {@code null} if the current one needs no change. */
-    static @Nullable Proposal next(Assignment current, Map<String, Member> members) {
-        Map<String, Member> eligible = new HashMap<>(members);
+    static @Nullable Proposal next(Assignment current, Map<String, ShardMember> members) {
+        Map<String, ShardMember> eligible = new HashMap<>(members);
         eligible.values().removeIf(member -> !member.requestsShards());
         if (eligible.isEmpty()) {
             return null;
@@ -52,9 +52,9 @@ final class AssignmentRule {
     }
 
     /** Returns the number of shards that most members use. The current number wins a tie. */
-    private static int prevailingCount(int current, Collection<Member> members) {
+    private static int prevailingCount(int current, Collection<ShardMember> members) {
         Map<Integer, Long> votes =
-                members.stream().collect(Collectors.groupingBy(Member::count, Collectors.counting()));
+                members.stream().collect(Collectors.groupingBy(ShardMember::count, Collectors.counting()));
         return Collections.max(
                 votes.keySet(),
                 Comparator.comparing((Integer count) -> votes.getOrDefault(count, 0L))

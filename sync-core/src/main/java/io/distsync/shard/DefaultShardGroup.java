@@ -105,7 +105,7 @@ final class DefaultShardGroup implements ShardGroup {
 
     @Override
     public void setWeight(int weight) {
-        Member.checkWeight(weight);
+        ShardMember.checkWeight(weight);
         driver.setWeight(weight);
     }
 

@@ -49,7 +49,7 @@ final class GroupCommits {
     }
 
     /** Rewrites a member's entry. An expired member must not return, because its ownerships would count again. */
-    static Consumer<CommitBuilder<StoredGroupEntry>> update(String memberId, Member member) {
+    static Consumer<CommitBuilder<StoredGroupEntry>> update(String memberId, ShardMember member) {
         String key = StoredGroupEntry.memberKey(memberId);
         return commit -> commit.expectExists(key).put(key, StoredGroupEntry.ofMember(member), LeaseOptions.keep());
     }

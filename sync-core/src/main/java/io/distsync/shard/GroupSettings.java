@@ -1,4 +1,4 @@
 package io.distsync.shard;
 
 /** The validated arguments with which a member joins. */
-record GroupSettings(Member member, ShardOptions options, Fences fences, ShardListener listener) {}
+record GroupSettings(ShardMember member, ShardOptions options, Fences fences, ShardListener listener) {}

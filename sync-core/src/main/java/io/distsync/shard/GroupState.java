@@ -26,7 +26,7 @@ final class GroupState {
 
     private static final Pattern SHARD_KEY = Pattern.compile(StoredGroupEntry.SHARD_PREFIX + "(0|[1-9][0-9]{0,8})");
 
-    private final Map<String, Member> members = new ConcurrentHashMap<>();
+    private final Map<String, ShardMember> members = new ConcurrentHashMap<>();
     private final Map<Integer, ShardEntry> entries = new ConcurrentHashMap<>();
     private final Map<String, Set<Integer>> shardsByOwner = new HashMap<>();
 
@@ -91,7 +91,7 @@ final class GroupState {
         return head;
     }
 
-    Map<String, Member> members() {
+    Map<String, ShardMember> members() {
         return Collections.unmodifiableMap(members);
     }
 
@@ -141,7 +141,7 @@ final class GroupState {
 
     private Optional<ShardOwner> owner(int shard, int count) {
         ShardEntry entry = entry(shard);
-        Member member = entry.ownerId() == null ? null : members.get(entry.ownerId());
+        ShardMember member = entry.ownerId() == null ? null : members.get(entry.ownerId());
         return member == null || member.count() != count
                 ? Optional.empty()
                 : Optional.of(new ShardOwner(shard, member.name(), FencingToken.of(entry.version())));

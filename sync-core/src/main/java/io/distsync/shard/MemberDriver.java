@@ -43,7 +43,7 @@ final class MemberDriver {
     private final ProposalSchedule proposals;
     private final Runnable onTerminated;
 
-    private volatile Member member;
+    private volatile ShardMember member;
     private Phase phase = Phase.RUNNING;
     private boolean stepRequested;
     private boolean mismatchLogged;
@@ -162,7 +162,7 @@ final class MemberDriver {
     }
 
     private void follow(GroupState state) {
-        Member stored = state.members().get(memberLease.id());
+        ShardMember stored = state.members().get(memberLease.id());
         if (writer.isViewBehind()) {
             writer.scheduleRewindCheck();
         } else if (stored == null) {

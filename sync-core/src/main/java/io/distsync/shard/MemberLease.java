@@ -58,7 +58,7 @@ final class MemberLease {
     }
 
     /** Writes the entry. A retry uses the same id, because the failed commit may have been applied. */
-    void join(Member member) {
+    void join(ShardMember member) {
         if (entry == null) {
             String newId = UUID.randomUUID().toString();
             id = newId;

@@ -28,7 +28,7 @@ final class OwnershipRule {
      * @param held the shards whose work has not finished
      * @param backingOff the shards that failed recently
      */
-    record Self(String id, Member member, Map<Integer, Ownership> held, Set<Integer> backingOff) {}
+    record Self(String id, ShardMember member, Map<Integer, Ownership> held, Set<Integer> backingOff) {}
 
     /** The next actions. Releases and acquisitions each fit into one commit. */
     record Plan(Map<Integer, StopReason> stop, List<ShardEntry> release, List<ShardEntry> acquire) {}

@@ -18,13 +18,13 @@ final class Quotas {
     private Quotas() {}
 
     /** Returns the quotas by member id. All members must have a positive weight. */
-    static Map<String, Integer> of(Map<String, Member> members, Assignment current) {
+    static Map<String, Integer> of(Map<String, ShardMember> members, Assignment current) {
         Map<String, Integer> quotas = new TreeMap<>();
         List<Share> shares = new ArrayList<>();
         int shards = current.count();
-        int weight = members.values().stream().mapToInt(Member::weight).sum();
-        for (Map.Entry<String, Member> entry : tightestLimitFirst(members)) {
-            Member member = entry.getValue();
+        int weight = members.values().stream().mapToInt(ShardMember::weight).sum();
+        for (Map.Entry<String, ShardMember> entry : tightestLimitFirst(members)) {
+            ShardMember member = entry.getValue();
             int scaled = shards * member.weight();
             if (scaled / weight >= member.maxShards()) {
                 quotas.put(entry.getKey(), member.maxShards());
@@ -43,8 +43,9 @@ final class Quotas {
         return quotas;
     }
 
-    private static List<Map.Entry<String, Member>> tightestLimitFirst(Map<String, Member> members) {
-        Comparator<Member> order = Comparator.comparingDouble(member -> (double) member.maxShards() / member.weight());
+    private static List<Map.Entry<String, ShardMember>> tightestLimitFirst(Map<String, ShardMember> members) {
+        Comparator<ShardMember> order =
+                Comparator.comparingDouble(member -> (double) member.maxShards() / member.weight());
         return members.entrySet().stream()
                 .sorted(Map.Entry.comparingByValue(order))
                 .toList();

@@ -28,8 +28,8 @@ public record ShardOptions(
         LeaseKeeper.checkLease("stopTimeout", stopTimeout);
         checkDelay("settleTime", settleTime);
         checkDelay("restartDelay", restartDelay);
-        Member.checkWeight(weight);
-        Member.checkCount("maxShards", maxShards);
+        ShardMember.checkWeight(weight);
+        ShardMember.checkCount("maxShards", maxShards);
         fencedTopics = List.copyOf(fencedTopics);
     }
 

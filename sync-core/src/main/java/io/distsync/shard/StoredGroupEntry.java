@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  *     that assignment itself
  */
 record StoredGroupEntry(
-        @Nullable Member member,
+        @Nullable ShardMember member,
         @Nullable String claimant,
         @Nullable Assignment assignment,
         @Nullable FencingToken generation) {
@@ -23,7 +23,7 @@ record StoredGroupEntry(
     static final String MEMBER_PREFIX = "member/";
     static final String SHARD_PREFIX = "shard/";
 
-    static StoredGroupEntry ofMember(Member member) {
+    static StoredGroupEntry ofMember(ShardMember member) {
         return new StoredGroupEntry(member, null, null, null);
     }
 

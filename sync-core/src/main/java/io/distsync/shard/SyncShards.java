@@ -82,7 +82,7 @@ public final class SyncShards implements AutoCloseable {
      * @throws IllegalArgumentException if the count is not from 1 to {@value #MAX_SHARDS}
      */
     public static int shardOf(String key, int count) {
-        Member.checkCount("count", count);
+        ShardMember.checkCount("count", count);
         return (int) Long.remainderUnsigned(XxHash64.hash(Objects.requireNonNull(key, "key"), 0), count);
     }
 
@@ -107,7 +107,7 @@ public final class SyncShards implements AutoCloseable {
     public synchronized ShardGroup join(String name, int count, ShardOptions options, ShardListener listener) {
         Objects.requireNonNull(options, "options");
         Objects.requireNonNull(listener, "listener");
-        Member member = new Member(owner.get(), count, options.weight(), options.maxShards());
+        ShardMember member = new ShardMember(owner.get(), count, options.weight(), options.maxShards());
         Topic<StoredGroupEntry> topic = topic(name);
         Fences fences = new Fences(
                 topic.name(),

@@ -76,8 +76,8 @@ class EarlyCloseTest {
                         mutation instanceof Mutation.Put put && put.key().startsWith(prefix));
     }
 
-    private SyncMap<Member> stored() {
-        return service.map(Topic.of("election:x", Member.class).withIdleExpiry(Duration.ofHours(1)));
+    private SyncMap<StoredCandidate> stored() {
+        return service.map(Topic.of("election:x", StoredCandidate.class).withIdleExpiry(Duration.ofHours(1)));
     }
 
     private void assertThatNothingIsLeft() {

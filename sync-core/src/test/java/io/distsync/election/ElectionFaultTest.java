@@ -149,7 +149,7 @@ class ElectionFaultTest {
         }
     }
 
-    /** Writes an entry that cannot be decoded as a {@link Member}. */
+    /** Writes an entry that cannot be decoded as a {@link StoredCandidate}. */
     private SyncMap<String> foreign(String key) {
         SyncMap<String> map = foreignService.map(Topic.of("election:x", String.class));
         map.put(key, "no candidate");

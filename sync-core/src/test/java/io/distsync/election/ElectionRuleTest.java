@@ -41,7 +41,7 @@ class ElectionRuleTest {
     }
 
     private static Entry candidate(String id, long revision, int priority, long failBackMillis, long seenAt) {
-        return new Entry(version(revision), new Member(id, "", priority, failBackMillis, 0), seenAt);
+        return new Entry(version(revision), new StoredCandidate(id, "", priority, failBackMillis, 0), seenAt);
     }
 
     private static Succession succession(@Nullable Entry leader, Entry... queue) {
@@ -59,7 +59,7 @@ class ElectionRuleTest {
         return succession;
     }
 
-    private static MapChange<Member> written(String key, Versioned<Member> stored) {
+    private static MapChange<StoredCandidate> written(String key, Versioned<StoredCandidate> stored) {
         return new MapChange<>(key, stored, Version.ABSENT, Cause.WRITE);
     }
 
@@ -182,12 +182,12 @@ class ElectionRuleTest {
         return Objects.requireNonNull(succession.waiting(id)).seenAt();
     }
 
-    private static MapEntry<Member> entry(String id, long revision) {
+    private static MapEntry<StoredCandidate> entry(String id, long revision) {
         return new MapEntry<>(Succession.key(id), stored(id, revision), null);
     }
 
-    private static Versioned<Member> stored(String id, long revision) {
-        return new Versioned<>(new Member(id, "", 0, -1, 0), version(revision), true);
+    private static Versioned<StoredCandidate> stored(String id, long revision) {
+        return new Versioned<>(new StoredCandidate(id, "", 0, -1, 0), version(revision), true);
     }
 
     // --- simulation -------------------------------------------------------------------------------------------------
@@ -207,8 +207,8 @@ class ElectionRuleTest {
 
     private static final class Simulation {
 
-        private final Map<String, Versioned<Member>> store = new TreeMap<>();
-        private final List<MapChange<Member>> changes = new ArrayList<>();
+        private final Map<String, Versioned<StoredCandidate>> store = new TreeMap<>();
+        private final List<MapChange<StoredCandidate>> changes = new ArrayList<>();
         private final List<Node> nodes = new ArrayList<>();
         private long revision;
         private long now;
@@ -283,7 +283,8 @@ class ElectionRuleTest {
 
             private Version put(String key) {
                 Version written = version(++revision);
-                Versioned<Member> stored = new Versioned<>(new Member(id, "", priority, -1, 0), written, true);
+                Versioned<StoredCandidate> stored =
+                        new Versioned<>(new StoredCandidate(id, "", priority, -1, 0), written, true);
                 store.put(key, stored);
                 changes.add(written(key, stored));
                 return written;
@@ -297,12 +298,12 @@ class ElectionRuleTest {
         }
 
         private boolean delete(String key, Version expected) {
-            Versioned<Member> current = store.get(key);
+            Versioned<StoredCandidate> current = store.get(key);
             if (current == null || !current.version().equals(expected)) {
                 return false;
             }
             store.remove(key);
-            Versioned<Member> deleted = new Versioned<>(current.value(), version(++revision), false);
+            Versioned<StoredCandidate> deleted = new Versioned<>(current.value(), version(++revision), false);
             changes.add(new MapChange<>(key, deleted, expected, Cause.DELETE));
             return true;
         }
@@ -324,7 +325,7 @@ class ElectionRuleTest {
         /** Expires the node's entry. A lease always expires locally before it expires in the store. */
         private void expire(Node node) {
             for (String key : Arrays.asList(Succession.key(node.id), Succession.LEADER)) {
-                Versioned<Member> current = store.get(key);
+                Versioned<StoredCandidate> current = store.get(key);
                 if (current != null && current.value().id().equals(node.id)) {
                     node.queueVersion = null;
                     node.term = null;

@@ -68,8 +68,8 @@ class ManyCandidatesTest {
         return await().atMost(RecordingListener.BOUND).pollInterval(Duration.ofMillis(2));
     }
 
-    private SyncMap<Member> stored(SyncService by) {
-        return by.map(Topic.of("election:x", Member.class).withIdleExpiry(Duration.ofHours(1)));
+    private SyncMap<StoredCandidate> stored(SyncService by) {
+        return by.map(Topic.of("election:x", StoredCandidate.class).withIdleExpiry(Duration.ofHours(1)));
     }
 
     @ParameterizedTest
@@ -109,11 +109,11 @@ class ManyCandidatesTest {
 
     @Test
     void candidateLeadsIfItsPredecessorLeavesBetweenTwoPagesOfTheSnapshot() {
-        SyncMap<Member> entries = stored(others);
+        SyncMap<StoredCandidate> entries = stored(others);
         for (int i = 0; i < PausedSnapshotBackend.ENTRIES; i++) {
-            entries.put(Succession.key("standby" + i), new Member("standby" + i, "other", -1, -1, 0));
+            entries.put(Succession.key("standby" + i), new StoredCandidate("standby" + i, "other", -1, -1, 0));
         }
-        entries.put(Succession.key("first"), new Member("first", "other", 1, -1, 0));
+        entries.put(Succession.key("first"), new StoredCandidate("first", "other", 1, -1, 0));
         PausedSnapshotBackend paused = new PausedSnapshotBackend(store);
         try (SyncService node = SyncService.using(paused);
                 SyncElections late =
@@ -129,8 +129,8 @@ class ManyCandidatesTest {
 
     /** Returns a map that counts all delivered entries in {@code seen}, and changed entries in {@code changes}. */
     @SuppressWarnings("unchecked") // a proxy of the interface
-    private SyncMap<Member> watched(AtomicInteger seen, AtomicInteger changes) {
-        return (SyncMap<Member>) watched(SyncMap.class, stored(service), seen, changes);
+    private SyncMap<StoredCandidate> watched(AtomicInteger seen, AtomicInteger changes) {
+        return (SyncMap<StoredCandidate>) watched(SyncMap.class, stored(service), seen, changes);
     }
 
     private static Object watched(Class<?> type, Object target, AtomicInteger seen, AtomicInteger changes) {

@@ -43,17 +43,18 @@ class AssignmentRuleTest {
     void sharesAreProportionalAndMovesAreMinimal() {
         RandomTrials.run(200, random -> {
             int count = random.between(1, 100);
-            Supplier<Member> member = () -> member(count, random.between(1, 9));
+            Supplier<ShardMember> member = () -> member(count, random.between(1, 9));
             Assignment before = converge(Assignment.NONE, members(random, member));
-            Map<String, Member> members = members(random, member);
+            Map<String, ShardMember> members = members(random, member);
 
             Assignment filled = step(before, members);
             Assignment after = converge(before, members);
 
-            double weight = members.values().stream().mapToInt(Member::weight).sum();
+            double weight =
+                    members.values().stream().mapToInt(ShardMember::weight).sum();
             int deficits = 0;
             int keepable = 0;
-            for (Map.Entry<String, Member> each : members.entrySet()) {
+            for (Map.Entry<String, ShardMember> each : members.entrySet()) {
                 double share = count * each.getValue().weight() / weight;
                 assertThat(Math.abs(after.shardsOf(each.getKey()).size() - share))
                         .isLessThan(1);
@@ -69,13 +70,15 @@ class AssignmentRuleTest {
     @Test
     void limitsLeaveShardsUnassignedOnlyIfAllMembersAreFull() {
         RandomTrials.run(200, random -> {
-            Supplier<Member> member = () -> new Member("", 50, random.between(1, 1_000), random.between(1, 30));
-            Map<String, Member> members = members(random, member);
+            Supplier<ShardMember> member =
+                    () -> new ShardMember("", 50, random.between(1, 1_000), random.between(1, 30));
+            Map<String, ShardMember> members = members(random, member);
 
             Assignment result = converge(converge(Assignment.NONE, members(random, member)), members);
 
             members.forEach((id, each) -> assertThat(result.shardsOf(id)).hasSizeLessThanOrEqualTo(each.maxShards()));
-            int capacity = members.values().stream().mapToInt(Member::maxShards).sum();
+            int capacity =
+                    members.values().stream().mapToInt(ShardMember::maxShards).sum();
             assertThat(moves(Assignment.NONE, result)).isEqualTo(Math.min(50, capacity));
         });
     }
@@ -83,7 +86,7 @@ class AssignmentRuleTest {
     @Test
     @DisplayName("H3: with 100 members and 10,000 keys, no member has more than 1.4 times the mean")
     void keysSpreadEvenly() {
-        Map<String, Member> members =
+        Map<String, ShardMember> members =
                 IntStream.range(0, 100).boxed().collect(Collectors.toMap(i -> "m" + i, i -> member(1_000, 1)));
         int[] keys = new int[1_000];
         IntStream.range(0, 10_000).forEach(i -> keys[SyncShards.shardOf("tenant-" + i, 1_000)]++);
@@ -132,22 +135,22 @@ class AssignmentRuleTest {
                 .isEqualTo(all);
     }
 
-    private static Member member(int count, int weight) {
-        return new Member("", count, weight, SyncShards.MAX_SHARDS);
+    private static ShardMember member(int count, int weight) {
+        return new ShardMember("", count, weight, SyncShards.MAX_SHARDS);
     }
 
-    private static Map<String, Member> members(RandomValues random, Supplier<Member> member) {
-        Map<String, Member> members = new HashMap<>();
+    private static Map<String, ShardMember> members(RandomValues random, Supplier<ShardMember> member) {
+        Map<String, ShardMember> members = new HashMap<>();
         random.list(1, 10, member).forEach(each -> members.put("m" + random.between(0, 9), each));
         return members;
     }
 
-    private static Assignment step(Assignment current, Map<String, Member> members) {
+    private static Assignment step(Assignment current, Map<String, ShardMember> members) {
         Proposal proposal = AssignmentRule.next(current, members);
         return proposal == null ? current : proposal.assignment();
     }
 
-    private static Assignment converge(Assignment current, Map<String, Member> members) {
+    private static Assignment converge(Assignment current, Map<String, ShardMember> members) {
         Assignment result = step(step(current, members), members);
         assertThat(AssignmentRule.next(result, members)).as("third proposal").isNull();
         return result;

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 
 class OwnershipRuleTest {
 
-    private final Self self = new Self("new", new Member("new", 1, 1, 1), Map.of(), Set.of());
+    private final Self self = new Self("new", new ShardMember("new", 1, 1, 1), Map.of(), Set.of());
 
     /** The snapshot of a replica includes the writes of its service, even if they are ahead of the feed. */
     @Test
@@ -24,7 +24,7 @@ class OwnershipRuleTest {
                 List.of(
                         entry(
                                 StoredGroupEntry.memberKey("old"),
-                                StoredGroupEntry.ofMember(new Member("old", 2, 1, 2)),
+                                StoredGroupEntry.ofMember(new ShardMember("old", 2, 1, 2)),
                                 1),
                         entry(StoredGroupEntry.memberKey("new"), StoredGroupEntry.ofMember(self.member()), 2),
                         entry(StoredGroupEntry.ASSIGNMENT_KEY, assignment, 4)),

@@ -821,9 +821,10 @@ public abstract class ElectionConformance extends RecipeConformance {
 
     // --- the store --------------------------------------------------------------------------------------------------
 
-    private SyncMap<Member> stored(Node by) {
+    private SyncMap<StoredCandidate> stored(Node by) {
         return by.service()
-                .map(Topic.of("election:" + nodes.unique("x"), Member.class).withIdleExpiry(Duration.ofHours(1)));
+                .map(Topic.of("election:" + nodes.unique("x"), StoredCandidate.class)
+                        .withIdleExpiry(Duration.ofHours(1)));
     }
 
     /** Counts the entries of the leader and the waiting candidates. */
@@ -840,7 +841,7 @@ public abstract class ElectionConformance extends RecipeConformance {
     }
 
     private void clear(Node by) {
-        SyncMap<Member> stored = stored(by);
+        SyncMap<StoredCandidate> stored = stored(by);
         stored.commit(
                 commit -> stored.read(Selection.first("", 100)).entries().forEach(entry -> commit.delete(entry.key())));
     }

@@ -11,7 +11,7 @@ import java.time.Duration;
  *     never
  * @param sinceMillis the time of the write by the writer's clock, for display only
  */
-record Member(String id, String owner, int priority, long failBackMillis, long sinceMillis) {
+record StoredCandidate(String id, String owner, int priority, long failBackMillis, long sinceMillis) {
 
     boolean wantsFailBack() {
         return failBackMillis >= 0;

@@ -8,17 +8,17 @@ import java.util.Objects;
  * @param count the number of shards with which the member joined; all shards that it owns refer to this number
  * @param weight 0 while the member hands over its shards
  */
-record Member(String name, int count, int weight, int maxShards) {
+record ShardMember(String name, int count, int weight, int maxShards) {
 
-    Member {
+    ShardMember {
         Objects.requireNonNull(name, "name");
         checkCount("count", count);
         checkWeight(weight);
         checkCount("maxShards", maxShards);
     }
 
-    Member withWeight(int value) {
-        return new Member(name, count, value, maxShards);
+    ShardMember withWeight(int value) {
+        return new ShardMember(name, count, value, maxShards);
     }
 
     boolean requestsShards() {
