@@ -7,7 +7,7 @@ import java.util.function.Predicate;
 record AggregateType(String name, Predicate<String> streams) {
 
     AggregateType {
-        Arguments.name("aggregate type", name);
+        ArgumentChecks.name("aggregate type", name);
         Objects.requireNonNull(streams, "streams");
     }
 }

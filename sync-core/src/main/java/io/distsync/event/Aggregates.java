@@ -57,7 +57,7 @@ public final class Aggregates<S, C, E> {
      * without an aggregate type accepts every stream.
      */
     public boolean owns(String stream) {
-        return decider.owns(Arguments.stream(stream));
+        return decider.owns(ArgumentChecks.stream(stream));
     }
 
     /**
@@ -87,7 +87,7 @@ public final class Aggregates<S, C, E> {
      * @param commandId identifies the command within the stream, and becomes the causation id of its events
      */
     public CommandResult<S, E> handle(String stream, String commandId, C command) {
-        return handleInTurn(stream, Arguments.name("command id", commandId), command);
+        return handleInTurn(stream, ArgumentChecks.name("command id", commandId), command);
     }
 
     /**

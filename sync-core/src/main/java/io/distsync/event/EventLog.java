@@ -131,11 +131,11 @@ final class EventLog<E> {
             List<T> events,
             BiFunction<T, Map<String, String>, byte[]> encoder,
             Function<List<byte[]>, Append> toAppend) {
-        Arguments.count("the number of events in an append", events.size(), EventStore.MAX_EVENTS_PER_APPEND);
+        ArgumentChecks.count("the number of events in an append", events.size(), EventStore.MAX_EVENTS_PER_APPEND);
         requireOpen();
         SyncTracing.Span span = topic.startSpan();
         try {
-            Map<String, String> common = merge(RawTopic.headers(span), Arguments.metadata(callerMetadata.get()));
+            Map<String, String> common = merge(RawTopic.headers(span), ArgumentChecks.metadata(callerMetadata.get()));
             List<byte[]> encoded = new ArrayList<>(events.size());
             for (T event : events) {
                 encoded.add(encoder.apply(event, common));

@@ -113,13 +113,13 @@ public final class EventStore<E> implements AutoCloseable {
     }
 
     private PendingAppend submit(String stream, Expected expected, List<? extends E> events) {
-        Arguments.stream(stream);
+        ArgumentChecks.stream(stream);
         Objects.requireNonNull(expected, "expected");
         return log.submit(events, encoded -> new Append(stream, expected, encoded, List.of(), null, null));
     }
 
     private PendingAppend submitOnce(String stream, Expected expected, List<? extends NewEvent<? extends E>> events) {
-        Arguments.stream(stream);
+        ArgumentChecks.stream(stream);
         Objects.requireNonNull(expected, "expected");
         Set<String> ids = new LinkedHashSet<>();
         for (NewEvent<?> event : events) {
@@ -138,7 +138,7 @@ public final class EventStore<E> implements AutoCloseable {
 
     /** Returns the number of the stream's last event, or 0 if the stream does not exist. */
     public long version(String stream) {
-        return new StreamReader(log.map(), Arguments.stream(stream)).version();
+        return new StreamReader(log.map(), ArgumentChecks.stream(stream)).version();
     }
 
     /**
@@ -149,8 +149,8 @@ public final class EventStore<E> implements AutoCloseable {
      * @param limit from 1 to 100,000
      */
     public List<String> streams(@Nullable String after, int limit) {
-        Arguments.count("limit", limit, MAX_EVENTS_PER_READ);
-        return new StreamNames(log.map()).list(after == null ? null : Arguments.stream(after), limit);
+        ArgumentChecks.count("limit", limit, MAX_EVENTS_PER_READ);
+        return new StreamNames(log.map()).list(after == null ? null : ArgumentChecks.stream(after), limit);
     }
 
     /** Returns the position of the last event, or {@link Version#ABSENT} if there is none. */
@@ -192,9 +192,9 @@ public final class EventStore<E> implements AutoCloseable {
      * @param limit from 1 to 100,000
      */
     public List<RecordedEvent<E>> readBackwards(String stream, long before, int limit) {
-        StreamReader reader = new StreamReader(log.map(), Arguments.stream(stream));
-        long next = Arguments.notNegative("before", before) - 1;
-        Arguments.count("limit", limit, MAX_EVENTS_PER_READ);
+        StreamReader reader = new StreamReader(log.map(), ArgumentChecks.stream(stream));
+        long next = ArgumentChecks.notNegative("before", before) - 1;
+        ArgumentChecks.count("limit", limit, MAX_EVENTS_PER_READ);
         List<RecordedEvent<E>> events = new ArrayList<>();
         while (true) {
             StreamReader.Page page = reader.backwards(next, limit - events.size());
@@ -235,7 +235,7 @@ public final class EventStore<E> implements AutoCloseable {
     }
 
     private List<RecordedEvent<E>> read(Cursor cursor, int limit) {
-        Arguments.count("limit", limit, MAX_EVENTS_PER_READ);
+        ArgumentChecks.count("limit", limit, MAX_EVENTS_PER_READ);
         List<RecordedEvent<E>> events = new ArrayList<>();
         do {
             events.addAll(log.decode(cursor.next(limit - events.size())));
@@ -261,8 +261,8 @@ public final class EventStore<E> implements AutoCloseable {
     }
 
     private Supplier<Cursor> streamCursors(String stream, long after) {
-        Arguments.stream(stream);
-        Arguments.notNegative("after", after);
+        ArgumentChecks.stream(stream);
+        ArgumentChecks.notNegative("after", after);
         return () -> new StreamCursor(log.map(), stream, after, Version.ABSENT);
     }
 
@@ -318,7 +318,7 @@ public final class EventStore<E> implements AutoCloseable {
      * @return whether the record existed
      */
     public boolean removeProjection(String name) {
-        return projections.remove(Arguments.name("projection name", name));
+        return projections.remove(ArgumentChecks.name("projection name", name));
     }
 
     /**
@@ -330,7 +330,7 @@ public final class EventStore<E> implements AutoCloseable {
      *     erased; see {@link #eraseAcceptingLoss}
      */
     public boolean erase(String stream, long number) {
-        return erasures.erase(Arguments.stream(stream), Arguments.atLeast("number", number, 1), false);
+        return erasures.erase(ArgumentChecks.stream(stream), ArgumentChecks.atLeast("number", number, 1), false);
     }
 
     /**
@@ -341,7 +341,7 @@ public final class EventStore<E> implements AutoCloseable {
      * @return true if the event or the snapshot was removed, and false if no data was removed
      */
     public boolean eraseAcceptingLoss(String stream, long number) {
-        return erasures.erase(Arguments.stream(stream), Arguments.atLeast("number", number, 1), true);
+        return erasures.erase(ArgumentChecks.stream(stream), ArgumentChecks.atLeast("number", number, 1), true);
     }
 
     /**
@@ -356,9 +356,9 @@ public final class EventStore<E> implements AutoCloseable {
      */
     public boolean redact(String stream, long number, E replacement, Map<String, String> metadata) {
         return erasures.redact(
-                Arguments.stream(stream),
-                Arguments.atLeast("number", number, 1),
-                log.encode(Objects.requireNonNull(replacement, "replacement"), Arguments.metadata(metadata)));
+                ArgumentChecks.stream(stream),
+                ArgumentChecks.atLeast("number", number, 1),
+                log.encode(Objects.requireNonNull(replacement, "replacement"), ArgumentChecks.metadata(metadata)));
     }
 
     /**
@@ -374,7 +374,7 @@ public final class EventStore<E> implements AutoCloseable {
      * @throws RejectedException if a projection has not yet received the last event of the stream
      */
     public boolean deleteStream(String stream, Expected expected) {
-        return new StreamDeleter(log.topic(), projections, Arguments.stream(stream))
+        return new StreamDeleter(log.topic(), projections, ArgumentChecks.stream(stream))
                 .delete(Objects.requireNonNull(expected, "expected"));
     }
 
@@ -444,7 +444,7 @@ public final class EventStore<E> implements AutoCloseable {
 
         private Builder(SyncService service, String name, EventTypes<E> types) {
             this.service = Objects.requireNonNull(service, "service");
-            this.name = Arguments.name("event store name", name);
+            this.name = ArgumentChecks.name("event store name", name);
             this.types = Objects.requireNonNull(types, "types");
             types.requireComplete();
         }
@@ -460,7 +460,7 @@ public final class EventStore<E> implements AutoCloseable {
          * GiB on Redis, and otherwise a quarter of the maximum heap, which is capped at 256 MiB except in local mode.
          */
         public Builder<E> maxBytes(long value) {
-            maxBytes = Arguments.atLeast("maxBytes", value, 1);
+            maxBytes = ArgumentChecks.atLeast("maxBytes", value, 1);
             return this;
         }
 

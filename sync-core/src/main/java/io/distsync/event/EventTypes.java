@@ -71,7 +71,7 @@ public final class EventTypes<E> {
         Decoder<T, E> decoder =
                 new Decoder<>(Objects.requireNonNull(stored, "stored"), Objects.requireNonNull(upcaster, "upcaster"));
         Map<String, Decoder<?, E>> extended = new HashMap<>(decoders);
-        if (extended.put(Arguments.name("type name", name), decoder) != null) {
+        if (extended.put(ArgumentChecks.name("type name", name), decoder) != null) {
             throw new IllegalArgumentException("type name '" + Text.quote(name) + "' is already registered");
         }
         return new EventTypes<>(base, names, extended);

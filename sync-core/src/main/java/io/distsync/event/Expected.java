@@ -37,7 +37,7 @@ public final class Expected {
 
     /** Requires exactly this version. */
     public static Expected version(long version) {
-        return new Expected(Arguments.notNegative("expected version", version), true);
+        return new Expected(ArgumentChecks.notNegative("expected version", version), true);
     }
 
     boolean matches(long version) {

@@ -68,7 +68,7 @@ public final class MapReadModel<E, V> extends ReadModel<E> {
             Class<V> type,
             Function<RecordedEvent<E>, Set<String>> keys,
             RowUpdate<E, V> update) {
-        this.name = Arguments.name("read model name", name);
+        this.name = ArgumentChecks.name("read model name", name);
         this.keys = Objects.requireNonNull(keys, "keys");
         this.update = Objects.requireNonNull(update, "update");
         this.topic = new RawTopic(
@@ -294,6 +294,6 @@ public final class MapReadModel<E, V> extends ReadModel<E> {
     }
 
     private static String rowKey(long generation, String key) {
-        return rowPrefix(generation) + Arguments.name("row key", key);
+        return rowPrefix(generation) + ArgumentChecks.name("row key", key);
     }
 }

@@ -13,9 +13,9 @@ import java.util.Objects;
 public record NewEvent<E>(String id, E data, Map<String, String> metadata) {
 
     public NewEvent {
-        Arguments.name("event id", id);
+        ArgumentChecks.name("event id", id);
         Objects.requireNonNull(data, "data");
-        metadata = Arguments.metadata(metadata);
+        metadata = ArgumentChecks.metadata(metadata);
     }
 
     /** Returns an event without metadata. */

@@ -11,7 +11,7 @@ record ProjectionDefinition<E>(
     private static final Duration MAX_RETRY_TIME = Duration.ofDays(1);
 
     ProjectionDefinition {
-        Arguments.name("projection name", name);
+        ArgumentChecks.name("projection name", name);
         Objects.requireNonNull(model, "model");
         Objects.requireNonNull(policy, "policy");
         if (Objects.requireNonNull(retryTime, "retryTime").isNegative() || retryTime.compareTo(MAX_RETRY_TIME) > 0) {

@@ -34,8 +34,8 @@ record SnapshotSettings<S>(
 
     SnapshotSettings {
         Objects.requireNonNull(type, "type");
-        Arguments.name("snapshot schema", schema);
-        Arguments.atLeast("everyEvents", everyEvents, 1);
+        ArgumentChecks.name("snapshot schema", schema);
+        ArgumentChecks.atLeast("everyEvents", everyEvents, 1);
     }
 
     SnapshotSettings<S> ownedBy(String aggregateType) {

@@ -77,7 +77,7 @@ public final class SqlReadModel<E> extends ReadModel<E> {
 
     private SqlReadModel(Transactions transactions, String name, Handler<E> handler) {
         this.transactions = Objects.requireNonNull(transactions, "transactions");
-        this.name = Arguments.name("read model name", name);
+        this.name = ArgumentChecks.name("read model name", name);
         this.handler = Objects.requireNonNull(handler, "handler");
     }
 

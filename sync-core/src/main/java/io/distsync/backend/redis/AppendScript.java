@@ -57,16 +57,16 @@ final class AppendScript {
         addReads(arrays, commit.checks(), entries);
         addWrites(arrays, entries);
         List<byte[]> arguments = new ArrayList<>(List.of(
-                Arguments.ascii(commit.topic()),
-                Arguments.ascii(commit.request().toString()),
-                Arguments.ascii(Arguments.digest(commit)),
-                Arguments.ascii(commit.known().epoch()),
-                Arguments.ascii(commit.known().revision()),
-                Arguments.ascii(Arguments.retained(commit.options())),
+                ScriptArguments.ascii(commit.topic()),
+                ScriptArguments.ascii(commit.request().toString()),
+                ScriptArguments.ascii(ScriptArguments.digest(commit)),
+                ScriptArguments.ascii(commit.known().epoch()),
+                ScriptArguments.ascii(commit.known().revision()),
+                ScriptArguments.ascii(ScriptArguments.retained(commit.options())),
                 KeyEncoding.encode(sequential.prefix()),
                 sequential.payload().bytes(),
                 KeyEncoding.encode(add.key()),
-                Arguments.ascii(add.delta()),
+                ScriptArguments.ascii(add.delta()),
                 arrays.toByteArray(),
                 startOfBody(entries)));
         entries.forEach(put -> arguments.add(put.payload().bytes()));
@@ -118,7 +118,7 @@ final class AppendScript {
         int count = commit.mutations().size();
         List<byte[]> replaced = new ArrayList<>(count);
         for (String version : KeyEncoding.decode(Replies.bytes(reply, 3)).split(" ", -1)) {
-            replaced.add(Arguments.ascii(version));
+            replaced.add(ScriptArguments.ascii(version));
         }
         List<Object> expanded = new ArrayList<>(reply.subList(0, 3));
         Collections.addAll(

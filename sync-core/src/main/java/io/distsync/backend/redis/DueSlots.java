@@ -69,7 +69,7 @@ final class DueSlots {
         if (!names.isCluster() || announced.contains(slot)) {
             return ANNOUNCED;
         }
-        byte[] number = Arguments.ascii(slot);
+        byte[] number = ScriptArguments.ascii(slot);
         return topology.on(
                         names.slotOfSlotList(), server -> server.call(commands -> commands.sadd(names.slots(), number)))
                 .thenAccept(added -> {

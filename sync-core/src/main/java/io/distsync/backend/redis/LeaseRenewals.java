@@ -39,14 +39,14 @@ final class LeaseRenewals {
         String topic = leases.get(0).topic();
         return router.sendIdempotent(
                 topic,
-                server -> server.run(Kind.RENEW, names.renewKeys(leases), Arguments.renew(leases))
+                server -> server.run(Kind.RENEW, names.renewKeys(leases), ScriptArguments.renew(leases))
                         .thenApply(reply -> Replies.notRenewed(topic, leases, reply))
                         .thenCompose(undecided -> renewGroups(undecided, Lease::topic, this::renewInTopic)));
     }
 
     private CompletionStage<List<Lease>> renewInTopic(List<Lease> leases) {
         String topic = leases.get(0).topic();
-        byte[][] arguments = Arguments.keepAlive(topic, leases);
+        byte[][] arguments = ScriptArguments.keepAlive(topic, leases);
         return router.runIdempotent(
                 Kind.KEEPALIVE, topic, arguments, reply -> Replies.notRenewed(topic, leases, reply));
     }

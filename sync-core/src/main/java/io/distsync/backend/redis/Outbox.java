@@ -80,7 +80,9 @@ public final class Outbox {
     private static byte[][] arguments(int limit) {
         long minAgeMillis =
                 OVERDUE_AFTER.toMillis() + ThreadLocalRandom.current().nextLong(OVERDUE_AFTER.toMillis() / 4);
-        return new byte[][] {Arguments.ascii(minAgeMillis), Arguments.ascii(limit), Arguments.ascii(CAPACITY)};
+        return new byte[][] {
+            ScriptArguments.ascii(minAgeMillis), ScriptArguments.ascii(limit), ScriptArguments.ascii(CAPACITY)
+        };
     }
 
     /** Delivers a complete broadcast commit to the subscriptions of this node. */

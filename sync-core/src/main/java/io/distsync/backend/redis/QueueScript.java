@@ -1,6 +1,6 @@
 package io.distsync.backend.redis;
 
-import static io.distsync.backend.redis.Arguments.ascii;
+import static io.distsync.backend.redis.ScriptArguments.ascii;
 
 import io.distsync.backend.Change;
 import io.distsync.backend.Change.Cause;
@@ -33,11 +33,11 @@ final class QueueScript {
         List<byte[]> arguments = new ArrayList<>(12 + 3 * count);
         arguments.add(ascii(commit.topic()));
         arguments.add(ascii(commit.request().toString()));
-        arguments.add(ascii(Arguments.digest(commit)));
+        arguments.add(ascii(ScriptArguments.digest(commit)));
         arguments.add(ascii(commit.known().epoch()));
         arguments.add(ascii(commit.known().revision()));
-        arguments.add(ascii(Arguments.retained(commit.options())));
-        arguments.add(ascii(Arguments.idle(commit.options())));
+        arguments.add(ascii(ScriptArguments.retained(commit.options())));
+        arguments.add(ascii(ScriptArguments.idle(commit.options())));
         arguments.add(ascii(
                 "D".repeat(deletions).concat((commit.options().logPayloads() ? "W" : "K").repeat(count - deletions))));
         for (int i = 0; i < deletions; i++) {
@@ -47,7 +47,7 @@ final class QueueScript {
         if (deletions < count) {
             addPuts(commit, arguments);
         }
-        byte[] headers = Arguments.headers(commit);
+        byte[] headers = ScriptArguments.headers(commit);
         if (headers.length > 0) {
             arguments.add(headers);
         }

@@ -109,7 +109,7 @@ final class Sweeper {
     /** Sweeps one page of due topics, and continues immediately if more may be due. */
     private void sweepPage(Server server, int slot) {
         byte[][] keys = {names.expiring(slot), names.due(slot)};
-        byte[][] arguments = {Arguments.ascii(TOPICS_PER_PAGE), Arguments.ascii(interval.toMillis())};
+        byte[][] arguments = {ScriptArguments.ascii(TOPICS_PER_PAGE), ScriptArguments.ascii(interval.toMillis())};
         server.run(Kind.DUE, keys, arguments)
                 .thenCompose(reply -> {
                     CompletableFuture<?>[] sweeps = reply.stream()
@@ -153,7 +153,7 @@ final class Sweeper {
 
     /** Sweeps a topic until no ended lease remains or a call fails. */
     private CompletionStage<Void> sweep(Server server, String topic) {
-        return server.run(Kind.SWEEP, names.keys(topic), Arguments.sweep(topic, subscriberGrace))
+        return server.run(Kind.SWEEP, names.keys(topic), ScriptArguments.sweep(topic, subscriberGrace))
                 .handle((reply, failure) -> {
                     try {
                         if (failure == null) {

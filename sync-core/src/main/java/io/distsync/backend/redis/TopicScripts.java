@@ -43,7 +43,7 @@ final class TopicScripts {
     }
 
     private CompletionStage<CommitResult> commitPuts(Server server, Commit commit) {
-        return server.run(Kind.PUT, names.putKeys(commit.topic()), Arguments.put(commit))
+        return server.run(Kind.PUT, names.putKeys(commit.topic()), ScriptArguments.put(commit))
                 .thenCompose(reply -> Replies.isFallback(reply)
                         ? commitGeneral(server, commit)
                         : CompletableFuture.completedFuture(Replies.put(commit, reply)));
@@ -64,7 +64,7 @@ final class TopicScripts {
     }
 
     private CompletionStage<CommitResult> commitGeneral(Server server, Commit commit) {
-        return server.run(Kind.COMMIT, names.keys(commit.topic()), Arguments.commit(commit))
+        return server.run(Kind.COMMIT, names.keys(commit.topic()), ScriptArguments.commit(commit))
                 .thenApply(reply -> Replies.commit(commit, reply));
     }
 
@@ -75,7 +75,7 @@ final class TopicScripts {
     }
 
     private CompletionStage<Page> readFast(Server server, String topic, Selection selection) {
-        return server.run(Kind.PAGE, names.pageKeys(topic), Arguments.page(topic, selection))
+        return server.run(Kind.PAGE, names.pageKeys(topic), ScriptArguments.page(topic, selection))
                 .thenCompose(reply -> Replies.isFallback(reply)
                         ? readGeneral(topic, selection)
                         : CompletableFuture.completedFuture(Replies.read(topic, reply)));
@@ -83,11 +83,11 @@ final class TopicScripts {
 
     private CompletionStage<Page> readGeneral(String topic, Selection selection) {
         return router.runIdempotent(
-                Kind.READ, topic, Arguments.read(topic, selection), reply -> Replies.read(topic, reply));
+                Kind.READ, topic, ScriptArguments.read(topic, selection), reply -> Replies.read(topic, reply));
     }
 
     CompletionStage<History> history(String topic, Version after, int limit) {
-        byte[][] arguments = Arguments.history(topic, after, limit);
+        byte[][] arguments = ScriptArguments.history(topic, after, limit);
         return router.runIdempotent(Kind.HISTORY, topic, arguments, reply -> Replies.history(topic, after, reply));
     }
 }

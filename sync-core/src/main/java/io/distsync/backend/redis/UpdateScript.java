@@ -1,6 +1,6 @@
 package io.distsync.backend.redis;
 
-import static io.distsync.backend.redis.Arguments.ascii;
+import static io.distsync.backend.redis.ScriptArguments.ascii;
 
 import io.distsync.backend.Change;
 import io.distsync.backend.Change.Cause;
@@ -61,9 +61,9 @@ final class UpdateScript {
         String epoch = Long.toString(head.epoch());
         String id = epoch + "-" + head.revision();
         String receipt =
-                epoch + " " + (known.revision() + 1) + " " + "1".repeat(count) + "  " + Arguments.digest(commit);
+                epoch + " " + (known.revision() + 1) + " " + "1".repeat(count) + "  " + ScriptArguments.digest(commit);
         List<byte[]> body = body(" " + assumed + " " + assumed + "\n"); // the previous head, and the replaced version
-        long retained = Arguments.retained(commit.options());
+        long retained = ScriptArguments.retained(commit.options());
         long keepFrom = retained > 0 && head.revision() % TRIM_INTERVAL < count ? head.revision() - retained + 1 : 0;
         byte[][] arguments = {
             ascii(commit.topic()),
@@ -87,7 +87,7 @@ final class UpdateScript {
 
     /** Returns the log record after its time: the part before the final value, that value, and any change headers. */
     private List<byte[]> body(String restOfHeader) {
-        byte[] headers = Arguments.headers(commit);
+        byte[] headers = ScriptArguments.headers(commit);
         MessagePack.Pieces pieces =
                 new MessagePack.Pieces(ascii(restOfHeader), 2 * count + (headers.length > 0 ? 1 : 0));
         for (int i = 0; i < count - 1; i++) {

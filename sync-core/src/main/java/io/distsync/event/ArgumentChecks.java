@@ -5,12 +5,12 @@ import java.util.Map;
 import java.util.Objects;
 
 /** Validates arguments. A failed check names the value and the limit. */
-final class Arguments {
+final class ArgumentChecks {
 
     static final int MAX_NAME_LENGTH = 400;
     private static final int MAX_METADATA_LENGTH = 8_192;
 
-    private Arguments() {}
+    private ArgumentChecks() {}
 
     static String name(String role, String value) {
         if (Objects.requireNonNull(value, role).isEmpty() || value.length() > MAX_NAME_LENGTH) {

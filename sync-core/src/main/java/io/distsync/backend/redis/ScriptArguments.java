@@ -21,7 +21,7 @@ import java.util.Objects;
 import java.util.zip.CRC32C;
 
 /** Encodes script arguments. The header comment of each script describes their order. */
-final class Arguments {
+final class ScriptArguments {
 
     private static final byte[] ZERO = {'0'};
     private static final byte[] ONE = {'1'};
@@ -29,13 +29,13 @@ final class Arguments {
 
     private final List<byte[]> list;
 
-    private Arguments(int expected) {
+    private ScriptArguments(int expected) {
         list = new ArrayList<>(expected);
     }
 
     static byte[][] commit(Commit commit) {
-        Arguments content = content(commit);
-        Arguments arguments = new Arguments(content.list.size() + 17);
+        ScriptArguments content = content(commit);
+        ScriptArguments arguments = new ScriptArguments(content.list.size() + 17);
         arguments.addRequest(commit, content);
         arguments.add(commit.options());
         arguments.list.add(headers(commit));
@@ -76,7 +76,7 @@ final class Arguments {
         }
         values.addAll(logged.end());
         int firstValue = 11 + 3 * lastPuts.size() + 2 * commit.checks().size(); // Lua counts from 1
-        Arguments arguments = new Arguments(firstValue + values.size());
+        ScriptArguments arguments = new ScriptArguments(firstValue + values.size());
         arguments.addRequest(commit, content(commit));
         arguments.add(retained(commit.options()));
         arguments.add((logsPayloads ? "W" : "K").repeat(puts.size()));
@@ -102,8 +102,8 @@ final class Arguments {
     }
 
     /** Encodes the checks and mutations, which the digest covers. */
-    private static Arguments content(Commit commit) {
-        Arguments content = new Arguments(
+    private static ScriptArguments content(Commit commit) {
+        ScriptArguments content = new ScriptArguments(
                 2 + 3 * commit.checks().size() + 3 * commit.mutations().size());
         content.add(commit.checks().size());
         commit.checks().forEach(content::add);
@@ -112,7 +112,7 @@ final class Arguments {
         return content;
     }
 
-    private void addRequest(Commit commit, Arguments content) {
+    private void addRequest(Commit commit, ScriptArguments content) {
         add(commit.topic());
         add(commit.request().toString());
         add(content.digest());
@@ -121,7 +121,7 @@ final class Arguments {
     }
 
     static byte[][] read(String topic, Selection selection) {
-        Arguments arguments = new Arguments(8);
+        ScriptArguments arguments = new ScriptArguments(8);
         arguments.add(topic);
         arguments.add(selection);
         return arguments.toArray();
@@ -129,7 +129,7 @@ final class Arguments {
 
     /** Returns the arguments of {@code page.lua}. */
     static byte[][] page(String topic, Selection selection) {
-        Arguments arguments = new Arguments(8);
+        ScriptArguments arguments = new ScriptArguments(8);
         arguments.add(topic);
         if (selection instanceof Selection.Range range) {
             arguments.add("r");
@@ -142,7 +142,7 @@ final class Arguments {
     }
 
     static byte[][] history(String topic, Version after, int limit) {
-        Arguments arguments = new Arguments(5);
+        ScriptArguments arguments = new ScriptArguments(5);
         arguments.add(topic);
         arguments.add(after.epoch());
         arguments.add(after.revision());
@@ -152,7 +152,7 @@ final class Arguments {
     }
 
     static byte[][] renew(List<Lease> leases) {
-        Arguments arguments = new Arguments(3 * leases.size());
+        ScriptArguments arguments = new ScriptArguments(3 * leases.size());
         for (Lease lease : leases) {
             arguments.add(lease.topic());
             arguments.add(lease.key());
@@ -163,7 +163,7 @@ final class Arguments {
 
     /** Returns the arguments of {@code keepalive.lua}. All leases must belong to the topic. */
     static byte[][] keepAlive(String topic, List<Lease> leases) {
-        Arguments arguments = new Arguments(1 + 2 * leases.size());
+        ScriptArguments arguments = new ScriptArguments(1 + 2 * leases.size());
         arguments.add(topic);
         for (Lease lease : leases) {
             arguments.add(lease.key());

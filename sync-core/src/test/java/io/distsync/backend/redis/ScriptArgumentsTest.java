@@ -26,7 +26,7 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 /** Tests that script arguments encode every request without loss. */
-class ArgumentsTest {
+class ScriptArgumentsTest {
 
     private static final int DIGEST = 2;
     private static final int HEADERS = 9;
@@ -39,7 +39,7 @@ class ArgumentsTest {
             Selection selection = selection(random);
             Commit commit = commit(checks, mutations, selection, headers(random));
 
-            List<byte[]> arguments = Arrays.asList(Arguments.commit(commit));
+            List<byte[]> arguments = Arrays.asList(ScriptArguments.commit(commit));
 
             assertThat(arguments.get(HEADERS))
                     .isEqualTo(commit.headers().isEmpty() ? new byte[0] : HeaderEncoding.bytes(commit.headers()));
@@ -54,7 +54,7 @@ class ArgumentsTest {
             for (Mutation mutation : mutations) {
                 assertThat(reader.mutation()).isEqualTo(described(mutation));
             }
-            List<String> read = texts(Arguments.read("t", selection));
+            List<String> read = texts(ScriptArguments.read("t", selection));
             assertThat(reader.rest()).isEqualTo(read.subList(1, read.size()));
         });
     }
@@ -64,13 +64,13 @@ class ArgumentsTest {
         RandomTrials.run(1_000, random -> {
             List<Mutation> some = random.list(0, 3, () -> mutation(random));
             List<Mutation> others = random.oneOf(() -> some, () -> random.list(0, 3, () -> mutation(random)));
-            byte[] one = Arguments.commit(commit(List.of(), some, Selection.none(), Map.of()))[DIGEST];
-            byte[] other = Arguments.commit(commit(List.of(), others, Selection.none(), Map.of()))[DIGEST];
+            byte[] one = ScriptArguments.commit(commit(List.of(), some, Selection.none(), Map.of()))[DIGEST];
+            byte[] other = ScriptArguments.commit(commit(List.of(), others, Selection.none(), Map.of()))[DIGEST];
 
             boolean alike = some.stream()
-                    .map(ArgumentsTest::described)
+                    .map(ScriptArgumentsTest::described)
                     .toList()
-                    .equals(others.stream().map(ArgumentsTest::described).toList());
+                    .equals(others.stream().map(ScriptArgumentsTest::described).toList());
             assertThat(Arrays.equals(one, other)).isEqualTo(alike);
         });
     }
@@ -86,8 +86,8 @@ class ArgumentsTest {
                             || (isDescending(range)
                                     ? key.compareTo(range.after()) < 0
                                     : key.compareTo(range.after()) > 0));
-            byte[][] read = Arguments.read("t", range);
-            byte[][] page = Arguments.page("t", range);
+            byte[][] read = ScriptArguments.read("t", range);
+            byte[][] page = ScriptArguments.page("t", range);
 
             if (key.isEmpty()) {
                 assertThat(text(read[6])).isEqualTo(selected ? "1" : "0");
@@ -199,7 +199,7 @@ class ArgumentsTest {
     // --- decoding ---------------------------------------------------------------------------------------------------
 
     private static List<String> texts(byte[][] arguments) {
-        return Arrays.stream(arguments).map(ArgumentsTest::text).toList();
+        return Arrays.stream(arguments).map(ScriptArgumentsTest::text).toList();
     }
 
     private static String text(byte[] argument) {
@@ -267,7 +267,7 @@ class ArgumentsTest {
 
         List<String> rest() {
             return arguments.subList(next, arguments.size()).stream()
-                    .map(ArgumentsTest::text)
+                    .map(ScriptArgumentsTest::text)
                     .toList();
         }
     }
