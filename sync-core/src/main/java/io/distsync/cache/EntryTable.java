@@ -27,7 +27,7 @@ final class EntryTable<V> {
     /** Like Caffeine, the table ignores reads until it has been half full. */
     private volatile boolean recordsReads;
 
-    EntryTable(HitClock clock, long maximumSize, Counters counters) {
+    EntryTable(HitClock clock, long maximumSize, CacheCounters counters) {
         this.clock = clock;
         this.maximumSize = maximumSize;
         byId = Caffeine.newBuilder()

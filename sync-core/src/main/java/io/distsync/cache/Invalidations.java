@@ -43,14 +43,15 @@ final class Invalidations {
     private final CacheStore store;
     private final Duration settlingTime;
     private final MemoryLevel<?> memory;
-    private final Counters counters;
+    private final CacheCounters counters;
     /** The marks of each stripe that has any. They change only inside an atomic operation on this map. */
     private final ConcurrentHashMap<Integer, Map<String, Long>> pending = new ConcurrentHashMap<>();
 
     private final AtomicLong clock = new AtomicLong();
     private final AtomicBoolean retrying = new AtomicBoolean();
 
-    Invalidations(String cache, CacheStore store, Duration settlingTime, MemoryLevel<?> memory, Counters counters) {
+    Invalidations(
+            String cache, CacheStore store, Duration settlingTime, MemoryLevel<?> memory, CacheCounters counters) {
         this.cache = cache;
         this.store = store;
         this.settlingTime = settlingTime;

@@ -33,7 +33,7 @@ final class Levels<V> {
 
     final CacheContext context;
     final CacheOptions options;
-    final Counters counters = new Counters();
+    final CacheCounters counters = new CacheCounters();
     final MemoryLevel<V> memory;
     final Invalidations invalidations;
     final ValueEncoding<V> encoding;

@@ -42,7 +42,7 @@ final class LoadRunner<V> {
     private final Claims<V> claims;
     private final CacheContext context;
     private final CacheOptions options;
-    private final Counters counters;
+    private final CacheCounters counters;
     private final MemoryLevel<V> memory;
     private final AtomicLong logicalClock = new AtomicLong();
     private final Set<Address> refreshing = ConcurrentHashMap.newKeySet();

@@ -40,7 +40,7 @@ final class MemoryLevel<V> {
     private long lastClearAtNanos;
     private volatile boolean closed;
 
-    MemoryLevel(CacheContext context, CacheOptions options, Counters counters) {
+    MemoryLevel(CacheContext context, CacheOptions options, CacheCounters counters) {
         this.context = context;
         this.options = options;
         table = new EntryTable<>(context.hitClock(), options.maximumSize(), counters);

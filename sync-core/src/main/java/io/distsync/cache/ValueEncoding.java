@@ -22,11 +22,11 @@ final class ValueEncoding<V> {
     private final String cache;
     private final CacheFormat<V> format;
     private final int maxBytes;
-    private final Counters counters;
+    private final CacheCounters counters;
     private final AtomicBoolean loggedUnshared = new AtomicBoolean();
     private final AtomicBoolean loggedUndecodable = new AtomicBoolean();
 
-    ValueEncoding(String cache, CacheFormat<V> format, int maxBytes, Counters counters) {
+    ValueEncoding(String cache, CacheFormat<V> format, int maxBytes, CacheCounters counters) {
         this.cache = cache;
         this.format = format;
         this.maxBytes = maxBytes;

@@ -213,7 +213,7 @@ class CheckedFormatTest {
         CacheFormat<String> overflowing = custom(text -> new byte[1], bytes -> {
             throw new StackOverflowError();
         });
-        ValueEncoding<String> encoding = new ValueEncoding<>("a", overflowing, 100, new Counters());
+        ValueEncoding<String> encoding = new ValueEncoding<>("a", overflowing, 100, new CacheCounters());
 
         assertThat(encoding.encode("tea")).isNull();
         assertThat(encoding.decode(new byte[] {1, 0})).isNull();

@@ -18,7 +18,7 @@ final class LogFlushes implements StateMachine.DataApi {
     /* Threads. Confined to the log worker of Ratis. */
 
     private final LogFiles files;
-    private final Counters counters;
+    private final RaftCounters counters;
     private final TimeSource clock = TimeSource.system();
 
     /** The open segment whose directory entry is on disk. */
@@ -26,7 +26,7 @@ final class LogFlushes implements StateMachine.DataApi {
 
     private volatile boolean truncated;
 
-    LogFlushes(LogFiles files, Counters counters) {
+    LogFlushes(LogFiles files, RaftCounters counters) {
         this.files = files;
         this.counters = counters;
     }

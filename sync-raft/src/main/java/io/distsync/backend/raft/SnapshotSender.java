@@ -38,9 +38,9 @@ final class SnapshotSender {
 
     private final Settings settings;
     private final Transport transport;
-    private final Counters counters;
+    private final RaftCounters counters;
 
-    SnapshotSender(Settings settings, Transport transport, Counters counters) {
+    SnapshotSender(Settings settings, Transport transport, RaftCounters counters) {
         this.settings = settings;
         this.transport = transport;
         this.counters = counters;

@@ -47,7 +47,7 @@ final class Supervisor implements AutoCloseable {
     private final Reconnector reconnector;
     private final DiskWatch disk;
     private final StateWatch state;
-    private final Counters counters = new Counters();
+    private final RaftCounters counters = new RaftCounters();
     private final EventLoop loop = EventLoop.start("distsync-raft-supervisor");
     private final EventLoop background = EventLoop.start("distsync-raft-background");
     private final TimeSource clock = TimeSource.system();

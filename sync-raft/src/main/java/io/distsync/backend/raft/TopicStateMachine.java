@@ -56,7 +56,7 @@ final class TopicStateMachine extends BaseStateMachine {
     private final LogFlushes flushes;
     private final Compaction compaction;
     private final Executor executor;
-    private final Counters counters;
+    private final RaftCounters counters;
     private final Observer observer;
 
     /** Guards {@code logRequired}, {@code markedIndex} and their files. */
@@ -76,7 +76,7 @@ final class TopicStateMachine extends BaseStateMachine {
     private boolean closed;
     private long markedIndex = -1;
 
-    TopicStateMachine(Settings settings, Path root, Executor executor, Counters counters, Observer observer) {
+    TopicStateMachine(Settings settings, Path root, Executor executor, RaftCounters counters, Observer observer) {
         this.settings = settings;
         this.files = new SnapshotFiles(root);
         this.logFiles = new LogFiles(root);

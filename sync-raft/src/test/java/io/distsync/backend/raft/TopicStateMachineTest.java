@@ -23,7 +23,7 @@ class TopicStateMachineTest implements TopicStateMachine.Observer {
     void entriesAreAppliedWhileASnapshotIsUnfinished(@TempDir Path directory) {
         List<Runnable> unfinished = new ArrayList<>();
         var machine = new TopicStateMachine(
-                snapshotAfterEachEntry(directory), directory, unfinished::add, new Counters(), this);
+                snapshotAfterEachEntry(directory), directory, unfinished::add, new RaftCounters(), this);
 
         for (int index = 0; index < 3; index++) {
             assertThat(machine.applyTransaction(machine.startTransaction(entry(index), RaftPeerRole.FOLLOWER)))

@@ -4,7 +4,7 @@ import java.time.Duration;
 import java.util.concurrent.atomic.LongAdder;
 
 /** The thread-safe counters behind {@link CacheStatistics}. */
-final class Counters {
+final class CacheCounters {
 
     final HitCounter memoryHits = new HitCounter();
     final LongAdder storeHits = new LongAdder();

@@ -4,7 +4,7 @@ import java.time.Duration;
 import java.util.concurrent.atomic.LongAdder;
 
 /** The totals behind {@link RaftStatistics}. They outlive restarts of the server. Thread-safe. */
-final class Counters {
+final class RaftCounters {
 
     final LongAdder fsyncs = new LongAdder();
     final LongAdder fsyncNanos = new LongAdder();
