@@ -119,7 +119,7 @@ final class DocumentStore implements AutoCloseable {
                     .entries()
                     .forEach(entry -> documents.add(entry.value().toDocument(profile)));
         }
-        // A concurrent write may have reused a slot, and a fail-over may have restored its earlier document.
+        // A concurrent write may have reused a slot, and a failover may have restored its earlier document.
         documents.removeIf(document -> document.version() > newest || document.version() < oldest);
         return documents;
     }

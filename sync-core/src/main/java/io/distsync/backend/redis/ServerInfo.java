@@ -118,7 +118,7 @@ record ServerInfo(Map<String, String> fields, List<String> former) {
                     + (clustered ? "a cluster has to be 7.0 or newer" : "6.2 or newer is needed"));
         }
         if (replicationId().isEmpty()) {
-            throw new RejectedException("its INFO has no master_replid, so a restart or fail-over could go unnoticed"
+            throw new RejectedException("its INFO has no master_replid, so a restart or failover could go unnoticed"
                     + " and end locks too early; if a proxy leaves the field out, connect to the server itself");
         }
         ServerCondition.requireNone(this);

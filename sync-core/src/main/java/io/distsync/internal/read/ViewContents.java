@@ -25,7 +25,7 @@ final class ViewContents<T> {
      * (read-your-writes). A deletion leaves a tombstone until the feed has passed it, so an older change cannot restore
      * the entry.
      *
-     * Lost writes. A store can lose acknowledged writes, for example in a fail-over. When the feed is current again
+     * Lost writes. A store can lose acknowledged writes, for example in a failover. When the feed is current again
      * after an interruption, it has delivered every earlier write that still exists. The remaining own writes are lost,
      * and their entries revert to `feedValues`.
      *

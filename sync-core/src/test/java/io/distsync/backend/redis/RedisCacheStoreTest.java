@@ -68,7 +68,7 @@ class RedisCacheStoreTest {
     }
 
     @Test
-    @DisplayName("N15: a fail-over that loses an invalidation does not revive the entry")
+    @DisplayName("N15: a failover that loses an invalidation does not revive the entry")
     void failOver() {
         RedisServer replica = closeLater(RedisServer.start(Durability.NONE));
         server.call("CONFIG", "SET", "repl-diskless-sync-delay", "0");

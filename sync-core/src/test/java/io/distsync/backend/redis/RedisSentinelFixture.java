@@ -6,7 +6,7 @@ import io.lettuce.core.RedisClient;
 import io.lettuce.core.RedisURI;
 import java.util.List;
 
-/** A real server and its replica behind real sentinels. A restart is a fail-over to the replica. */
+/** A real server and its replica behind real sentinels. A restart is a failover to the replica. */
 final class RedisSentinelFixture extends RedisServersFixture {
 
     private final RedisSentinels sentinels;
