@@ -23,7 +23,8 @@ final class Addition {
     boolean tryAdd(Append append) {
         Tail basis = append.basis();
         expectsVersion |= append.expected().isExact();
-        // A number alone does not identify an event: after a failover, it can return with other contents.
+        // A failover can lose the last events of a stream, and other events can then receive the same numbers. The
+        // expected version would still match, so a command also requires the very tail on which it has decided.
         if (!append.expected().matches(version()) || (basis != null && !basis.equals(tail))) {
             return false;
         }

@@ -105,7 +105,10 @@ final class ReorderBuffer {
         return commit;
     }
 
-    /** Returns whether the buffer holds more than the start of the commit after the position. */
+    /**
+     * Returns whether a change may be missing between the position and a buffered change. There is no gap if the buffer
+     * is empty, or if all its changes belong to the next commit and follow the position without interruption.
+     */
     boolean hasGapAfter(Version position) {
         return chainedAfter(position) != changes.size();
     }
