@@ -10,6 +10,7 @@ import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideOutsid
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
+import static org.assertj.core.api.Assertions.assertThat;
 
 import com.tngtech.archunit.base.DescribedPredicate;
 import com.tngtech.archunit.core.domain.JavaAccess;
@@ -26,11 +27,18 @@ import io.distsync.internal.read.TopicViews;
 import io.distsync.internal.service.RawTopic;
 import io.distsync.internal.service.RecipeMap;
 import io.distsync.internal.write.TopicCalls;
+import io.distsync.testsupport.docs.Repository;
+import java.io.File;
+import java.nio.file.Path;
 import java.time.Clock;
 import java.time.ZoneId;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
 
 /** Enforces the dependencies between packages, which all share one jar. */
 @AnalyzeClasses(
@@ -268,6 +276,29 @@ class ArchitectureTest {
             .allowEmptyShould(true)
             .because("time arrives through the constructor: tests move it by hand, and elapsed time is never"
                     + " wall-clock");
+
+    @Test
+    void onlyApiTypesShareASimpleName() {
+        String api = Repository.read("api/sync-core.txt") + Repository.read("api/sync-raft.txt");
+        Map<String, List<String>> typesBySimpleName = Stream.of("sync-core", "sync-raft")
+                .flatMap(module -> topLevelTypes(module + "/src/main/java"))
+                .collect(Collectors.groupingBy(type -> type.substring(type.lastIndexOf('.') + 1)));
+
+        assertThat(typesBySimpleName).containsKeys("SyncService", "RaftSyncBackend");
+        assertThat(typesBySimpleName.values())
+                .filteredOn(types -> types.size() > 1)
+                .filteredOn(types -> !types.stream().allMatch(type -> api.contains("type " + type + " ")))
+                .as("types that share a simple name")
+                .isEmpty();
+    }
+
+    private static Stream<String> topLevelTypes(String sourceDirectory) {
+        Path sources = Repository.root().resolve(sourceDirectory);
+        return Repository.files(sourceDirectory, ".java").stream()
+                .map(file -> sources.relativize(file).toString())
+                .map(path -> path.replaceFirst("\\.java$", "").replace(File.separatorChar, '.'))
+                .filter(type -> !type.endsWith("package-info"));
+    }
 
     static DescribedPredicate<JavaAccess<?>> readsAClockOrSleeps() {
         Map<String, Set<String>> forbidden = Map.of(
