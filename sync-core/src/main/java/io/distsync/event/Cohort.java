@@ -16,8 +16,8 @@ import java.util.stream.Collectors;
 
 /**
  * The entry that lists the shared chunks of some busy streams. Only the node that has created a cohort extends it, and
- * only while the cohort has no {@linkplain Keys#seal seal}. Any other append to a member writes that seal, so two checks
- * prove that all members are unchanged.
+ * only while the cohort has no {@linkplain Keys#seal seal}. Any other append to a member writes that seal, so two
+ * checks prove that all members are unchanged.
  *
  * @param contents for each chunk, a length in bytes and then bits: each member has a 1 for each of its events, followed by a 0
  */

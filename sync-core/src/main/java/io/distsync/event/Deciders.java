@@ -23,7 +23,9 @@ final class Deciders {
         return registered.values().stream().filter(each -> each.owns(stream)).toList();
     }
 
-    /** Returns the sorted names of the aggregate types that cover the stream. More than one is a configuration error. */
+    /**
+     * Returns the sorted names of the aggregate types that cover the stream. More than one is a configuration error.
+     */
     List<String> typesOf(String stream) {
         return ownersOf(stream).stream()
                 .map(Decider::typeName)

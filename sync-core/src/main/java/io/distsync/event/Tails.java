@@ -6,7 +6,10 @@ import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** The tails that a node assumes for its next commit, and its open cohort. An outdated tail only causes a conflict. Not thread-safe. */
+/**
+ * The tails that a node assumes for its next commit, and its open cohort. An outdated tail only causes a conflict. Not
+ * thread-safe.
+ */
 final class Tails {
 
     private static final int MAX_CACHED = 10_000;

@@ -18,7 +18,9 @@ import org.jspecify.annotations.Nullable;
 /** One trim, which removes the oldest events in several commits. Not thread-safe. */
 final class Trimmer {
 
-    /** An event needs up to four mutations: its chunk, the previous entry, an index entry and the mark of its cohort. */
+    /**
+     * An event needs up to four mutations: its chunk, the previous entry, an index entry and the mark of its cohort.
+     */
     private static final int EVENTS_PER_COMMIT = 63;
 
     private final RawTopic topic;

@@ -26,8 +26,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The shards of one member, each from its confirmed acquisition until its work has ended or its hand-over has timed out. A
- * shard is revoked before it leaves this set, and only then does {@link OwnershipRule} release it.
+ * The shards of one member, each from its confirmed acquisition until its work has ended or its hand-over has timed
+ * out. A shard is revoked before it leaves this set, and only then does {@link OwnershipRule} release it.
  */
 final class LocalShards {
 

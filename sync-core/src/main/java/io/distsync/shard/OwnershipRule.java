@@ -11,8 +11,8 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Decides which shards a member stops, releases and acquires. A pure function of a state that includes the member's last
- * confirmed commit. It depends on no event, so a lost reply needs no special case.
+ * Decides which shards a member stops, releases and acquires. A pure function of a state that includes the member's
+ * last confirmed commit. It depends on no event, so a lost reply needs no special case.
  */
 final class OwnershipRule {
 
@@ -82,7 +82,9 @@ final class OwnershipRule {
         return state.assignmentVersion().isNewerThan(state.head());
     }
 
-    /** Such an owner may have keys of any shard. No new one can appear, because each acquisition checks the assignment. */
+    /**
+     * Such an owner may have keys of any shard. No new one can appear, because each acquisition checks the assignment.
+     */
     private static boolean hasOwnerWithOtherCount(GroupState state) {
         return state.members().entrySet().stream()
                 .anyMatch(member ->

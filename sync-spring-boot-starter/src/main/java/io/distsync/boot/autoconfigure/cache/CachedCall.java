@@ -66,7 +66,10 @@ final class CachedCall {
         return resultInDoubt;
     }
 
-    /** Abandons the miss at the end of the call, unless {@link #take} has removed it. Other callers then stop waiting for it. */
+    /**
+     * Abandons the miss at the end of the call, unless {@link #take} has removed it. Other callers then stop waiting
+     * for it.
+     */
     void track(String cache, Object key, CacheLookup.Miss<?> miss) {
         synchronized (this) {
             if (!ended) {
