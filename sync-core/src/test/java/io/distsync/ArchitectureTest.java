@@ -198,7 +198,8 @@ class ArchitectureTest {
             .that()
             .resideInAPackage(VERSION)
             .should()
-            .dependOnClassesThat(LIBRARY.and(resideOutsideOfPackage(VERSION)).and(resideOutsideOfPackages(LOG, MESSAGE)))
+            .dependOnClassesThat(
+                    LIBRARY.and(resideOutsideOfPackage(VERSION)).and(resideOutsideOfPackages(LOG, MESSAGE)))
             .allowEmptyShould(true)
             .because("everything imports versions, so a dependency would create a cycle");
 

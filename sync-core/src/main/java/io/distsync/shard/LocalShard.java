@@ -6,7 +6,6 @@ import io.distsync.internal.log.LogEvent;
 import io.distsync.internal.message.Text;
 import io.distsync.internal.recipe.RecipeRuntime;
 import io.distsync.lease.FencingToken;
-import io.distsync.shard.OwnershipRule.Claim;
 import io.distsync.shard.OwnershipRule.Ownership;
 import java.time.Duration;
 import java.util.function.Consumer;

@@ -7,7 +7,6 @@ import io.distsync.internal.lease.LeasedEntry;
 import io.distsync.internal.log.LogEvent;
 import io.distsync.internal.message.Text;
 import io.distsync.internal.recipe.RecipeRuntime;
-import io.distsync.shard.OwnershipRule.Claim;
 import io.distsync.shard.OwnershipRule.Ownership;
 import io.distsync.time.Scheduler;
 import java.time.Duration;
