@@ -448,7 +448,7 @@ public final class SyncService implements AutoCloseable {
             return this;
         }
 
-        /** Sets the log retention of topics that do not use {@link Topic#withRetention}. */
+        /** Sets the log retention of topics that do not use {@link Topic#withRetention}. The default is 1,000 changes. */
         public Builder defaultRetention(TopicOptions.Retention value) {
             retention = Objects.requireNonNull(value, "retention");
             return this;

@@ -135,8 +135,10 @@ public interface CacheStore extends AutoCloseable {
     /** Receives the feed, which may omit the writes of this node. Calls do not overlap and must not block. */
     interface Listener {
 
+        /** Signals a write or an eviction of the key, at the given position of its stripe. */
         void onInvalidation(Address key, long position);
 
+        /** Signals that the entries of the cache in one stripe were cleared, at the given position of that stripe. */
         void onClear(String cache, int stripe, long position);
 
         /** Signals that invalidations may be lost. Later positions are unrelated to earlier ones. */

@@ -102,7 +102,7 @@
  *       these exceptions directly, before any I/O. {@code AbstractSyncBackend} performs all these checks.
  * </ul>
  *
- * <p>The conformance suites check the numbered rules of {@code docs/reference/guarantees.md}.
+ * <p>The test kit ({@code SyncTestKit}) checks the numbered rules of {@code docs/reference/guarantees.md}.
  */
 @NullMarked
 package io.distsync.backend;

@@ -9,5 +9,6 @@ import io.distsync.SyncService;
 @FunctionalInterface
 public interface SyncServiceCustomizer {
 
+    /** Changes the builder before the starter builds the service. */
     void customize(SyncService.Builder builder);
 }

@@ -26,7 +26,8 @@ import org.springframework.util.unit.DataSize;
  * @param bindAddress Address to listen on, as host:port. Defaults to the address of this member.
  * @param allowPlaintext Whether this member may listen beyond loopback without TLS. Any process that reaches the port
  *     can then read and change all data.
- * @param electionTimeout Minimum time without a leader before a voter starts an election. From 50ms to 1m.
+ * @param electionTimeout Minimum time without a leader before a voter starts an election. Keep it above garbage
+ *     collection pauses. From 50ms to 1m.
  * @param requestTimeout Time that one attempt waits for a majority. Views become stale after this time. From 100ms to
  *     10m. Defaults to five election timeouts.
  * @param snapshotThreshold Growth of the Raft log that triggers a snapshot. From 16KB to 16GB.
