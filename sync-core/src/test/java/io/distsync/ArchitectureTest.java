@@ -66,22 +66,13 @@ class ArchitectureTest {
     private static final String[] ENGINE = {CONTEXT, WRITE, READ, SERVICE};
     private static final String LOGGING = "io.distsync.logging..";
     private static final String[] BACKENDS = {LOCAL, REDIS, KAFKA};
-    private static final String[] RECIPES = {
-        "io.distsync.internal.recipe..",
-        "io.distsync.internal.lease..",
-        "io.distsync.lease..",
-        "io.distsync.internal.queue..",
-        "io.distsync.lock..",
-        "io.distsync.semaphore..",
-        "io.distsync.counter..",
-        "io.distsync.election..",
-        "io.distsync.registry..",
-        "io.distsync.cache..",
-        "io.distsync.event..",
-        "io.distsync.config..",
-        "io.distsync.shard.."
-    };
     private static final DescribedPredicate<JavaClass> LIBRARY = resideInAPackage("io.distsync..");
+
+    /** Every package that belongs to no other layer is a recipe, so that the rules apply to a new recipe at once. */
+    private static final DescribedPredicate<JavaClass> RECIPES = LIBRARY.and(resideOutsideOfPackages(ENGINE))
+            .and(resideOutsideOfPackages(ROOT, "io.distsync..codec..", "io.distsync..backend.."))
+            .and(resideOutsideOfPackages(VERSION, TEXT, ERROR, TIME, CONCURRENT, LOG, MESSAGE, LOGGING))
+            .as("reside in a recipe");
 
     /**
      * The classes of the root package that delegate to the engine. The engine takes and returns API types, so these classes
@@ -138,8 +129,7 @@ class ArchitectureTest {
 
     @ArchTest
     static final ArchRule recipesUseTheEngineThroughTwoTypes = noClasses()
-            .that()
-            .resideInAnyPackage(RECIPES)
+            .that(RECIPES)
             .should()
             .dependOnClassesThat(resideInAnyPackage(ENGINE).and(not(belongToAnyOf(RecipeMap.class, RawTopic.class))))
             .because("a recipe is built on the API, and must not depend on how the engine works");
@@ -160,7 +150,7 @@ class ArchitectureTest {
             .resideInAnyPackage("io.distsync.backend..", "io.distsync.internal.backend..")
             .should()
             .dependOnClassesThat(
-                    resideInAPackage(ROOT).or(resideInAnyPackage(ENGINE)).or(resideInAnyPackage(RECIPES)))
+                    resideInAPackage(ROOT).or(resideInAnyPackage(ENGINE)).or(RECIPES))
             .allowEmptyShould(true)
             .because("the service and the recipes are built on the backends");
 

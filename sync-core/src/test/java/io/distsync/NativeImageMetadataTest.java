@@ -11,25 +11,25 @@ import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
 import io.distsync.ArchitectureTest.WithoutTestSupport;
 import io.distsync.internal.service.RawFormat;
-import java.io.InputStream;
+import io.distsync.testsupport.docs.Repository;
 import java.lang.reflect.RecordComponent;
 import java.nio.file.FileSystems;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Objects;
 import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.node.ObjectNode;
 
 /** Checks that the native-image metadata covers the reflection and the resources that the code uses. */
 class NativeImageMetadataTest {
 
-    private static final String METADATA = "META-INF/native-image/io.distsync/sync-core/reachability-metadata.json";
+    private static final String METADATA = "sync-core/src/main/resources/META-INF/native-image";
 
     /** Matches calls that fail in a native image without metadata. */
     private static final Pattern REFLECTIVE = Pattern.compile(
@@ -227,8 +227,17 @@ class NativeImageMetadataTest {
         return access.getTargetOwner().getFullName() + "." + access.getName();
     }
 
+    /** Joins the metadata files, because a recipe may have its own. {@code MinimalClassPathTest} checks that of Caffeine. */
     private static JsonNode metadata() {
-        InputStream resource = NativeImageMetadataTest.class.getClassLoader().getResourceAsStream(METADATA);
-        return JsonMapper.shared().readTree(Objects.requireNonNull(resource, METADATA));
+        ObjectNode joined = JsonMapper.shared().createObjectNode();
+        for (Path file : Repository.files(METADATA, "reachability-metadata.json")) {
+            if (!file.endsWith("sync-core-caffeine/reachability-metadata.json")) {
+                JsonNode metadata = JsonMapper.shared().readTree(file);
+                for (String section : List.of("reflection", "resources")) {
+                    metadata.path(section).forEach(joined.withArrayProperty(section)::add);
+                }
+            }
+        }
+        return joined;
     }
 }
