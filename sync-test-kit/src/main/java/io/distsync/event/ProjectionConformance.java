@@ -215,15 +215,15 @@ abstract class ProjectionConformance extends ProjectionTestBase {
         inTransaction.awaitReached();
 
         // The successor has not moved the checkpoint yet, so only the token can defeat the late write.
-        Pause claimed = new Pause();
+        Pause takenOver = new Pause();
         Running successor = start(new Node(), kind, FailurePolicy.STOP, event -> {
-            claimed.pass();
+            takenOver.pass();
             return event.amount();
         });
-        claimed.awaitReached();
+        takenOver.awaitReached();
         inTransaction.release();
         assertThat(lateWrite.join()).hasMessageContaining("has a newer owner");
-        claimed.release();
+        takenOver.release();
 
         assertThat(successor.sumAt(end)).isEqualTo(3);
         assertThatThrownBy(() -> previous.takeOver(oldToken)).hasMessageContaining("has a newer owner");

@@ -112,8 +112,8 @@ public abstract class HandOverConformance extends ShardTestBase {
     }
 
     @Test
-    @DisplayName("H2: the store refuses a claim that is based on an outdated assignment")
-    void outdatedClaimConflicts() {
+    @DisplayName("H2: the store refuses an acquisition that is based on an outdated assignment")
+    void outdatedAcquisitionConflicts() {
         Node slow = new Node();
         CompletableFuture<Void> network = new CompletableFuture<>();
         slow.connection.intercept(commit -> MemberConnection.writes(commit, StoredGroupEntry.SHARD_PREFIX)

@@ -187,7 +187,7 @@ public abstract class ShardConformance extends HandOverConformance {
     }
 
     @Test
-    @DisplayName("H9: the crash of one of eight members costs one assignment and one claim for each survivor")
+    @DisplayName("H9: the crash of one of eight members costs one assignment and one acquisition for each survivor")
     void crashCostsEightCommits() {
         Joined victim = join(56, SETTLING.withLease(MANUAL));
         awaitOwned(56, victim);
