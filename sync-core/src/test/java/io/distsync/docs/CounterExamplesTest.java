@@ -16,7 +16,7 @@ import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** Runs the examples in docs/recipes/counters.md and docs/recipes/semaphores.md. */
+/** Runs the examples in docs/recipes/semaphores-and-counters.md. */
 class CounterExamplesTest {
 
     private final SyncService service = SyncService.local();

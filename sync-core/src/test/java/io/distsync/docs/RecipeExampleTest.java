@@ -12,7 +12,7 @@ import io.distsync.TopicOwner;
 import io.distsync.TopicOwner.Trait;
 import org.junit.jupiter.api.Test;
 
-/** The example of "Adding a recipe" in CONTRIBUTING.md. */
+/** The example of "Adding a recipe" in docs/extending.md. */
 class RecipeExampleTest extends RecipeConformance {
 
     record IdRange(long from, long to) {

@@ -17,7 +17,7 @@ class SyncPropertiesTest {
             new ApplicationContextRunner().withConfiguration(AutoConfigurations.of(SyncAutoConfiguration.class));
 
     @Test
-    void defaultsMatchTheGuide() {
+    void defaultsMatchTheManual() {
         runner.run(context -> assertThat(context.getBean(SyncProperties.class))
                 .isEqualTo(new SyncProperties(
                         true,

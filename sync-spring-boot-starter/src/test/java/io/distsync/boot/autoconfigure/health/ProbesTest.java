@@ -62,7 +62,7 @@ class ProbesTest {
         }
     }
 
-    /** Uses the configuration from the guide. */
+    /** Uses the configuration from the manual. */
     @Test
     void readinessDependsOnViewsIfTheirStatusIsMapped() throws Exception {
         try (ConfigurableApplicationContext context = start(propertiesFromManual())) {
