@@ -17,12 +17,15 @@ public sealed interface EventProcessing permits EventWork {
     /** Announces a shutdown. The work continues, but failures no longer count against events. */
     void beginShutdown();
 
-    /** Stops all work after its current event. The future completes when no handler runs and all terms have ended. */
+    /**
+     * Stops all work after its current event. The future completes when no handler runs and all terms have ended. If a
+     * handler calls this method, the future completes when the other handlers have returned.
+     */
     CompletableFuture<Void> suspend();
 
     /** Continues the work, including projections and subscriptions that were started during the suspension. */
     void resume();
 
-    /** Interrupts the handlers that are still running. */
+    /** Interrupts the handlers that are still running, except the caller. */
     void interrupt();
 }

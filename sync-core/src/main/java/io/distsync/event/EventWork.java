@@ -1,11 +1,14 @@
 package io.distsync.event;
 
 import io.distsync.backend.Subscription;
-import java.util.HashSet;
+import io.distsync.internal.recipe.CloseAwaiter;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 
@@ -24,7 +27,10 @@ final class EventWork implements EventProcessing {
     }
 
     private final Set<Worker> workers = ConcurrentHashMap.newKeySet();
-    private final Set<Thread> threads = new HashSet<>();
+
+    /** The threads that run application code, each with a future that completes when it has returned. */
+    private final Map<Thread, CompletableFuture<Void>> threads = new HashMap<>();
+
     private volatile @Nullable Function<DataSource, SqlReadModel.Transactions> transactions;
     private volatile boolean shuttingDown;
     private volatile boolean suspended;
@@ -43,7 +49,16 @@ final class EventWork implements EventProcessing {
     public CompletableFuture<Void> suspend() {
         shuttingDown = true;
         suspended = true;
-        return CompletableFuture.allOf(workers.stream().map(Worker::suspend).toArray(CompletableFuture[]::new));
+        CompletableFuture<Void> stopped = CloseAwaiter.all(workers.stream().map(Worker::suspend));
+        return isHandlerThread() ? whenOtherHandlersReturn() : stopped;
+    }
+
+    private synchronized CompletableFuture<Void> whenOtherHandlersReturn() {
+        return CloseAwaiter.all(otherThreads().map(threads::get));
+    }
+
+    private Stream<Thread> otherThreads() {
+        return threads.keySet().stream().filter(thread -> thread != Thread.currentThread());
     }
 
     @Override
@@ -55,7 +70,7 @@ final class EventWork implements EventProcessing {
 
     @Override
     public synchronized void interrupt() {
-        threads.forEach(Thread::interrupt);
+        otherThreads().forEach(Thread::interrupt);
     }
 
     Subscription register(Worker worker) {
@@ -78,8 +93,9 @@ final class EventWork implements EventProcessing {
 
     /** Runs a task that calls application code. */
     void run(Runnable task) {
+        CompletableFuture<Void> returned = new CompletableFuture<>();
         synchronized (this) {
-            threads.add(Thread.currentThread());
+            threads.put(Thread.currentThread(), returned);
         }
         try {
             task.run();
@@ -87,11 +103,12 @@ final class EventWork implements EventProcessing {
             synchronized (this) {
                 threads.remove(Thread.currentThread());
             }
+            returned.complete(null);
         }
     }
 
     /** Returns whether the current thread runs a handler, and therefore must not wait for the handlers. */
     synchronized boolean isHandlerThread() {
-        return threads.contains(Thread.currentThread());
+        return threads.containsKey(Thread.currentThread());
     }
 }

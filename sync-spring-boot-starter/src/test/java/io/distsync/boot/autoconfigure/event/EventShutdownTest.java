@@ -95,6 +95,17 @@ class EventShutdownTest {
     }
 
     @ParameterizedTest
+    @EnumSource
+    void handlerThatClosesTheApplicationIsNeitherAwaitedNorInterrupted(Work work) {
+        start(work, Duration.ofMinutes(10));
+
+        append("close");
+
+        eventually(() -> calls.contains("closed"));
+        assertThat(calls).containsExactly("close", "phase stopped", "destroyed", "closed");
+    }
+
+    @ParameterizedTest
     @EnumSource(names = {"PROJECTION_BEAN", "OWN_PROJECTION"})
     void termLastsUntilTheHandlerReturns(Work work) {
         start(work, Duration.ZERO);
@@ -240,6 +251,10 @@ class EventShutdownTest {
             throw new IllegalStateException("a bean has stopped");
         }
         calls.add(event.data());
+        if (event.data().equals("close")) {
+            context.close();
+            calls.add(Thread.currentThread().isInterrupted() ? "interrupted" : "closed");
+        }
         if (event.data().equals("slow")) {
             try {
                 released.await();
