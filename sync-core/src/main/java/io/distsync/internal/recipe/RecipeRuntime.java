@@ -74,8 +74,10 @@ public record RecipeRuntime(
         callbacks.close();
     }
 
-    private static void logSlowCallback(Duration grace) {
-        LogEvent.CALLBACK_OUTLASTED_CLOSE.on(log).log("A listener was still running {} after it was closed", grace);
+    private static void logSlowCallback(String name, Duration grace) {
+        LogEvent.CALLBACK_OUTLASTED_CLOSE
+                .on(log)
+                .log("A listener of {} was still running {} after it was closed", name, grace);
     }
 
     /** The settings that all recipes share. The public builder of a recipe delegates to this builder. */
@@ -87,12 +89,13 @@ public record RecipeRuntime(
         private TimeSource time = TimeSource.system();
         private @Nullable Scheduler scheduler;
         private Supplier<ExecutorService> callbackPool;
-        private Consumer<Duration> onSlowCallback = RecipeRuntime::logSlowCallback;
+        private Consumer<Duration> onSlowCallback;
 
         private Builder(SyncService service, String threadName) {
             this.service = service;
             this.threadName = threadName;
             callbackPool = () -> Callbacks.growingPool(threadName + "-callback");
+            onSlowCallback = grace -> logSlowCallback(threadName, grace);
         }
 
         /** Sets the prefix of the topic names. The default is empty. */
