@@ -25,6 +25,7 @@ final class CircuitBreakerGuard implements BackendGuard, AutoCloseable {
     static final CircuitBreakerConfig CONFIG = CircuitBreakerConfig.custom()
             .slidingWindow(1, 1, SlidingWindowType.COUNT_BASED)
             .failureRateThreshold(100)
+            .slowCallDurationThreshold(Duration.ofNanos(Long.MAX_VALUE)) // a late reply is a success too
             .permittedNumberOfCallsInHalfOpenState(1)
             .build();
 

@@ -36,6 +36,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.assertj.core.api.AbstractThrowableAssert;
 import org.junit.jupiter.api.AfterEach;
@@ -58,6 +59,14 @@ class CircuitBreakerBackendTest {
     @AfterEach
     void close() {
         backend.close();
+    }
+
+    /** A reply seems this slow if the process is paused during the call. */
+    @Test
+    void slowReplyLeavesTheCircuitClosed() {
+        breaker.onSuccess(1, TimeUnit.DAYS);
+
+        assertThat(breaker.getState()).isEqualTo(CircuitBreaker.State.CLOSED);
     }
 
     @Test
