@@ -95,6 +95,7 @@ class BeanTableTest {
     private static Stream<Class<?>> interfaces(Class<?> type) {
         return Stream.concat(
                 type.isInterface() ? Stream.of(type) : Stream.empty(),
-                Arrays.stream(type.getInterfaces()).flatMap(BeanTableTest::interfaces));
+                Stream.concat(Arrays.stream(type.getInterfaces()), Stream.ofNullable(type.getSuperclass()))
+                        .flatMap(BeanTableTest::interfaces));
     }
 }
