@@ -6,9 +6,7 @@ import io.micrometer.core.instrument.binder.MeterBinder;
 import java.util.Map;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
 import org.springframework.context.annotation.Bean;
-import org.springframework.context.annotation.Configuration;
 
-@Configuration(proxyBeanMethods = false)
 @EnableConfigurationProperties(ShelfProperties.class)
 class ShelfConfiguration {
 

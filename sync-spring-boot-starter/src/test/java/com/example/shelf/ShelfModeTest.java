@@ -54,6 +54,7 @@ import org.springframework.cloud.autoconfigure.ConfigurationPropertiesRebinderAu
 import org.springframework.cloud.context.properties.ConfigurationPropertiesBeans;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Configuration;
 import org.springframework.core.env.Environment;
 import org.springframework.core.io.DefaultResourceLoader;
 
@@ -198,6 +199,26 @@ class ShelfModeTest {
     }
 
     @Test
+    void configurationThatAComponentScanCouldFindFailsTheStart(CapturedOutput output) throws IOException {
+        register(ScannableProvider.class);
+
+        assertStartFails(MODE);
+
+        assertThat(output).contains(ANALYSIS, Scannable.class.getName(), "Remove @Configuration");
+    }
+
+    @ParameterizedTest
+    @ValueSource(classes = {CamelCaseProvider.class, OtherProvider.class})
+    void invalidNameFailsTheStartAndNamesItsProvider(Class<? extends SyncModeProvider> provider, CapturedOutput output)
+            throws IOException {
+        register(provider);
+
+        assertStartFails();
+
+        assertThat(output).contains(ANALYSIS, provider.getName(), "lower case");
+    }
+
+    @Test
     void modeYieldsToABackendOfTheApplication(CapturedOutput output) {
         try (ConfigurableApplicationContext context =
                 application(OwnBackend.class).run(MODE, "--sync.book-shelf.name=missing")) {
@@ -306,6 +327,33 @@ class ShelfModeTest {
         @Override
         public boolean readsStoreOf(ConfigurableListableBeanFactory beans) {
             return true;
+        }
+    }
+
+    @Configuration(proxyBeanMethods = false)
+    static class Scannable {}
+
+    static class ScannableProvider extends ShelfModeProvider {
+
+        @Override
+        public Class<?> configuration() {
+            return Scannable.class;
+        }
+    }
+
+    static class CamelCaseProvider extends ShelfModeProvider {
+
+        @Override
+        public String name() {
+            return "bookShelf";
+        }
+    }
+
+    static class OtherProvider extends ShelfModeProvider {
+
+        @Override
+        public String name() {
+            return "other";
         }
     }
 

@@ -7,8 +7,10 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Import;
 import org.springframework.context.annotation.ImportSelector;
+import org.springframework.core.annotation.AnnotatedElementUtils;
 import org.springframework.core.env.Environment;
 import org.springframework.core.type.AnnotationMetadata;
+import org.springframework.stereotype.Component;
 
 /** Imports the configuration of the selected mode, unless the application defines its own backend or service. */
 @Configuration(proxyBeanMethods = false)
@@ -25,7 +27,18 @@ class ModeConfiguration {
             return RequiredLibraries.missingClass(mode.requiredLibraries(), classLoader)
                             .isPresent()
                     ? new String[] {MissingLibraryConfiguration.class.getName()}
-                    : new String[] {mode.configuration().getName(), ModeCheck.Registrar.class.getName()};
+                    : new String[] {configurationOf(mode).getName(), ModeCheck.Registrar.class.getName()};
+        }
+
+        private static Class<?> configurationOf(SyncModeProvider mode) {
+            Class<?> configuration = mode.configuration();
+            if (AnnotatedElementUtils.isAnnotated(configuration, Component.class)) {
+                throw new SyncConfigurationException(
+                        configuration.getName() + " is a component. A component scan would create the backend of mode '"
+                                + mode.name() + "' even if sync.mode selects another mode.",
+                        "Remove @Configuration or @Component from the class. Its @Bean methods work without them.");
+            }
+            return configuration;
         }
     }
 }

@@ -4,6 +4,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.core.env.Environment;
@@ -14,10 +15,14 @@ final class ModeProviders {
 
     static final String PROPERTY = "sync.mode";
 
+    /** The name is also an element of property names. */
+    private static final Pattern NAME = Pattern.compile("[a-z][a-z0-9]*(-[a-z0-9]+)*");
+
     private final Map<String, SyncModeProvider> byName = new TreeMap<>();
 
     ModeProviders(@Nullable ClassLoader classLoader) {
         for (SyncModeProvider provider : SpringFactoriesLoader.loadFactories(SyncModeProvider.class, classLoader)) {
+            requireValidName(provider);
             SyncModeProvider other = byName.put(canonical(provider.name()), provider);
             if (other != null) {
                 throw new SyncConfigurationException(
@@ -26,6 +31,15 @@ final class ModeProviders {
                                 + provider.getClass().getName() + ".",
                         "Remove one of them from the class path, or give its mode another name.");
             }
+        }
+    }
+
+    private static void requireValidName(SyncModeProvider provider) {
+        if (!NAME.matcher(provider.name()).matches()
+                || canonical(provider.name()).equals(SyncMode.OTHER.toString())) {
+            throw new SyncConfigurationException(
+                    provider.getClass().getName() + " has the invalid mode name '" + provider.name() + "'.",
+                    "Use a name in lower case with dashes, such as 'my-store'. The name 'other' is reserved.");
         }
     }
 

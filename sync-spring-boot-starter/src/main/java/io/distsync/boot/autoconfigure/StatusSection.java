@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  */
 public interface StatusSection {
 
-    /** Returns the name of the section's field in both responses, such as {@code caches}. */
+    /** Returns the name of the section's field in both responses, such as {@code caches}. No other field may have this name. */
     String name();
 
     /**

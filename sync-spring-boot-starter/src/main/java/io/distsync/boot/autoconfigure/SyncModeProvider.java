@@ -31,7 +31,7 @@ public interface SyncModeProvider {
         return new ModeProviders(classLoader).named(ModeProviders.configuredName(environment));
     }
 
-    /** Returns the value of {@code sync.mode} that selects this mode, in lower case with dashes. */
+    /** Returns the value of {@code sync.mode} that selects this mode, in lower case with dashes. It must not be {@code other}. */
     String name();
 
     /**
@@ -39,6 +39,8 @@ public interface SyncModeProvider {
      * define other beans, such as a {@link StatusSection}. The starter imports it only if this mode is selected and the
      * application defines neither a backend nor a service. To fail the start with an analysis, throw a {@link
      * SyncConfigurationException}.
+     *
+     * <p>The class must not be annotated with {@code @Configuration}, because a component scan would apply it in every mode.
      */
     Class<?> configuration();
 

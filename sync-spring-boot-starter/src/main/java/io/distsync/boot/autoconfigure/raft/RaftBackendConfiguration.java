@@ -14,10 +14,8 @@ import org.springframework.boot.logging.LoggerConfiguration;
 import org.springframework.boot.logging.LoggingSystem;
 import org.springframework.boot.ssl.SslBundles;
 import org.springframework.context.annotation.Bean;
-import org.springframework.context.annotation.Configuration;
 
 /** Starts the Raft member, and explains a failed start in terms of properties. */
-@Configuration(proxyBeanMethods = false)
 @EnableConfigurationProperties(SyncRaftProperties.class)
 class RaftBackendConfiguration {
 

@@ -16,7 +16,6 @@ import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.context.annotation.Bean;
-import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Import;
 import org.springframework.kafka.core.ConsumerFactory;
 import org.springframework.kafka.core.KafkaAdmin;
@@ -27,7 +26,6 @@ import org.springframework.kafka.security.jaas.KafkaJaasLoginModuleInitializer;
  * Configures Kafka mode. The backend stores state in the Redis of the application's connection factory and broadcasts
  * changes through the brokers of the application's Kafka factories.
  */
-@Configuration(proxyBeanMethods = false)
 @Import({RedisClientConfiguration.class, AnnotatedTypes.Registrar.class})
 class KafkaBackendConfiguration {
 

@@ -4,10 +4,8 @@ import io.distsync.backend.local.LocalSyncBackend;
 import io.distsync.boot.autoconfigure.SyncProperties;
 import io.distsync.time.TimeSource;
 import org.springframework.context.annotation.Bean;
-import org.springframework.context.annotation.Configuration;
 
 /** Configures local mode. */
-@Configuration(proxyBeanMethods = false)
 class LocalBackendConfiguration {
 
     @Bean

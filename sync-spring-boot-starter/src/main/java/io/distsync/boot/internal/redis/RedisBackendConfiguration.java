@@ -6,11 +6,9 @@ import io.distsync.boot.autoconfigure.SyncWarmUpProperties;
 import io.distsync.time.TimeSource;
 import org.springframework.beans.factory.BeanFactory;
 import org.springframework.context.annotation.Bean;
-import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Import;
 
 /** Configures Redis mode with the server of the application's connection factory. */
-@Configuration(proxyBeanMethods = false)
 @Import(RedisClientConfiguration.class)
 class RedisBackendConfiguration {
 
