@@ -37,6 +37,7 @@
     <module>sync-test-kit</module>
     <module>sync-raft</module>
     <module>sync-spring-boot-starter</module>
+    <module>sync-jdbc</module>
     <module>sync-sample-app</module>
     <module>sync-benchmarks</module>
   </modules>
@@ -151,6 +152,11 @@
       <dependency>
         <groupId>io.distsync</groupId>
         <artifactId>sync-spring-boot-starter</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.distsync</groupId>
+        <artifactId>sync-jdbc</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

@@ -1,0 +1,47 @@
+package io.distsync.backend;
+
+import io.distsync.version.Version;
+import java.util.Collection;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The operations of a store inside a transaction that the application controls. Their effects commit or roll back with
+ * that transaction.
+ *
+ * <p>The methods block, and only the thread that owns the transaction may call them. A method that fails throws a {@link
+ * io.distsync.error.NotAppliedException}, and the application must then roll back. A conflict is a result, not a failure.
+ * Every version is provisional until the transaction has committed.
+ */
+public interface BackendTransaction {
+
+    /**
+     * Locks the heads of the topics in name order, until the transaction ends. Other writers of these topics wait.
+     * Readers do not wait.
+     */
+    void lock(Collection<String> topics);
+
+    /** Reads entries, including the earlier writes of this transaction. A read locks nothing. */
+    Page read(String topic, Selection selection);
+
+    /**
+     * Locks the head of the topic and evaluates the commit. The commit is never a retry, so the store ignores {@link
+     * Commit#known()} and never replies with {@link CommitResult.TooOld}.
+     *
+     * @throws io.distsync.error.RejectedException if the commit grants a renewable lease or writes an entry that has one
+     */
+    CommitResult commit(Commit commit);
+
+    /**
+     * Raises a fence to the token and locks the fence until the transaction ends. The head of the topic stays unlocked.
+     *
+     * @return {@code null} if the token is valid, or else the newer token that the topic has recorded
+     */
+    @Nullable
+    Version raiseFence(String topic, String name, Version token);
+
+    /**
+     * Reports that the transaction has committed, so that subscribers receive its changes at once. Without this call,
+     * they receive the changes with the next heartbeat.
+     */
+    void afterCommit();
+}
