@@ -56,6 +56,12 @@
         </exclusion>
       </exclusions>
     </dependency>
+    <!-- A module that starts PostgreSQL brings the driver itself. -->
+    <dependency>
+      <groupId>org.postgresql</groupId>
+      <artifactId>postgresql</artifactId>
+      <scope>provided</scope>
+    </dependency>
 
     <!-- Tests of the helpers themselves. -->
     <dependency>
