@@ -6,17 +6,20 @@ import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.Callable;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.awaitility.Awaitility;
 
 /** Runs external programs. PostgreSQL and PgBouncer refuse to run as root, so root runs them as {@code nobody}. */
 final class Programs {
 
-    static final String USER_ID = run("id", "-u").strip();
-    private static final boolean ROOT = USER_ID.equals("0");
+    static final boolean ROOT = run("id", "-u").strip().equals("0");
     private static final String NOBODY = "nobody";
+    private static final int NO_GROUP = 65_534;
 
     private Programs() {}
 
@@ -53,17 +56,16 @@ final class Programs {
     static List<String> unprivileged(Object... command) {
         List<String> result = new ArrayList<>();
         if (ROOT) {
-            String group = run("id", "-g", NOBODY).strip();
-            result.addAll(List.of("setpriv", "--reuid=" + NOBODY, "--regid=" + group, "--clear-groups"));
+            result.addAll(List.of("setpriv", "--reuid=" + NOBODY, "--regid=" + NO_GROUP, "--clear-groups"));
         }
         Stream.of(command).map(Object::toString).forEach(result::add);
         return result;
     }
 
-    /** Makes the servers' user the owner of a directory and its content. */
-    static void handOver(Path directory) {
+    /** Makes the servers' user the owner of a file, or of a directory and its content. */
+    static void handOver(Path path) {
         if (ROOT) {
-            run("chown", "-R", NOBODY, directory);
+            run("chown", "-R", NOBODY, path);
         }
     }
 
@@ -80,6 +82,40 @@ final class Programs {
 
     static void delete(Path directory) {
         run("rm", "-rf", directory);
+    }
+
+    /** Returns the entries of a directory, or nothing if it does not exist. */
+    static Stream<Path> list(Path directory) {
+        File[] entries = directory.toFile().listFiles();
+        return entries == null ? Stream.empty() : Stream.of(entries).map(File::toPath);
+    }
+
+    static String read(Path file) {
+        try {
+            return new String(Files.readAllBytes(file), StandardCharsets.UTF_8);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    /** Writes a file that belongs to the servers' user. */
+    static void write(Path file, String content) {
+        try {
+            handOver(Files.writeString(file, content));
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    /** Waits for up to a minute, which allows for crash recovery on a busy machine. */
+    static void await(String description, Callable<Boolean> condition) {
+        Awaitility.await(description)
+                .pollInSameThread()
+                .dontCatchUncaughtExceptions()
+                .pollDelay(Duration.ZERO)
+                .pollInterval(Duration.ofMillis(5))
+                .atMost(Duration.ofMinutes(1))
+                .until(condition);
     }
 
     /** Returns the directories of the PATH. */

@@ -1,15 +1,42 @@
 package io.distsync.testsupport.postgres;
 
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
+
 import io.distsync.testsupport.tier.ServerTest;
 import org.junit.jupiter.api.Test;
 
 @ServerTest
 class PostgresServerTest {
 
+    private final PostgresServer shared = PostgresServer.shared();
+
     @Test
     void createsSeparateDatabases() {
-        PostgresServer server = PostgresServer.shared();
-        server.execute(server.createDatabase(), "CREATE TABLE t (n int)");
-        server.execute(server.createDatabase(), "CREATE TABLE t (n int)");
+        shared.execute(shared.createDatabase(), "CREATE TABLE t (n int)");
+
+        assertThat(shared.query(shared.createDatabase(), "SELECT to_regclass('t')"))
+                .isNull();
+    }
+
+    @Test
+    void listensOnLoopbackOnly() {
+        assertThat(shared.query("postgres", "SHOW listen_addresses")).isEqualTo("127.0.0.1");
+        assertThat(shared.query("postgres", "SHOW unix_socket_directories")).isEmpty();
+    }
+
+    @Test
+    void protectsTheSharedServer() {
+        assertThatIllegalStateException().isThrownBy(shared::kill).withMessageContaining("shared server");
+        shared.close();
+
+        assertThat(PostgresServer.shared().query("postgres", "SHOW fsync")).isEqualTo("off");
+    }
+
+    @Test
+    void reportsWhyTheServerDidNotStart() {
+        assertThatIllegalStateException()
+                .isThrownBy(PostgresServer.builder().setting("work_mem", "it's")::start)
+                .withMessageContaining("invalid value for parameter \"work_mem\": \"it's\"");
     }
 }
