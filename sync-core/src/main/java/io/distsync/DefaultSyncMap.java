@@ -1,10 +1,12 @@
 package io.distsync;
 
+import io.distsync.backend.Change;
 import io.distsync.backend.Lease;
 import io.distsync.backend.LeaseRule;
 import io.distsync.backend.Scope;
 import io.distsync.backend.Selection;
 import io.distsync.backend.Subscription;
+import io.distsync.backend.SyncBackend;
 import io.distsync.error.ServiceClosedException;
 import io.distsync.internal.context.ServiceContext;
 import io.distsync.internal.service.RecipeMap;
@@ -12,6 +14,7 @@ import io.distsync.internal.service.TopicRuntime;
 import io.distsync.internal.write.TopicCalls;
 import io.distsync.version.Limits;
 import io.distsync.version.Version;
+import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
 import java.util.Objects;
@@ -51,6 +54,17 @@ final class DefaultSyncMap<V> implements RecipeMap<V> {
     @Override
     public ServiceContext context() {
         return runtime.context();
+    }
+
+    @Override
+    public RecipeMap<V> through(SyncBackend transaction) {
+        requireOpen();
+        return new DefaultSyncMap<>(runtime.through(transaction));
+    }
+
+    @Override
+    public void acknowledge(List<@Nullable Change> outcomes, Duration elapsed) {
+        runtime.calls().acknowledgeJoined(outcomes, elapsed);
     }
 
     @Override

@@ -7,6 +7,8 @@ import io.distsync.error.UndecodableStateException;
 import io.distsync.event.AggregateLoader.Loaded;
 import io.distsync.internal.concurrent.Backoff;
 import io.distsync.internal.message.Text;
+import io.distsync.internal.recipe.Joinable;
+import io.distsync.internal.service.RawTopic;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -36,6 +38,11 @@ public final class Aggregates<S, C, E> {
     private static final int STRIPES = 1_024;
     private static final Backoff BACKOFF = new Backoff(Duration.ofNanos(100_000), Duration.ofMillis(16));
 
+    static {
+        Joinable.<Aggregates<?, ?, ?>>register(
+                Aggregates.class, shared -> shared.log.topic(), (shared, joined) -> new Aggregates<>(shared, joined));
+    }
+
     private final EventLog<E> log;
     private final Decider<S, C, E> decider;
     private final Deciders deciders;
@@ -50,6 +57,15 @@ public final class Aggregates<S, C, E> {
         this.loader = new AggregateLoader<>(log, decider);
         SnapshotSettings<S> settings = decider.snapshots();
         this.snapshots = settings == null ? null : new SnapshotWriter<>(log.topic(), settings);
+    }
+
+    /** Creates a handler for one call inside a transaction. It shares no stripe with commands that may wait for that transaction. */
+    private Aggregates(Aggregates<S, C, E> shared, RawTopic joined) {
+        this.log = new EventLog<>(shared.log, joined);
+        this.decider = shared.decider;
+        this.deciders = shared.deciders;
+        this.loader = new AggregateLoader<>(log, decider);
+        this.snapshots = shared.snapshots == null ? null : shared.snapshots.on(joined);
     }
 
     /**
@@ -170,6 +186,7 @@ public final class Aggregates<S, C, E> {
 
     private CommandResult<S, E> handleInTurn(String stream, @Nullable String commandId, C command) {
         Objects.requireNonNull(command, "command");
+        log.topic().requireNotHeld();
         Lock lock = locks.computeIfAbsent(
                 Math.floorMod(requireOwned(stream).hashCode(), STRIPES), stripe -> new ReentrantLock(true));
         long deadlineNanos = log.topic().deadlineNanos();

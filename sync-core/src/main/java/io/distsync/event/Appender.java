@@ -15,7 +15,6 @@ import io.distsync.internal.message.Text;
 import io.distsync.internal.recipe.Callbacks;
 import io.distsync.internal.service.RawTopic;
 import io.distsync.version.Version;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -55,11 +54,11 @@ final class Appender {
     private @Nullable Totals totals;
     private long nextSizeReadAt;
 
-    Appender(String store, RawTopic topic, long maxBytes, Duration idempotencyWindow, Executor threads) {
+    Appender(String store, RawTopic topic, long maxBytes, LeaseOptions receiptLease, Executor threads) {
         this.store = store;
         this.topic = topic;
         this.maxBytes = maxBytes;
-        this.receiptLease = LeaseOptions.lease("receipt", idempotencyWindow);
+        this.receiptLease = receiptLease;
         this.queue = new AppendQueue(topic.newYield());
         this.mailbox = Mailbox.on(threads, Callbacks::logFailure);
     }

@@ -1,5 +1,6 @@
 package io.distsync.event;
 
+import io.distsync.LeaseOptions;
 import io.distsync.SyncMap;
 import io.distsync.SyncService;
 import io.distsync.SyncTracing;
@@ -48,14 +49,15 @@ final class EventLog<E> {
     private final Supplier<Map<String, String>> callerMetadata;
     private final RawTopic topic;
     private final long maxBytes;
+    private final Duration idempotencyWindow;
     private final RecipeRuntime runtime;
     private final Callbacks readThreads;
-    private final EventWork work = new EventWork();
+    private final EventWork work;
     private final Appender appender;
     private final AppendWatch watch;
     private final StreamWatch streamWatch;
-    private final UUID firstId = UUID.randomUUID();
-    private final AtomicLong generatedIds = new AtomicLong();
+    private final UUID firstId;
+    private final AtomicLong generatedIds;
     private volatile boolean closed;
 
     EventLog(
@@ -78,9 +80,37 @@ final class EventLog<E> {
                 .build();
         this.readThreads =
                 new Callbacks(Callbacks.limitedPool("distsync-events-read", READ_THREADS), runtime.scheduler());
-        this.appender = new Appender(name, topic, this.maxBytes, idempotencyWindow, runtime.callbacks());
+        this.appender = new Appender(
+                name, topic, this.maxBytes, LeaseOptions.lease("receipt", idempotencyWindow), runtime.callbacks());
         this.watch = new AppendWatch(topic);
         this.streamWatch = new StreamWatch(topic.map(), readThreads);
+        this.idempotencyWindow = idempotencyWindow;
+        this.work = new EventWork();
+        this.firstId = UUID.randomUUID();
+        this.generatedIds = new AtomicLong();
+    }
+
+    /**
+     * Creates a log for one call inside a transaction. Its appender runs on the caller's thread and knows no tails, so it
+     * forms no cohort. Its receipts have a fixed lease, because a transaction cannot grant a renewable one.
+     */
+    EventLog(EventLog<E> shared, RawTopic joined) {
+        shared.requireOpen();
+        this.service = shared.service;
+        this.name = shared.name;
+        this.types = shared.types;
+        this.callerMetadata = shared.callerMetadata;
+        this.topic = joined;
+        this.maxBytes = shared.maxBytes;
+        this.runtime = shared.runtime;
+        this.readThreads = shared.readThreads;
+        this.appender = new Appender(name, joined, maxBytes, LeaseOptions.ttl(shared.idempotencyWindow), Runnable::run);
+        this.watch = shared.watch;
+        this.streamWatch = shared.streamWatch;
+        this.idempotencyWindow = shared.idempotencyWindow;
+        this.work = shared.work;
+        this.firstId = shared.firstId;
+        this.generatedIds = shared.generatedIds;
     }
 
     private static long defaultMaxBytes(String mode) {
@@ -133,6 +163,7 @@ final class EventLog<E> {
             Function<List<byte[]>, Append> toAppend) {
         ArgumentChecks.count("the number of events in an append", events.size(), EventStore.MAX_EVENTS_PER_APPEND);
         requireOpen();
+        topic.requireNotHeld();
         SyncTracing.Span span = topic.startSpan();
         try {
             Map<String, String> common = merge(RawTopic.headers(span), ArgumentChecks.metadata(callerMetadata.get()));

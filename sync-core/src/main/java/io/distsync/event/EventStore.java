@@ -8,6 +8,8 @@ import io.distsync.error.RejectedException;
 import io.distsync.error.UndecodableStateException;
 import io.distsync.internal.message.Text;
 import io.distsync.internal.recipe.CloseAwaiter;
+import io.distsync.internal.recipe.Joinable;
+import io.distsync.internal.service.RawTopic;
 import io.distsync.time.Scheduler;
 import io.distsync.version.Limits;
 import io.distsync.version.Version;
@@ -47,20 +49,35 @@ public final class EventStore<E> implements AutoCloseable {
     private static final int MAX_EVENTS_PER_READ = 100_000;
     private static final Duration DEFAULT_RETRY_TIME = Duration.ofSeconds(30);
 
+    static {
+        Joinable.<EventStore<?>>register(
+                EventStore.class, store -> store.log.topic(), (store, joined) -> new EventStore<>(store, joined));
+    }
+
     private final EventLog<E> log;
     private final Erasures erasures;
-    private final Deciders deciders = new Deciders();
+    private final Deciders deciders;
     private final TrimGuard trimGuard;
     private final ProjectionRegistry projections;
 
     private EventStore(EventLog<E> log, @Nullable Scheduler scheduler) {
         this.log = log;
         this.erasures = new Erasures(log.topic());
+        this.deciders = new Deciders();
         this.trimGuard = new TrimGuard(log.topic(), deciders);
         this.projections = new ProjectionRegistry(
                 log.service(),
                 log.name(),
                 Objects.requireNonNullElse(scheduler, log.topic().timer()));
+    }
+
+    /** Creates an event store for one append or read inside a transaction. */
+    private EventStore(EventStore<E> shared, RawTopic joined) {
+        this.log = new EventLog<>(shared.log, joined);
+        this.erasures = shared.erasures;
+        this.deciders = shared.deciders;
+        this.trimGuard = shared.trimGuard;
+        this.projections = shared.projections;
     }
 
     /** Opens an event store with default settings, without I/O. The caller closes it before the service. */

@@ -28,9 +28,18 @@ final class SnapshotWriter<S> {
     private final AtomicLong nextWarningNanos;
 
     SnapshotWriter(RawTopic topic, SnapshotSettings<S> snapshots) {
+        this(topic, snapshots, new AtomicLong(topic.time().nanos()));
+    }
+
+    private SnapshotWriter(RawTopic topic, SnapshotSettings<S> snapshots, AtomicLong nextWarningNanos) {
         this.topic = topic;
         this.snapshots = snapshots;
-        this.nextWarningNanos = new AtomicLong(topic.time().nanos());
+        this.nextWarningNanos = nextWarningNanos;
+    }
+
+    /** Returns a writer whose snapshots commit or roll back with a transaction. */
+    SnapshotWriter<S> on(RawTopic joined) {
+        return new SnapshotWriter<>(joined, snapshots, nextWarningNanos);
     }
 
     /** Stores the state after a command. The events are already appended, so a failure is only logged. */

@@ -8,6 +8,7 @@ import io.distsync.backend.SyncBackend;
 import io.distsync.backend.TopicOptions;
 import io.distsync.codec.Codec;
 import io.distsync.internal.concurrent.AdaptiveYield;
+import io.distsync.internal.concurrent.HeldTopics;
 import io.distsync.time.Scheduler;
 import io.distsync.time.TimeSource;
 import java.time.Duration;
@@ -17,6 +18,7 @@ import java.time.Duration;
  *
  * @param limits the backend's description at startup: whether it serializes values, and its size limit
  * @param yielding the waits of callers for a remote store
+ * @param heldTopics the topics and fences that the open transactions of each thread have locked
  */
 public record ServiceContext(
         SyncBackend backend,
@@ -28,7 +30,8 @@ public record ServiceContext(
         Settings settings,
         Scheduler timer,
         Dispatcher dispatcher,
-        AdaptiveYield yielding) {
+        AdaptiveYield yielding,
+        HeldTopics heldTopics) {
 
     /** The values from {@link SyncService.Builder}. */
     public record Settings(
@@ -73,7 +76,24 @@ public record ServiceContext(
                 settings,
                 timer,
                 dispatcher,
-                limits.serializes() ? settings.newYield() : AdaptiveYield.NEVER);
+                limits.serializes() ? settings.newYield() : AdaptiveYield.NEVER,
+                new HeldTopics());
+    }
+
+    /** Returns a context for calls inside a transaction. It reports no metrics, because the commits are provisional. */
+    public ServiceContext through(SyncBackend transaction) {
+        return new ServiceContext(
+                transaction,
+                limits,
+                formats,
+                SyncMetrics.NONE,
+                tracing,
+                time,
+                settings,
+                timer,
+                dispatcher,
+                AdaptiveYield.NEVER,
+                new HeldTopics());
     }
 
     /** Returns how long closing waits for pending writes and running listeners. */

@@ -11,6 +11,7 @@ import io.distsync.backend.PayloadFormat;
 import io.distsync.backend.TopicOptions;
 import io.distsync.internal.codec.ExactFormat;
 import io.distsync.internal.concurrent.AdaptiveYield;
+import io.distsync.internal.concurrent.HeldTopics;
 import io.distsync.internal.context.PropagatedHeaders;
 import io.distsync.internal.context.ServiceContext;
 import io.distsync.internal.context.SpanOutcomes;
@@ -19,6 +20,7 @@ import io.distsync.time.TimeSource;
 import java.lang.reflect.Type;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -30,7 +32,8 @@ public final class RawTopic {
 
     private final RecipeMap<byte[]> map;
     private final ServiceContext context;
-    private final Map<Type, ExactFormat<?>> exactFormats = new ConcurrentHashMap<>();
+    private final Map<Type, ExactFormat<?>> exactFormats;
+    private final Executor completions;
 
     /** Opens the topic. Its log records keys only, so the store keeps each value once. */
     public RawTopic(SyncService service, String topic, TopicOptions.Retention retention) {
@@ -38,6 +41,27 @@ public final class RawTopic {
                 .withKeysOnlyLog()
                 .withRetention(retention)));
         context = map.context();
+        exactFormats = new ConcurrentHashMap<>();
+        completions = context.dispatcher()::complete;
+    }
+
+    private RawTopic(RecipeMap<byte[]> map, Map<Type, ExactFormat<?>> exactFormats) {
+        this.map = map;
+        this.context = map.context();
+        this.exactFormats = exactFormats;
+        this.completions = Runnable::run;
+    }
+
+    /** Returns the topic on a map from {@link RecipeMap#through}. All its work runs on the caller's thread. */
+    public RawTopic on(RecipeMap<byte[]> joined) {
+        return new RawTopic(joined, exactFormats);
+    }
+
+    /** Rejects a write that would wait for a transaction of the calling thread. */
+    public void requireNotHeld() {
+        if (context.heldTopics().isUsed()) {
+            context.heldTopics().requireFree(HeldTopics.Lock.head(map.topic().name()));
+        }
     }
 
     /** Returns the entries of the topic. */
@@ -83,7 +107,7 @@ public final class RawTopic {
 
     /** Completes an application's future on a dispatcher thread. */
     public void complete(Runnable completion) {
-        context.dispatcher().complete(completion);
+        completions.execute(completion);
     }
 
     /** Returns the deadline of an operation that starts now, on the clock of {@link #time()}. */

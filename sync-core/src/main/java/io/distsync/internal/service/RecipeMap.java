@@ -4,10 +4,14 @@ import io.distsync.CommitBuilder;
 import io.distsync.CommitOutcome;
 import io.distsync.MapPage;
 import io.distsync.SyncMap;
+import io.distsync.backend.Change;
 import io.distsync.backend.Lease;
 import io.distsync.backend.Selection;
+import io.distsync.backend.SyncBackend;
 import io.distsync.internal.concurrent.AdaptiveYield;
+import io.distsync.internal.concurrent.HeldTopics;
 import io.distsync.internal.context.ServiceContext;
+import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -46,6 +50,25 @@ public interface RecipeMap<V> extends SyncMap<V> {
     /** Returns the yielding for callers that wait for the map's store. */
     default AdaptiveYield yielding() {
         return context().yielding();
+    }
+
+    /** Returns the topics and fences that transactions of the map's service have locked. */
+    default HeldTopics heldTopics() {
+        return context().heldTopics();
+    }
+
+    /**
+     * Returns a map of the same topic that sends its calls to a transaction. It has no cached entries and no view, so
+     * nothing provisional reaches this map.
+     */
+    RecipeMap<V> through(SyncBackend transaction);
+
+    /** Shows one commit of a committed transaction in the local view, and reports it to the metrics. */
+    void acknowledge(List<@Nullable Change> outcomes, Duration elapsed);
+
+    /** Returns the time of the service's clock. */
+    default long nanos() {
+        return context().time().nanos();
     }
 
     /** Commits as {@link #commit} does, but starts no trace. */

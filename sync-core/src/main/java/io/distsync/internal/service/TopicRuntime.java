@@ -2,6 +2,7 @@ package io.distsync.internal.service;
 
 import io.distsync.SyncStatus;
 import io.distsync.Topic;
+import io.distsync.backend.SyncBackend;
 import io.distsync.internal.context.CachedEntry;
 import io.distsync.internal.context.LocalView;
 import io.distsync.internal.context.ServiceContext;
@@ -35,6 +36,12 @@ public final class TopicRuntime<T> implements TopicViews.Owner {
         this.context = context;
         this.calls = new TopicCalls<>(format, context, this);
         this.views = new TopicViews<>(format, context, this);
+    }
+
+    /** Returns a runtime of the same topic that shares no state with this one, and sends its calls to a transaction. */
+    public TopicRuntime<T> through(SyncBackend transaction) {
+        calls.requireOpen();
+        return new TopicRuntime<>(format.topic(), format.givenName(), format.initial(), context.through(transaction));
     }
 
     /** Returns the topic, with the service's defaults applied. */

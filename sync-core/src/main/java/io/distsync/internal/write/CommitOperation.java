@@ -50,6 +50,11 @@ final class CommitOperation<V> extends WriteOperation<V, CommitOutcome<V>> {
     }
 
     @Override
+    List<Check> checks() {
+        return checks;
+    }
+
+    @Override
     String spanName() {
         return "commit";
     }

@@ -1,16 +1,19 @@
 package io.distsync.internal.write;
 
 import io.distsync.Topic;
+import io.distsync.backend.Change;
 import io.distsync.backend.Commit;
 import io.distsync.backend.CommitResult.Committed;
 import io.distsync.backend.RequestId;
 import io.distsync.backend.Selection;
+import io.distsync.internal.context.CachedEntry;
 import io.distsync.internal.context.LocalView;
 import io.distsync.internal.context.TopicFormat;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -20,13 +23,16 @@ import org.jspecify.annotations.Nullable;
  */
 final class CommitPlanner<T> {
 
-    /* Threads. Any thread may call attach(). Only the combiner plans and acknowledges commits. */
+    /* Threads. Any thread may call attach(), acknowledgeJoined() and latestState(). Only the combiner calls the rest. */
 
     private final TopicFormat<T> format;
     private final EntryCache cache = new EntryCache();
     private final long senderId = ThreadLocalRandom.current().nextLong();
     private long sequence;
     private volatile @Nullable LocalView replica;
+
+    /** The latest change of the single state, if a transaction of this node has made it and the cache lacks it. */
+    private final AtomicReference<@Nullable Change> joinedState = new AtomicReference<>();
 
     CommitPlanner(TopicFormat<T> format) {
         this.format = format;
@@ -52,10 +58,45 @@ final class CommitPlanner<T> {
     /** Records the new head and updates the replica. Runs before the callers are notified, so they read their own writes. */
     void acknowledge(Committed committed) {
         cache.recordHead(committed.head());
+        Change joined = joinedState.get();
+        if (joined != null && lastStateChange(committed.outcomes()) != null) {
+            joinedState.compareAndSet(joined, null);
+        }
+        show(committed.outcomes());
+    }
+
+    /** Updates the replica after a transaction has committed. The cache stays outdated, which only causes a conflict. */
+    void acknowledgeJoined(List<@Nullable Change> outcomes) {
+        Change change = lastStateChange(outcomes);
+        if (change != null) {
+            joinedState.updateAndGet(
+                    known -> known != null && known.version().isNewerThan(change.version()) ? known : change);
+        }
+        show(outcomes);
+    }
+
+    /** Returns the single state as the writes of this node last saw it, or {@code null} if it is unknown. */
+    @Nullable
+    CachedEntry latestState() {
+        Change joined = joinedState.get();
+        return joined != null && cache.isBehind(joined.version())
+                ? new CachedEntry(joined.version(), joined.payload())
+                : cache.singleState();
+    }
+
+    private void show(List<@Nullable Change> outcomes) {
         LocalView view = replica;
         if (view != null) {
-            view.acknowledged(committed.outcomes());
+            view.acknowledged(outcomes);
         }
+    }
+
+    private static @Nullable Change lastStateChange(List<@Nullable Change> outcomes) {
+        Change last = null;
+        for (Change change : outcomes) {
+            last = change != null && change.key().isEmpty() ? change : last;
+        }
+        return last;
     }
 
     /** Returns the keys that must be read from the store before the batch can be drafted. */

@@ -54,6 +54,7 @@ final class FencedUpdate<T> {
         this.token = Objects.requireNonNull(token, "token");
         this.update = Objects.requireNonNull(update, "update");
         client.requireOpen();
+        client.requireNotHeld(List.of(Check.fence(fence, token)));
         SyncTracing tracing = client.context().tracing();
         this.span = tracing.isEnabled() ? tracing.call(client.givenName(), "update") : SyncTracing.Span.NONE;
     }

@@ -6,6 +6,7 @@ import io.distsync.MapPage;
 import io.distsync.SyncService;
 import io.distsync.SyncTracing;
 import io.distsync.Versioned;
+import io.distsync.backend.Change;
 import io.distsync.backend.Check;
 import io.distsync.backend.Lease;
 import io.distsync.backend.LeaseRule;
@@ -17,6 +18,7 @@ import io.distsync.internal.context.LocalView;
 import io.distsync.internal.context.ServiceContext;
 import io.distsync.internal.context.TopicFormat;
 import io.distsync.version.Version;
+import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
 import java.util.Objects;
@@ -183,9 +185,15 @@ public final class TopicCalls<T> {
         planner.attach(view);
     }
 
+    /** Shows one commit of a committed transaction in the local view, and reports it to the metrics. */
+    public void acknowledgeJoined(List<@Nullable Change> outcomes, Duration elapsed) {
+        planner.acknowledgeJoined(outcomes);
+        client.context().metrics().committed(client.givenName(), 1, elapsed);
+    }
+
     /** Returns the single state as the writes last saw it, or {@code null} if it is not cached. */
     public @Nullable CachedEntry cachedState() {
-        return planner.cache().singleState();
+        return planner.latestState();
     }
 
     /** Returns the newest version of the topic that the writes have seen. */

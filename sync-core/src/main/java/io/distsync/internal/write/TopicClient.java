@@ -1,17 +1,20 @@
 package io.distsync.internal.write;
 
 import io.distsync.backend.BackendInfo;
+import io.distsync.backend.Check;
 import io.distsync.backend.Commit;
 import io.distsync.backend.CommitResult;
 import io.distsync.backend.Page;
 import io.distsync.backend.Selection;
 import io.distsync.error.ServiceClosedException;
+import io.distsync.internal.concurrent.HeldTopics;
 import io.distsync.internal.context.ServiceContext;
 import io.distsync.internal.context.TopicFormat;
 import io.distsync.internal.message.Text;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
@@ -79,6 +82,20 @@ final class TopicClient<T> {
             return context.backend().commit(commit).toCompletableFuture();
         } catch (Throwable e) {
             return CompletableFuture.failedFuture(e);
+        }
+    }
+
+    /** Rejects a write that would wait for a transaction of the calling thread. */
+    void requireNotHeld(List<Check> checks) {
+        HeldTopics held = context.heldTopics();
+        if (held.isUsed()) {
+            String topic = format.topic().name();
+            held.requireFree(HeldTopics.Lock.head(topic));
+            for (Check check : checks) {
+                if (check instanceof Check.Fence fence) {
+                    held.requireFree(new HeldTopics.Lock(topic, fence.name()));
+                }
+            }
         }
     }
 

@@ -75,6 +75,7 @@ final class UpdatePipeline<T> {
     private void submit(WriteOperation<T, ?> operation) {
         functions.requireOutsideFunction();
         client.requireOpen();
+        client.requireNotHeld(operation.checks());
         operation.serveUnder(lock);
         if (client.isTraced()) {
             operation.startSpan(client.context().tracing());

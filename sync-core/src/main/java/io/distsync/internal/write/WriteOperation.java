@@ -1,12 +1,14 @@
 package io.distsync.internal.write;
 
 import io.distsync.SyncTracing;
+import io.distsync.backend.Check;
 import io.distsync.backend.CommitResult.Committed;
 import io.distsync.error.ConflictException;
 import io.distsync.internal.concurrent.CombiningLock;
 import io.distsync.internal.context.PropagatedHeaders;
 import io.distsync.internal.context.SpanOutcomes;
 import io.distsync.version.Version;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -39,6 +41,11 @@ abstract class WriteOperation<T, R> extends Operation<T, R> {
     @Nullable
     String requiredKey() {
         return null;
+    }
+
+    /** Returns the checks that the caller has chosen. */
+    List<Check> checks() {
+        return List.of();
     }
 
     /** Sets the lock under which the combiner will complete the operation. */

@@ -1,0 +1,204 @@
+package io.distsync.transaction;
+
+import io.distsync.backend.BackendTransaction;
+import io.distsync.backend.Check;
+import io.distsync.backend.Commit;
+import io.distsync.backend.CommitResult;
+import io.distsync.backend.Page;
+import io.distsync.backend.Selection;
+import io.distsync.error.StaleTokenException;
+import io.distsync.internal.concurrent.HeldTopics;
+import io.distsync.internal.message.Text;
+import io.distsync.internal.service.RecipeMap;
+import io.distsync.internal.text.TokenFormat;
+import io.distsync.version.Limits;
+import io.distsync.version.Version;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/** The calls of one transaction to the store, with the locks and the provisional changes that they leave. */
+final class JoinedCalls {
+
+    /*
+     * Idea. Each call runs the ordinary code of a map or an event store, on a new copy that has no cached state and no view.
+     * The copy sends its requests to the transaction. It therefore stores the same bytes as the original, and it takes every
+     * provisional version with it when the call ends.
+     *
+     * A write locks the head before its first read, so no other writer can cause a conflict. It does so even if an earlier
+     * call has locked the head, because a rollback to a savepoint may have released that lock.
+     *
+     * Threads. Only the owner uses an instance.
+     */
+
+    enum Access {
+        READ,
+        WRITE
+    }
+
+    private enum Phase {
+        ACTIVE,
+        VERIFIED,
+        ENDED
+    }
+
+    private final Thread owner = Thread.currentThread();
+    private final HeldTopics heldTopics;
+    private final HeldTopics.Holder locks;
+    private final BackendTransaction store;
+    private final Map<String, ProvisionalCommits> commitsByTopic = new LinkedHashMap<>();
+    private final Set<String> topicsInWrite = new HashSet<>();
+    private @Nullable String lastTopic;
+    private Phase phase = Phase.ACTIVE;
+
+    JoinedCalls(HeldTopics heldTopics, BackendTransaction store) {
+        this.heldTopics = heldTopics;
+        this.locks = heldTopics.newHolder();
+        this.store = store;
+    }
+
+    boolean belongsToServiceOf(RecipeMap<?> map) {
+        return map.heldTopics() == heldTopics;
+    }
+
+    /** Applies the function to a copy of the map that works inside the transaction. */
+    <V, R> R call(RecipeMap<V> map, Access access, Function<RecipeMap<V>, R> call) {
+        requireActive();
+        String topic = map.topic().name();
+        if (access == Access.WRITE && !topicsInWrite.add(topic)) {
+            throw new IllegalStateException("an update function or a decider of topic '" + map.givenName()
+                    + "' must not write its own topic: return the new state or the events instead");
+        }
+        try {
+            return new Call(map, access).run(backend -> call.apply(map.through(backend)));
+        } finally {
+            if (access == Access.WRITE) {
+                topicsInWrite.remove(topic);
+            }
+        }
+    }
+
+    void lock(Collection<String> topics) {
+        requireActive();
+        if (!topics.isEmpty()) {
+            topics.forEach(topic -> hold(HeldTopics.Lock.head(topic)));
+            store.lock(topics);
+        }
+    }
+
+    void fence(String topic, String name, Version token) {
+        requireActive();
+        hold(new HeldTopics.Lock(topic, Limits.checkKey(name)));
+        Version newest = store.raiseFence(topic, name, token);
+        if (newest != null) {
+            throw new StaleTokenException(
+                    "fence '" + Text.printable(name) + "' of topic '" + topic + "' has seen a newer token than "
+                            + TokenFormat.format(token) + ": " + TokenFormat.format(newest),
+                    newest);
+        }
+    }
+
+    private void hold(HeldTopics.Lock lock) {
+        locks.add(lock);
+        lastTopic = lock.topic();
+    }
+
+    Runnable savepoint() {
+        requireOwner();
+        int count = locks.count();
+        return () -> locks.retainFirst(count);
+    }
+
+    /** Reads the heads, which fails in an aborted transaction and reveals the commits that a savepoint has rolled back. */
+    void beforeCommit() {
+        requireActive();
+        phase = Phase.ENDED;
+        if (commitsByTopic.isEmpty() && lastTopic != null) {
+            var unused = store.read(lastTopic, Selection.none());
+        }
+        commitsByTopic.forEach((topic, commits) ->
+                commits.retainThrough(store.read(topic, Selection.none()).head().link()));
+        phase = Phase.VERIFIED;
+    }
+
+    void afterCommit() {
+        requireOwner();
+        if (phase != Phase.VERIFIED) {
+            throw new IllegalStateException("afterCommit() must follow a successful beforeCommit()");
+        }
+        List<ProvisionalCommits> committed = List.copyOf(commitsByTopic.values());
+        close();
+        store.afterCommit();
+        committed.forEach(ProvisionalCommits::acknowledge);
+    }
+
+    void close() {
+        requireOwner();
+        phase = Phase.ENDED;
+        locks.retainFirst(0);
+        commitsByTopic.clear();
+    }
+
+    void requireActive() {
+        requireOwner();
+        if (phase != Phase.ACTIVE) {
+            throw new IllegalStateException("the transaction has ended; a SyncTransaction is valid only until then");
+        }
+    }
+
+    private void requireOwner() {
+        if (Thread.currentThread() != owner) {
+            throw new IllegalStateException("the transaction belongs to thread '" + Text.printable(owner.getName())
+                    + "', and no other thread may use it");
+        }
+    }
+
+    /** The requests of one call. */
+    private final class Call extends BlockingBackend {
+
+        private final RecipeMap<?> map;
+        private final long startedNanos;
+        private boolean needsLock;
+
+        Call(RecipeMap<?> map, Access access) {
+            this.map = map;
+            this.startedNanos = map.nanos();
+            this.needsLock = access == Access.WRITE;
+        }
+
+        @Override
+        Page readNow(String topic, Selection selection) {
+            requireActive();
+            if (needsLock) {
+                lock(List.of(topic));
+                needsLock = false;
+            }
+            return store.read(topic, selection);
+        }
+
+        @Override
+        CommitResult commitNow(Commit commit) {
+            requireActive();
+            hold(HeldTopics.Lock.head(commit.topic()));
+            for (Check check : commit.checks()) {
+                if (check instanceof Check.Fence fence) {
+                    hold(new HeldTopics.Lock(commit.topic(), fence.name()));
+                }
+            }
+            CommitResult result = store.commit(commit);
+            needsLock = false;
+            if (result instanceof CommitResult.Committed committed) {
+                commitsByTopic
+                        .computeIfAbsent(commit.topic(), topic -> new ProvisionalCommits(map))
+                        .add(committed.outcomes(), Duration.ofNanos(map.nanos() - startedNanos));
+            }
+            return result;
+        }
+    }
+}
