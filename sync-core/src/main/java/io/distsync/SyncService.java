@@ -294,6 +294,11 @@ public final class SyncService implements AutoCloseable {
         return context.backend().openCacheStore().orElseGet(() -> new TopicCacheStore(runtime(TopicCacheStore.TOPIC)));
     }
 
+    /** Returns whether this service uses the backend, directly or through a {@linkplain SyncBackend#unwrap wrapper}. */
+    public boolean uses(SyncBackend backend) {
+        return context.backend().unwrap().equals(backend.unwrap());
+    }
+
     /** Returns whether {@link #close()} was called. */
     public boolean isClosed() {
         return closed;

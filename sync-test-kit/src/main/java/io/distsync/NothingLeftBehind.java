@@ -140,6 +140,11 @@ public final class NothingLeftBehind implements BeforeEachCallback, AfterEachCal
         }
 
         @Override
+        public SyncBackend unwrap() {
+            return backend.unwrap();
+        }
+
+        @Override
         public BackendInfo info() {
             return backend.info();
         }

@@ -82,6 +82,14 @@ public interface SyncBackend extends AutoCloseable {
         return Optional.empty();
     }
 
+    /**
+     * Returns the backend that accesses the store, by default this one. A backend that wraps another one must forward this
+     * method, unless it changes the names of topics. Joined commits use it to verify that they reach the store of their service.
+     */
+    default SyncBackend unwrap() {
+        return this;
+    }
+
     /** Returns the limits and the connection status of the store. Must not block. */
     default BackendInfo info() {
         return BackendInfo.of(getClass().getSimpleName());

@@ -6,6 +6,7 @@ import io.distsync.backend.Commit;
 import io.distsync.backend.CommitResult;
 import io.distsync.backend.Page;
 import io.distsync.backend.Selection;
+import io.distsync.error.NotAppliedException;
 import io.distsync.error.StaleTokenException;
 import io.distsync.internal.concurrent.HeldTopics;
 import io.distsync.internal.message.Text;
@@ -119,12 +120,20 @@ final class JoinedCalls {
     void beforeCommit() {
         requireActive();
         phase = Phase.ENDED;
-        if (commitsByTopic.isEmpty() && lastTopic != null) {
-            var unused = store.read(lastTopic, Selection.none());
+        try {
+            if (commitsByTopic.isEmpty() && lastTopic != null) {
+                var unused = headOf(lastTopic);
+            }
+            commitsByTopic.forEach(
+                    (topic, commits) -> commits.retainThrough(headOf(topic).link()));
+        } catch (NotAppliedException e) {
+            throw new NotAppliedException("the transaction has failed and cannot commit: " + e.getMessage(), e);
         }
-        commitsByTopic.forEach((topic, commits) ->
-                commits.retainThrough(store.read(topic, Selection.none()).head().link()));
         phase = Phase.VERIFIED;
+    }
+
+    private Version headOf(String topic) {
+        return store.read(topic, Selection.none()).head();
     }
 
     void afterCommit() {

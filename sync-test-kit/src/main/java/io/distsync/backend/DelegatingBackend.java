@@ -53,6 +53,11 @@ public class DelegatingBackend implements SyncBackend {
     }
 
     @Override
+    public SyncBackend unwrap() {
+        return backend.unwrap();
+    }
+
+    @Override
     public BackendInfo info() {
         return backend.info();
     }

@@ -32,6 +32,7 @@ import java.util.Objects;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -57,6 +58,7 @@ public final class LocalSyncBackend extends AbstractSyncBackend {
     private final Duration sweepInterval;
     private final Map<String, SubscriberIndex> subscribers = new ConcurrentHashMap<>();
     private final TopicStores topics = new TopicStores(Epochs.NONE, this::deliver);
+    private final TransactionLocks locks = new TransactionLocks();
     private final AtomicBoolean sweeping = new AtomicBoolean();
 
     private LocalSyncBackend(Builder builder, Scheduler scheduler) {
@@ -98,6 +100,7 @@ public final class LocalSyncBackend extends AbstractSyncBackend {
                 if (!topics.holds(store)) {
                     continue;
                 }
+                locks.requireFree(commit);
                 result = store.commit(commit, dependsOnTime(commit) ? time.epochMillis() : now(store));
                 // Only a sweep removes a timed topic. Otherwise, each use of a lock would add and remove its topic.
                 startsSweeps = store.dependsOnTime() && topics.track(store);
@@ -130,12 +133,21 @@ public final class LocalSyncBackend extends AbstractSyncBackend {
     protected CompletionStage<List<Lease>> doKeepAlive(List<Lease> leases) {
         List<Lease> gone = new ArrayList<>();
         for (Lease lease : leases) {
-            if (!inExisting(
-                    lease.topic(), false, store -> store.keepAlive(lease.key(), lease.id(), time.epochMillis()))) {
+            if (!inExisting(lease.topic(), false, store -> renew(store, lease))) {
                 gone.add(lease);
             }
         }
         return completedFuture(gone);
+    }
+
+    private boolean renew(TopicStore store, Lease lease) {
+        locks.requireFree(store.topic());
+        return store.keepAlive(lease.key(), lease.id(), time.epochMillis());
+    }
+
+    /** Starts a transaction, so that a test can run joined commits without a database. The caller closes it. */
+    public LocalTransaction begin() {
+        return new LocalTransaction(this::inTopic, locks, time);
     }
 
     /**
@@ -177,8 +189,24 @@ public final class LocalSyncBackend extends AbstractSyncBackend {
         }
     }
 
+    /** Runs a step of a transaction under the topic's monitor. */
+    private void inTopic(String topic, Consumer<TopicStore> step) {
+        while (true) {
+            TopicStore store = open(topic);
+            synchronized (store) {
+                if (topics.holds(store)) {
+                    step.accept(store);
+                    topics.track(store);
+                    break;
+                }
+            }
+        }
+        scheduleSweep();
+    }
+
+    /** Time stands still in a topic that a transaction has locked, because an expiry would move its head. */
     private long now(TopicStore store) {
-        return store.dependsOnTime() ? time.epochMillis() : 0;
+        return store.dependsOnTime() && !locks.isLocked(store.topic()) ? time.epochMillis() : 0;
     }
 
     private static boolean dependsOnTime(Commit commit) {
@@ -222,7 +250,9 @@ public final class LocalSyncBackend extends AbstractSyncBackend {
             index.remove(follower, scope);
             if (index.isEmpty()) {
                 subscribers.remove(store.topic());
-                topics.dropIfUnused(store);
+                if (!locks.isLocked(store.topic())) {
+                    topics.dropIfUnused(store);
+                }
             }
         }
     }
@@ -253,12 +283,12 @@ public final class LocalSyncBackend extends AbstractSyncBackend {
         boolean more = true;
         while (more && !isClosed()) {
             synchronized (store) {
-                more = store.sweep(time.epochMillis(), TopicStore.MAX_SWEEP) == TopicStore.MAX_SWEEP;
+                more = store.sweep(now(store), TopicStore.MAX_SWEEP) == TopicStore.MAX_SWEEP;
             }
         }
         synchronized (store) {
             topics.track(store);
-            if (!subscribers.containsKey(store.topic())) {
+            if (!subscribers.containsKey(store.topic()) && !locks.isLocked(store.topic())) {
                 topics.dropIfIdle(store, time.epochMillis());
             }
         }

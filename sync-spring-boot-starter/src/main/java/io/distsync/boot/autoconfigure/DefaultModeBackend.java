@@ -89,6 +89,11 @@ final class DefaultModeBackend implements SyncBackend {
     }
 
     @Override
+    public SyncBackend unwrap() {
+        return backend.unwrap();
+    }
+
+    @Override
     public BackendInfo info() {
         return backend.info();
     }

@@ -189,6 +189,11 @@ final class CircuitBreakerBackend implements SyncBackend {
     }
 
     @Override
+    public SyncBackend unwrap() {
+        return backend.unwrap();
+    }
+
+    @Override
     @Deprecated
     @SuppressWarnings({"deprecation", "InlineMeSuggester"})
     public @Nullable Version foresee(Version head, Commit commit, int mutation) {

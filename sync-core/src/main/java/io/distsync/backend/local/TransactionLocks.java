@@ -1,0 +1,69 @@
+package io.distsync.backend.local;
+
+import io.distsync.backend.Check;
+import io.distsync.backend.Commit;
+import io.distsync.error.BackendUnavailableException;
+import io.distsync.error.NotAppliedException;
+import io.distsync.internal.concurrent.HeldTopics.Lock;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+
+/** The heads and fences that {@link LocalTransaction}s have locked. Thread-safe. */
+final class TransactionLocks {
+
+    /** Ends a deadlock between transactions. */
+    private static final int MAX_WAIT_SECONDS = 10;
+
+    private final Map<Lock, CountDownLatch> releases = new ConcurrentHashMap<>(0);
+
+    /** Waits until no other transaction holds the lock. The caller must not hold it already. */
+    void acquire(Lock lock) {
+        CountDownLatch own = new CountDownLatch(1);
+        try {
+            for (CountDownLatch other; (other = releases.putIfAbsent(lock, own)) != null; ) {
+                if (!other.await(MAX_WAIT_SECONDS, TimeUnit.SECONDS)) {
+                    throw new NotAppliedException("another transaction has locked topic '" + lock.topic()
+                            + "' for more than " + MAX_WAIT_SECONDS + " seconds; this may be a deadlock");
+                }
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new NotAppliedException("interrupted while waiting for topic '" + lock.topic() + "'", e);
+        }
+    }
+
+    void release(Lock lock) {
+        CountDownLatch release = releases.remove(lock);
+        if (release != null) {
+            release.countDown();
+        }
+    }
+
+    boolean isLocked(String topic) {
+        return !releases.isEmpty() && releases.containsKey(Lock.head(topic));
+    }
+
+    /** Fails an ordinary request in a way that makes the service retry it, because a backend must not block. */
+    void requireFree(String topic) {
+        requireFree(Lock.head(topic));
+    }
+
+    void requireFree(Commit commit) {
+        if (!releases.isEmpty()) {
+            requireFree(commit.topic());
+            for (Check check : commit.checks()) {
+                if (check instanceof Check.Fence fence) {
+                    requireFree(new Lock(commit.topic(), fence.name()));
+                }
+            }
+        }
+    }
+
+    private void requireFree(Lock lock) {
+        if (releases.containsKey(lock)) {
+            throw new BackendUnavailableException("an open transaction has locked topic '" + lock.topic() + "'");
+        }
+    }
+}
