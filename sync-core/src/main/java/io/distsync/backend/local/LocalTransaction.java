@@ -4,6 +4,7 @@ import io.distsync.backend.BackendTransaction;
 import io.distsync.backend.Check;
 import io.distsync.backend.Commit;
 import io.distsync.backend.CommitResult;
+import io.distsync.backend.Entry;
 import io.distsync.backend.LeaseRule;
 import io.distsync.backend.Mutation;
 import io.distsync.backend.Page;
@@ -79,7 +80,8 @@ public final class LocalTransaction implements BackendTransaction, AutoCloseable
                 acquire(new Lock(commit.topic(), fence.name()));
             }
         }
-        commit.mutations().forEach(mutation -> requireNoRenewableLease(commit.topic(), mutation));
+        TopicStore current = copyOf(commit.topic());
+        commit.mutations().forEach(mutation -> requireNoRenewableLease(current, mutation));
         long now = time.epochMillis();
         return run(
                 commit.topic(),
@@ -96,10 +98,25 @@ public final class LocalTransaction implements BackendTransaction, AutoCloseable
                         now));
     }
 
-    private static void requireNoRenewableLease(String topic, Mutation mutation) {
-        if (mutation.lease() instanceof LeaseRule.Set lease && !lease.isFixed()) {
-            throw new RejectedException("a transaction cannot grant a renewable lease in topic '" + topic + "'");
+    /** Applies the rule of a database, so that a test fails where production would. */
+    private static void requireNoRenewableLease(TopicStore store, Mutation mutation) {
+        Entry stored = mutation instanceof Mutation.PutSequential ? null : store.find(keyOf(mutation));
+        String storedLease = stored == null ? null : stored.leaseId();
+        if (isRenewable(mutation.lease()) || (storedLease != null && isRenewable(new LeaseRule.Set(storedLease, 1)))) {
+            throw new RejectedException(
+                    "a transaction cannot write an entry of topic '" + store.topic() + "' that has a renewable lease");
         }
+    }
+
+    private static boolean isRenewable(LeaseRule rule) {
+        return rule instanceof LeaseRule.Set lease && !lease.isFixed();
+    }
+
+    private static String keyOf(Mutation mutation) {
+        if (mutation instanceof Mutation.Put put) {
+            return put.key();
+        }
+        return mutation instanceof Mutation.Add add ? add.key() : ((Mutation.Delete) mutation).key();
     }
 
     @Override
