@@ -1,0 +1,125 @@
+package io.distsync.backend.jdbc;
+
+import io.distsync.backend.Change;
+import io.distsync.backend.Commit;
+import io.distsync.backend.CommitResult;
+import io.distsync.time.Scheduler;
+import io.distsync.version.Version;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Tells all nodes about new heads. A notification inside a commit would hold a lock of the whole server until the commit is
+ * on disk. This class therefore sends heads afterwards: at once after a quiet time, and then every 5 ms. A heartbeat repairs
+ * a lost notification. Thread-safe.
+ *
+ * <p>A line of a message is {@code topic epoch revision link}. It has no values, because every database user can listen.
+ */
+final class Announcer {
+
+    private static final Duration INTERVAL = Duration.ofMillis(5);
+
+    private final Workers workers;
+    private final Feeds feeds;
+    private final Scheduler scheduler;
+
+    // The monitor of this object guards both fields.
+    private Map<String, Version> pending = new HashMap<>();
+    private boolean active;
+
+    Announcer(Workers workers, Feeds feeds, Scheduler scheduler) {
+        this.workers = workers;
+        this.feeds = feeds;
+        this.scheduler = scheduler;
+    }
+
+    /** Announces a head that a call of this node has written or seen. */
+    void announce(String topic, Version head) {
+        feeds.ifFollowed(topic, feed -> feed.onAnnounced(head));
+        announceToOthers(topic, head);
+    }
+
+    /** Announces the result of a commit of this node. The followers on this node receive its changes directly. */
+    void announce(String topic, Commit commit, CommitResult result) {
+        if (result instanceof CommitResult.Committed committed) {
+            List<Change> changes =
+                    LogRecord.changes(committed.outcomes(), commit.options().logPayloads());
+            if (!changes.isEmpty()) {
+                announceToOthers(topic, committed.head());
+                feeds.ifFollowed(topic, feed -> feed.onCommit(changes));
+            }
+            if (committed.selected().head().isNewerThan(committed.head())) { // the selection has expired entries
+                announce(topic, committed.selected().head());
+            }
+        } else {
+            feeds.ifFollowed(topic, feed -> feed.onAnnounced(result.head()));
+        }
+    }
+
+    /** Passes a received line to the feed of its topic. Another client may send anything on the channel. */
+    void onReceived(String line) {
+        String[] parts = line.split(" ", -1);
+        feeds.ifFollowed(parts[0], feed -> {
+            try {
+                feed.onAnnounced(
+                        new Version(Long.parseLong(parts[1]), Long.parseLong(parts[2]), Long.parseLong(parts[3])));
+            } catch (IllegalArgumentException | IndexOutOfBoundsException e) {
+                // The line is not a head.
+            }
+        });
+    }
+
+    /** Waits until every announced head has been sent, or the timeout has elapsed. */
+    synchronized void awaitSent(Duration timeout) throws InterruptedException {
+        long deadline = System.nanoTime() + timeout.toNanos();
+        while (active && deadline - System.nanoTime() > 0) {
+            TimeUnit.NANOSECONDS.timedWait(this, deadline - System.nanoTime());
+        }
+    }
+
+    /** Sends the pending heads. The future never fails. */
+    private CompletableFuture<?> flush() {
+        List<String> lines = new ArrayList<>();
+        synchronized (this) {
+            pending.forEach(
+                    (topic, head) -> lines.add(topic + " " + head.epoch() + " " + head.revision() + " " + head.link()));
+            pending = new HashMap<>();
+        }
+        return workers.submit("the notification", Workers.Effect.NONE, (dialect, connection) -> {
+                    dialect.send(connection, dialect.channel(), lines);
+                    return true;
+                })
+                .exceptionally(failure -> false);
+    }
+
+    private void announceToOthers(String topic, Version head) {
+        synchronized (this) {
+            pending.merge(topic, head, (earlier, later) -> later.isNewerThan(earlier) ? later : earlier);
+            if (active) {
+                return;
+            }
+            active = true;
+        }
+        sendAndPause();
+    }
+
+    private void sendAndPause() {
+        var unused = flush().thenRun(() -> scheduler.schedule(this::resume, INTERVAL));
+    }
+
+    private void resume() {
+        synchronized (this) {
+            active = !pending.isEmpty();
+            if (!active) {
+                notifyAll();
+                return;
+            }
+        }
+        sendAndPause();
+    }
+}

@@ -1,0 +1,154 @@
+package io.distsync.backend.jdbc;
+
+import io.distsync.error.BackendUnavailableException;
+import io.distsync.error.NotAppliedException;
+import io.distsync.error.RejectedException;
+import io.distsync.error.ServiceClosedException;
+import io.distsync.error.SyncException;
+import java.io.IOException;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.sql.SQLFeatureNotSupportedException;
+import java.time.Duration;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import javax.sql.DataSource;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Opens the connections of a backend, and converts their failures to the exceptions of the contract. Thread-safe. */
+final class Database {
+
+    /** Statements that run on one connection. */
+    interface Call<R> {
+        R run(Dialect dialect, Connection connection) throws SQLException;
+    }
+
+    /** An open connection with the dialect of its database. */
+    record Session(Connection connection, Dialect dialect) {}
+
+    private static final Logger log = LoggerFactory.getLogger(Database.class);
+
+    /** Creating the schema takes longer than a call, and the node may wait for another node that is creating it. */
+    private static final Duration SETUP_TIMEOUT = Duration.ofSeconds(30);
+
+    private final DataSource dataSource;
+    private final JdbcSettings settings;
+    private final Set<Connection> open = ConcurrentHashMap.newKeySet();
+
+    private volatile @Nullable Dialect dialect;
+    private volatile boolean closed;
+
+    Database(DataSource dataSource, JdbcSettings settings) {
+        this.dataSource = dataSource;
+        this.settings = settings;
+    }
+
+    /** Returns the dialect of the latest connection, or {@code null} before the first one. */
+    @Nullable
+    Dialect dialect() {
+        return dialect;
+    }
+
+    /**
+     * Opens a connection and checks its database.
+     *
+     * @param timeout the time for which a statement waits for its reply
+     * @throws NotAppliedException if the database is unreachable or unsuitable
+     */
+    Session connect(Duration timeout) {
+        Connection connection = null;
+        try {
+            connection = dataSource.getConnection();
+            open.add(connection); // before the check, so that a concurrent close() cannot miss the connection
+            if (closed) {
+                throw new ServiceClosedException("the backend is closed");
+            }
+            connection.setAutoCommit(true);
+            boolean first = dialect == null;
+            setTimeout(connection, first ? SETUP_TIMEOUT : timeout);
+            // Tables that vanish later are being restored or were dropped by mistake. Empty ones would hide that.
+            Dialect opened = Dialect.open(connection, first ? settings : settings.withoutCreation());
+            setTimeout(connection, timeout);
+            dialect = opened;
+            return new Session(connection, opened);
+        } catch (SQLException e) {
+            release(connection);
+            String message = "cannot connect to the database: " + reason(e);
+            String state = String.valueOf(e.getSQLState());
+            // The classes of invalid credentials and of an unknown database.
+            throw state.startsWith("28") || state.startsWith("3D")
+                    ? new RejectedException(message, e)
+                    : new BackendUnavailableException(message, e);
+        } catch (RuntimeException e) {
+            release(connection);
+            throw e instanceof SyncException
+                    ? e
+                    : new BackendUnavailableException("cannot connect to the database: " + e, e);
+        }
+    }
+
+    /** Closes a connection that {@link #connect} has opened. */
+    void release(@Nullable Connection connection) {
+        if (connection != null && open.remove(connection)) {
+            try {
+                connection.close();
+            } catch (SQLException e) {
+                log.debug("Closing a connection failed", e);
+            }
+        }
+    }
+
+    /** Interrupts the statement that runs on a connection, if there is one, and closes the connection. */
+    void abort(Connection connection) {
+        try {
+            connection.abort(Runnable::run);
+        } catch (SQLException e) {
+            log.debug("Aborting a connection failed", e);
+        }
+        release(connection);
+    }
+
+    /** Aborts the remaining connections and refuses new ones. */
+    void close() {
+        closed = true;
+        open.forEach(this::abort);
+    }
+
+    /**
+     * Returns whether the server has reported the error and is ready for the next statement. Only then has it certainly
+     * rolled back the call. A fatal error may follow the commit, and the driver's own errors may follow the reply.
+     */
+    static boolean isRolledBack(Session session, SQLException error) {
+        try {
+            return session.dialect().isFromServer(error) && session.connection().isValid(2);
+        } catch (SQLException e) {
+            return false;
+        }
+    }
+
+    /** Returns the exception for a call that had no effect. */
+    static NotAppliedException notApplied(String action, Dialect dialect, SQLException error) {
+        Dialect.ErrorKind kind = dialect.classify(error);
+        String message = action + " failed: "
+                + (kind == Dialect.ErrorKind.LOCKED ? "another transaction holds its lock" : reason(error));
+        return kind == Dialect.ErrorKind.PERMANENT
+                ? new RejectedException(message, error)
+                : new BackendUnavailableException(message, error);
+    }
+
+    /** Returns the first line of the message. Further lines may quote stored values. */
+    static String reason(SQLException error) {
+        String message = String.valueOf(error.getMessage()).lines().findFirst().orElse("");
+        return error.getCause() instanceof IOException cause ? message + " (" + cause + ")" : message;
+    }
+
+    private static void setTimeout(Connection connection, Duration timeout) throws SQLException {
+        try {
+            connection.setNetworkTimeout(Runnable::run, Math.toIntExact(timeout.toMillis()));
+        } catch (SQLFeatureNotSupportedException e) {
+            log.debug("The driver has no network timeout", e); // Dialect.open rejects its database
+        }
+    }
+}

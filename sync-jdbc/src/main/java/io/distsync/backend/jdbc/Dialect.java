@@ -1,0 +1,150 @@
+package io.distsync.backend.jdbc;
+
+import io.distsync.backend.Commit;
+import io.distsync.backend.CommitResult;
+import io.distsync.backend.History;
+import io.distsync.backend.Lease;
+import io.distsync.backend.Page;
+import io.distsync.backend.Selection;
+import io.distsync.error.RejectedException;
+import io.distsync.version.Version;
+import java.sql.Connection;
+import java.sql.DatabaseMetaData;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The operations of one database product on the tables of one schema. Each call is atomic and takes one round trip. It
+ * commits unless its {@link Locking} is joined. All topic names are {@linkplain JdbcSettings#stored stored names}.
+ * Implementations are thread-safe.
+ */
+interface Dialect {
+
+    /**
+     * Specifies how a call holds its locks.
+     *
+     * @param joined whether the call runs in a transaction of the application
+     * @param timeout in a joined transaction, the time for which the client may stay idle while it holds a lock;
+     *     otherwise the time to wait for a lock
+     */
+    record Locking(boolean joined, Duration timeout) {
+
+        static Locking waitingFor(Duration timeout) {
+            return new Locking(false, timeout);
+        }
+    }
+
+    /**
+     * The result of a read without a lock.
+     *
+     * @param page the page, or {@code null} if a selected entry must expire first
+     * @param reportUse whether the next heartbeat must report the topic, so that it does not become idle
+     */
+    record Read(@Nullable Page page, boolean reportUse) {}
+
+    /** The outcome of the renewal of one lease. */
+    enum Renewal {
+        RENEWED,
+        GONE,
+        /** A commit has locked the entry. */
+        BUSY
+    }
+
+    /**
+     * The reply to a heartbeat.
+     *
+     * @param incarnation a number that changes whenever the store may have lost commits
+     * @param heads the heads of the requested topics that exist
+     */
+    record Pulse(long incarnation, boolean needsSweep, Map<String, Version> heads) {}
+
+    /**
+     * The result of a sweep.
+     *
+     * @param progressed whether another sweep may find more work
+     * @param heads the heads of the topics that had overdue entries
+     * @param busy the overdue keys of the topics that other transactions have locked
+     */
+    record Sweep(boolean progressed, Map<String, Version> heads, Map<String, List<String>> busy) {}
+
+    /** The cause of an error that the server has reported. */
+    enum ErrorKind {
+        /** The call has waited too long for a lock. */
+        LOCKED,
+        /** The server does not accept writes, but another connection may reach one that does. */
+        READ_ONLY,
+        TRANSIENT,
+        PERMANENT
+    }
+
+    /**
+     * Checks the database of a new connection, prepares the connection, and creates the schema if the settings allow it.
+     *
+     * @throws JdbcSetupException if the database or its schema is unsuitable
+     */
+    static Dialect open(Connection connection, JdbcSettings settings) throws SQLException {
+        DatabaseMetaData database = connection.getMetaData();
+        String product = database.getDatabaseProductName();
+        if (!product.equals("PostgreSQL") || database.getDatabaseMajorVersion() < PostgresSchema.OLDEST_SERVER) {
+            throw new JdbcSetupException(
+                    JdbcSetupException.Problem.UNSUPPORTED_DATABASE,
+                    "distsync needs PostgreSQL " + PostgresSchema.OLDEST_SERVER + " or later, but the database is "
+                            + product + " " + database.getDatabaseProductVersion());
+        }
+        return PostgresSchema.open(connection, settings);
+    }
+
+    Read read(Connection connection, String topic, Selection selection, boolean joined) throws SQLException;
+
+    /** Locks the head, expires the overdue entries of the selection and reads the others. */
+    Page expireAndRead(Connection connection, String topic, Selection selection, Locking locking) throws SQLException;
+
+    /** Evaluates a commit, and throws a {@link RejectedException} if the contract rejects it. */
+    CommitResult commit(Connection connection, String topic, Commit commit, Locking locking) throws SQLException;
+
+    History history(Connection connection, String topic, Version after, int limit) throws SQLException;
+
+    /** Renews leases without locking a head. Only a call for a single lease waits for a commit. */
+    List<Renewal> renew(Connection connection, List<Lease> leases, Locking locking) throws SQLException;
+
+    /** Locks the heads in the given order, in a joined transaction. */
+    void lock(Connection connection, List<String> topics, Locking locking) throws SQLException;
+
+    /** Raises and locks a fence in a joined transaction, and returns the recorded token. */
+    Version raiseFence(Connection connection, String topic, String name, Version token, Locking locking)
+            throws SQLException;
+
+    /** Reads the heads of the topics and records that they are in use. Never waits for a lock. */
+    Pulse heartbeat(Connection connection, Collection<String> topics) throws SQLException;
+
+    /**
+     * Expires some overdue entries and drops some idle topics, of every prefix.
+     *
+     * @param secondLook the time between finding a topic idle and dropping it
+     */
+    Sweep sweep(Connection connection, Duration secondLook, Locking locking) throws SQLException;
+
+    /** Sends a message to the connections that listen to a channel. */
+    void send(Connection connection, String channel, List<String> lines) throws SQLException;
+
+    /** Makes the connection receive the messages of this channel, and of no other. */
+    void listen(Connection connection, String channel) throws SQLException;
+
+    /** Waits for messages, and returns their lines. The list is empty after the timeout. */
+    List<String> receive(Connection connection, Duration timeout) throws SQLException;
+
+    /** Returns the channel on which the nodes of this store announce new heads. */
+    String channel();
+
+    /** Returns facts for operators. */
+    Map<String, String> describe(Connection connection) throws SQLException;
+
+    /** Returns whether the server has sent the error, as opposed to the driver. */
+    boolean isFromServer(SQLException error);
+
+    ErrorKind classify(SQLException error);
+}

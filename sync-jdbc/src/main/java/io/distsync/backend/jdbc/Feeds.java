@@ -1,0 +1,71 @@
+package io.distsync.backend.jdbc;
+
+import io.distsync.backend.Scope;
+import io.distsync.backend.support.Follower;
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
+
+/** The feeds of the topics that this node follows, by stored name. Thread-safe. */
+final class Feeds {
+
+    /** The state of the connection that reveals new heads. */
+    enum State {
+        CONNECTING,
+        CONNECTED,
+        DISCONNECTED
+    }
+
+    private final Map<String, TopicFeed> feeds = new ConcurrentHashMap<>();
+
+    /** The topics that this node has read and must report as used. */
+    private final Set<String> used = ConcurrentHashMap.newKeySet();
+
+    private volatile State state = State.CONNECTING;
+
+    /** Starts a follower, and returns the action that removes it. */
+    Runnable attach(String topic, Scope scope, Follower follower, Follower.LogReader log) {
+        TopicFeed attached = feeds.compute(topic, (name, present) -> {
+            TopicFeed feed = present == null ? new TopicFeed(log) : present;
+            feed.add(follower, scope);
+            return feed;
+        });
+        attached.start(follower, () -> state);
+        return () -> feeds.computeIfPresent(topic, (name, feed) -> feed.remove(follower, scope) ? null : feed);
+    }
+
+    /** Reports a state to all followers. One thread calls this method. */
+    void setState(State next) {
+        state = next;
+        feeds.values().forEach(feed -> feed.onState(next));
+    }
+
+    void markUsed(String topic) {
+        used.add(topic);
+    }
+
+    boolean isEmpty() {
+        return feeds.isEmpty();
+    }
+
+    /** Returns the topics for a heartbeat: the followed ones, and those that were used since the last call. */
+    List<String> takeTopics() {
+        List<String> topics = new ArrayList<>(feeds.keySet());
+        for (Iterator<String> next = used.iterator(); next.hasNext(); next.remove()) {
+            topics.add(next.next());
+        }
+        return topics;
+    }
+
+    /** Passes an event to the feed of a topic, if this node follows the topic. */
+    void ifFollowed(String topic, Consumer<TopicFeed> event) {
+        TopicFeed feed = feeds.get(topic);
+        if (feed != null) {
+            event.accept(feed);
+        }
+    }
+}

@@ -1,0 +1,66 @@
+package io.distsync.backend.jdbc;
+
+import io.distsync.error.NotAppliedException;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * Runs the calls that lock the head of a topic, one at a time for each topic. A call waits only briefly for its lock on a
+ * common worker, and then continues on the thread for locked topics. Topics that transactions of the application hold
+ * therefore cannot occupy the workers.
+ */
+final class HeadWriter {
+
+    /** Statements that lock a head. */
+    interface Call<R> {
+        R run(Dialect dialect, Connection connection, Dialect.Locking locking) throws SQLException;
+    }
+
+    private static final Dialect.Locking FIRST_WAIT = Dialect.Locking.waitingFor(Duration.ofMillis(100));
+
+    /** The locked topics share this time. After it, the caller learns that the call was not applied. */
+    private static final Duration SECOND_WAIT = Duration.ofSeconds(1);
+
+    private final Lanes lanes = new Lanes();
+    private final Database database;
+    private final Workers workers;
+    private final Workers lockedTopics;
+
+    HeadWriter(Database database, Workers workers, Workers lockedTopics) {
+        this.database = database;
+        this.workers = workers;
+        this.lockedTopics = lockedTopics;
+    }
+
+    <R> CompletableFuture<R> submit(String topic, String action, Workers.Effect effect, Call<R> call) {
+        long deadline = workers.deadline();
+        return lanes.submit(
+                topic,
+                () -> workers.submit(
+                                action,
+                                effect,
+                                deadline,
+                                (dialect, connection) -> call.run(dialect, connection, FIRST_WAIT))
+                        .exceptionallyCompose(failure -> isLocked(failure)
+                                ? lockedTopics.submit(
+                                        action,
+                                        effect,
+                                        deadline,
+                                        (dialect, connection) -> call.run(dialect, connection, secondWait()))
+                                : CompletableFuture.failedFuture(failure)));
+    }
+
+    private Dialect.Locking secondWait() {
+        return Dialect.Locking.waitingFor(SECOND_WAIT.dividedBy(Math.min(1 + lockedTopics.queued(), 100)));
+    }
+
+    private boolean isLocked(Throwable failure) {
+        Dialect dialect = database.dialect();
+        return dialect != null
+                && failure instanceof NotAppliedException
+                && failure.getCause() instanceof SQLException error
+                && dialect.classify(error) == Dialect.ErrorKind.LOCKED;
+    }
+}

@@ -1,0 +1,32 @@
+package io.distsync.backend.jdbc;
+
+import io.distsync.logging.DocumentedLogEvent;
+import org.slf4j.event.Level;
+
+/** The events that the JDBC backend logs. */
+enum JdbcLogEvent implements DocumentedLogEvent {
+    CONNECTED("sync.jdbc.connected", Level.INFO, "the connection to the database is ready"),
+    UNREACHABLE("sync.jdbc.unreachable", Level.WARN, "the heartbeat of the database failed; logged once per outage"),
+    REPLACED(
+            "sync.jdbc.replaced",
+            Level.INFO,
+            "the database was restarted, promoted or restored; the next commit to each topic opens a new epoch"),
+    SCHEMA_CREATED("sync.jdbc.schema_created", Level.INFO, "this node has created the tables and functions"),
+    POLLING(
+            "sync.jdbc.polling",
+            Level.INFO,
+            "notifications do not arrive, as behind PgBouncer, so the node polls for changes"),
+    SWEEP_FAILED("sync.jdbc.sweep_failed", Level.WARN, "expiry is delayed; logged once until a sweep succeeds");
+
+    @SuppressWarnings("ImmutableEnumChecker") // The definition is immutable.
+    private final Definition definition;
+
+    JdbcLogEvent(String id, Level level, String meaning) {
+        this.definition = new Definition(id, level, meaning);
+    }
+
+    @Override
+    public Definition definition() {
+        return definition;
+    }
+}

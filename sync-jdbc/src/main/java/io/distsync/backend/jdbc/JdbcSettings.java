@@ -1,0 +1,45 @@
+package io.distsync.backend.jdbc;
+
+import java.time.Duration;
+import org.jspecify.annotations.Nullable;
+
+/** The settings of a backend. {@link JdbcSyncBackend.Builder} describes and validates them. */
+record JdbcSettings(
+        String prefix,
+        @Nullable String schema,
+        boolean createSchema,
+        int connections,
+        Duration timeout,
+        Duration heartbeat,
+        Duration sweep,
+        boolean sweeps,
+        Duration transactionIdleTimeout,
+        int maxPayloadBytes) {
+
+    /** Neither a prefix nor a topic name can contain this character. */
+    private static final char SEPARATOR = '|';
+
+    /** Returns the name of a topic in the tables. */
+    String stored(String topic) {
+        return prefix.isEmpty() ? topic : prefix + SEPARATOR + topic;
+    }
+
+    JdbcSettings withoutCreation() {
+        return new JdbcSettings(
+                prefix,
+                schema,
+                false,
+                connections,
+                timeout,
+                heartbeat,
+                sweep,
+                sweeps,
+                transactionIdleTimeout,
+                maxPayloadBytes);
+    }
+
+    /** Returns the name of a stored topic without its prefix. */
+    static String unprefixed(String stored) {
+        return stored.substring(stored.indexOf(SEPARATOR) + 1);
+    }
+}

@@ -1,0 +1,40 @@
+package io.distsync.backend.jdbc;
+
+import io.distsync.error.NotAppliedException;
+import io.distsync.error.RejectedException;
+
+/**
+ * Indicates that the database or its schema is unsuitable. {@link JdbcSyncBackend#connect()} throws this exception. The
+ * operations of a backend fail with a {@link RejectedException} that has it as the cause.
+ */
+public final class JdbcSetupException extends NotAppliedException {
+
+    /** The reason why the backend cannot use the database. */
+    public enum Problem {
+        /** The backend does not support the database product or its version. */
+        UNSUPPORTED_DATABASE,
+        /** The tables do not exist, and the backend may not or cannot create them. */
+        MISSING_SCHEMA,
+        /** The tables have a layout that this release cannot use. */
+        UNKNOWN_LAYOUT,
+        /** The database user lacks a privilege on the schema or on a table. */
+        MISSING_PRIVILEGE
+    }
+
+    private final Problem problem;
+
+    JdbcSetupException(Problem problem, String message) {
+        super(message);
+        this.problem = problem;
+    }
+
+    JdbcSetupException(Problem problem, String message, Throwable cause) {
+        super(message, cause);
+        this.problem = problem;
+    }
+
+    /** Returns the reason why the backend cannot use the database. */
+    public Problem problem() {
+        return problem;
+    }
+}

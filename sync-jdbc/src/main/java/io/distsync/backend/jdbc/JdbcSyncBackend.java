@@ -1,0 +1,389 @@
+package io.distsync.backend.jdbc;
+
+import static java.util.Objects.requireNonNull;
+
+import io.distsync.backend.BackendInfo;
+import io.distsync.backend.BackendTransaction;
+import io.distsync.backend.Commit;
+import io.distsync.backend.CommitResult;
+import io.distsync.backend.History;
+import io.distsync.backend.Lease;
+import io.distsync.backend.Page;
+import io.distsync.backend.Scope;
+import io.distsync.backend.Selection;
+import io.distsync.backend.support.AbstractSyncBackend;
+import io.distsync.backend.support.Follower;
+import io.distsync.error.BackendUnavailableException;
+import io.distsync.error.RejectedException;
+import io.distsync.error.ServiceClosedException;
+import io.distsync.time.Scheduler;
+import io.distsync.version.Limits;
+import io.distsync.version.Version;
+import java.nio.charset.StandardCharsets;
+import java.sql.Connection;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Supplier;
+import javax.sql.DataSource;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A backend that keeps its topics in PostgreSQL 14 or later.
+ *
+ * <pre>{@code
+ * JdbcSyncBackend backend = JdbcSyncBackend.builder(dataSource).build();
+ * backend.connect();
+ * SyncService sync = SyncService.builder(backend).build();
+ * }</pre>
+ *
+ * <p>The backend pools its own connections, so that transactions of the application cannot starve it. Pass a data source
+ * that opens a new connection for each request. The backend opens connections on demand: {@link Builder#connections} for
+ * reads and commits, and one each for renewals, for topics that a transaction has locked, and for notifications.
+ *
+ * <p>{@link #join} runs operations in a transaction of the application.
+ */
+public final class JdbcSyncBackend extends AbstractSyncBackend {
+
+    private static final Dialect.Locking RENEWAL_WAIT = Dialect.Locking.waitingFor(Duration.ofSeconds(1));
+    private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(1);
+
+    private final JdbcSettings settings;
+    private final Scheduler scheduler;
+    private final Database database;
+    private final Workers workers;
+    private final Workers renewals;
+    private final List<Workers> pools;
+    private final HeadWriter writer;
+    private final Feeds feeds = new Feeds();
+    private final Announcer announcer;
+    private final Monitor monitor;
+    private final Lanes followerReads = new Lanes();
+    private final AtomicInteger followerReadCount = new AtomicInteger();
+
+    private JdbcSyncBackend(DataSource dataSource, JdbcSettings settings, Scheduler scheduler) {
+        super(new BackendInfo("jdbc", true, settings.maxPayloadBytes(), null, Map.of()), scheduler);
+        this.settings = settings;
+        this.scheduler = scheduler;
+        this.database = new Database(dataSource, settings);
+        this.workers = new Workers("sync-jdbc", settings.connections(), database, settings.timeout());
+        this.renewals = new Workers("sync-jdbc-renewals", 1, database, settings.timeout());
+        Workers lockedTopics = new Workers("sync-jdbc-locked", 1, database, settings.timeout());
+        this.pools = List.of(workers, renewals, lockedTopics);
+        this.writer = new HeadWriter(database, workers, lockedTopics);
+        this.announcer = new Announcer(workers, feeds, scheduler);
+        Sweeper sweeper = new Sweeper(workers, announcer, settings.heartbeat().multipliedBy(3), this::expireAndRead);
+        this.monitor = new Monitor(database, settings, pools, feeds, announcer, sweeper);
+    }
+
+    /**
+     * Returns a builder for a backend on the primary server of a database.
+     *
+     * @param dataSource opens connections, and should limit the time that this takes
+     */
+    public static Builder builder(DataSource dataSource) {
+        return new Builder(requireNonNull(dataSource, "dataSource"));
+    }
+
+    /**
+     * Waits until the backend has connected, and has created or checked its tables. The backend also connects by itself,
+     * so this method only reveals a problem early.
+     *
+     * @throws JdbcSetupException if the database or its schema is unsuitable
+     * @throws RejectedException if the server rejects the credentials or does not have the database
+     * @throws BackendUnavailableException if the server is unreachable or is a standby
+     */
+    public void connect() {
+        dialect(true);
+    }
+
+    /**
+     * Returns the operations of this store in the transaction of a connection. The connection must lead to the same
+     * database, and must not be in auto-commit mode. The backend neither commits nor closes it.
+     */
+    public BackendTransaction join(Connection connection) {
+        return new JoinedTransaction(requireNonNull(connection, "connection"), dialect(false), settings, announcer);
+    }
+
+    private Dialect dialect(boolean connect) {
+        if (isClosed()) {
+            throw new ServiceClosedException("the backend is closed");
+        }
+        Dialect known = database.dialect();
+        return known != null && !connect
+                ? known
+                : workers.run("connecting", Workers.Effect.NONE, (dialect, connection) -> dialect);
+    }
+
+    @Override
+    public BackendInfo info() {
+        return new BackendInfo("jdbc", true, settings.maxPayloadBytes(), monitor.unreachableSince(), monitor.details());
+    }
+
+    @Override
+    protected CompletionStage<Page> doRead(String topic, Selection selection) {
+        String stored = settings.stored(topic);
+        return workers.submit(
+                        "the read of topic '" + topic + "'",
+                        Workers.Effect.NONE,
+                        (dialect, connection) -> dialect.read(connection, stored, selection, false))
+                .thenCompose(read -> {
+                    if (read.reportUse() && settings.sweeps()) {
+                        feeds.markUsed(stored);
+                    }
+                    return read.page() != null
+                            ? CompletableFuture.completedFuture(read.page())
+                            : expireAndRead(stored, selection);
+                });
+    }
+
+    private CompletableFuture<Page> expireAndRead(String stored, Selection selection) {
+        String action = "the read of topic '" + JdbcSettings.unprefixed(stored) + "'";
+        return writer.submit(
+                        stored,
+                        action,
+                        Workers.Effect.NONE,
+                        (dialect, connection, locking) -> dialect.expireAndRead(connection, stored, selection, locking))
+                .thenApply(page -> {
+                    announcer.announce(stored, page.head());
+                    return page;
+                });
+    }
+
+    @Override
+    protected CompletionStage<CommitResult> doCommit(Commit commit) {
+        String stored = settings.stored(commit.topic());
+        String action = "the commit to topic '" + commit.topic() + "'";
+        return writer.submit(
+                        stored,
+                        action,
+                        Workers.Effect.WRITE,
+                        (dialect, connection, locking) -> dialect.commit(connection, stored, commit, locking))
+                .thenApply(result -> {
+                    announcer.announce(stored, commit, result);
+                    return result;
+                });
+    }
+
+    @Override
+    protected CompletionStage<History> doHistory(String topic, Version after, int limit) {
+        return workers.submit(
+                "the read of the log of topic '" + topic + "'",
+                Workers.Effect.NONE,
+                (dialect, connection) -> dialect.history(connection, settings.stored(topic), after, limit));
+    }
+
+    @Override
+    protected CompletionStage<List<Lease>> doKeepAlive(List<Lease> leases) {
+        if (leases.isEmpty()) {
+            return CompletableFuture.completedFuture(List.of());
+        }
+        return renewals.submit("the renewal of leases", Workers.Effect.WRITE, (dialect, connection) -> {
+            List<Lease> stored = leases.stream()
+                    .map(lease -> new Lease(settings.stored(lease.topic()), lease.key(), lease.id()))
+                    .toList();
+            List<Dialect.Renewal> outcomes = dialect.renew(connection, stored, RENEWAL_WAIT);
+            List<Lease> gone = new ArrayList<>();
+            for (int i = 0; i < outcomes.size(); i++) {
+                Dialect.Renewal outcome = outcomes.get(i) == Dialect.Renewal.BUSY
+                        ? dialect.renew(connection, List.of(stored.get(i)), RENEWAL_WAIT)
+                                .get(0)
+                        : outcomes.get(i);
+                if (outcome == Dialect.Renewal.GONE) {
+                    gone.add(leases.get(i));
+                }
+            }
+            return gone;
+        });
+    }
+
+    @Override
+    protected Runnable attach(String topic, Scope scope, Follower follower) {
+        monitor.start();
+        return feeds.attach(settings.stored(topic), scope, follower, (after, limit) -> history(topic, after, limit));
+    }
+
+    /** Leaves half of the workers to other calls while thousands of subscriptions start. */
+    @Override
+    protected <R> CompletionStage<R> readForFollower(Supplier<CompletionStage<R>> read) {
+        int lanes = Math.max(1, settings.connections() / 2);
+        return followerReads.submit(Math.floorMod(followerReadCount.getAndIncrement(), lanes), read);
+    }
+
+    @Override
+    protected void doClose() {
+        monitor.close();
+        long deadline = System.nanoTime() + CLOSE_TIMEOUT.toNanos();
+        try {
+            // Other nodes should learn at once that this node has released its locks.
+            announcer.awaitSent(CLOSE_TIMEOUT.dividedBy(2));
+            pools.forEach(Workers::shutDown);
+            for (Workers pool : pools) {
+                pool.awaitTermination(deadline);
+            }
+            monitor.awaitTermination(deadline);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        } finally {
+            pools.forEach(Workers::shutDown);
+            database.close();
+            scheduler.close();
+        }
+    }
+
+    /** Configures a {@link JdbcSyncBackend}. Each method rejects an invalid value at once. */
+    public static final class Builder {
+
+        private static final int MAX_PAYLOAD_BYTES = 64 << 20;
+
+        private final DataSource dataSource;
+        private String prefix = "";
+        private @Nullable String schema;
+        private boolean createSchema = true;
+        private int connections = 4;
+        private Duration timeout = Duration.ofSeconds(5);
+        private Duration heartbeat = Duration.ofSeconds(1);
+        private Duration sweep = Duration.ofMillis(500);
+        private boolean sweeps = true;
+        private Duration transactionIdleTimeout = Duration.ofSeconds(10);
+        private int maxPayloadBytes = Limits.DEFAULT_MAX_PAYLOAD_BYTES;
+
+        private Builder(DataSource dataSource) {
+            this.dataSource = dataSource;
+        }
+
+        /** Sets the prefix of all topics, which separates applications in one schema. The default is empty. */
+        public Builder prefix(String value) {
+            if (!value.matches("[A-Za-z0-9._:/-]{0,100}")) {
+                throw new IllegalArgumentException(
+                        "prefix must have at most 100 characters of A-Z a-z 0-9 . _ : / -, but is '" + value + "'");
+            }
+            prefix = value;
+            return this;
+        }
+
+        /**
+         * Sets the schema of the tables. The name is case-sensitive. By default, the backend looks for the tables in the
+         * search path, and creates them in the current schema.
+         */
+        public Builder schema(String value) {
+            int bytes = value.getBytes(StandardCharsets.UTF_8).length;
+            if (bytes < 1 || bytes > 63 || value.chars().anyMatch(Character::isISOControl)) {
+                throw new IllegalArgumentException("schema must have 1 to 63 bytes and no control characters, but is '"
+                        + value.replaceAll("\\p{Cc}", "?") + "'");
+            }
+            schema = value;
+            return this;
+        }
+
+        /**
+         * Sets whether the first connection creates missing tables and functions, which is the default. Otherwise, run
+         * the script {@code io/distsync/backend/jdbc/postgresql/V1__distsync.sql} from the jar.
+         */
+        public Builder createSchema(boolean value) {
+            createSchema = value;
+            return this;
+        }
+
+        /** Sets the maximum number of connections for reads and commits, from 1 to 64. The default is 4. */
+        public Builder connections(int value) {
+            connections = requireInRange(value, "connections", 1, 64);
+            return this;
+        }
+
+        /**
+         * Sets how long a call waits for a connection, and then for its reply. The range is 100 ms to 5 minutes, and the
+         * default is 5 s.
+         */
+        public Builder timeout(Duration value) {
+            timeout = requireInRange(value, "timeout", Duration.ofMillis(100), Duration.ofMinutes(5));
+            return this;
+        }
+
+        /**
+         * Sets the heartbeat interval, from 10 ms to 1 minute. The default is 1 s. The backend detects a silent connection
+         * within three intervals, and a lost notification within one.
+         */
+        public Builder heartbeat(Duration value) {
+            heartbeat = requireInRange(value, "heartbeat", Duration.ofMillis(10), Duration.ofMinutes(1));
+            return this;
+        }
+
+        /**
+         * Sets the interval between checks for ended leases, from 10 ms to 1 hour. The default is 500 ms. An expiry appears
+         * as a change within the time to live plus two intervals.
+         */
+        public Builder sweep(Duration value) {
+            sweep = requireInRange(value, "sweep", Duration.ofMillis(10), Duration.ofHours(1));
+            return this;
+        }
+
+        /**
+         * Disables sweeps, and heartbeats until the first subscription. Use it only for a short-lived backend that only
+         * reads.
+         */
+        public Builder withoutSweeps() {
+            sweeps = false;
+            return this;
+        }
+
+        /**
+         * Sets how long a {@linkplain JdbcSyncBackend#join joined} transaction may stay idle once it has locked a topic or a
+         * fence. The server then ends its session, so that a paused process cannot block other writers. The range is 100 ms
+         * to 1 hour, and the default is 10 s. The server's {@code idle_in_transaction_session_timeout} takes precedence.
+         */
+        public Builder transactionIdleTimeout(Duration value) {
+            transactionIdleTimeout =
+                    requireInRange(value, "transactionIdleTimeout", Duration.ofMillis(100), Duration.ofHours(1));
+            return this;
+        }
+
+        /**
+         * Sets the maximum total payload size of a commit, up to 64 MiB. The default is {@link
+         * Limits#DEFAULT_MAX_PAYLOAD_BYTES}.
+         */
+        public Builder maxPayloadBytes(int value) {
+            maxPayloadBytes = requireInRange(value, "maxPayloadBytes", 1, MAX_PAYLOAD_BYTES);
+            return this;
+        }
+
+        /** Creates the backend, which connects in the background. */
+        public JdbcSyncBackend build() {
+            JdbcSettings settings = new JdbcSettings(
+                    prefix,
+                    schema,
+                    createSchema,
+                    connections,
+                    timeout,
+                    heartbeat,
+                    sweep,
+                    sweeps,
+                    transactionIdleTimeout,
+                    maxPayloadBytes);
+            JdbcSyncBackend backend = new JdbcSyncBackend(dataSource, settings, Scheduler.threaded("sync-jdbc-timer"));
+            if (sweeps) {
+                backend.monitor.start();
+            }
+            return backend;
+        }
+
+        private static <T extends Comparable<T>> T requireInRange(T value, String name, T min, T max) {
+            if (value.compareTo(min) < 0 || value.compareTo(max) > 0) {
+                throw new IllegalArgumentException(
+                        name + " must be from " + show(min) + " to " + show(max) + ", but is " + show(value));
+            }
+            return value;
+        }
+
+        private static String show(Object value) {
+            return value instanceof Duration duration
+                    ? duration.toString().substring(2).toLowerCase(Locale.ROOT)
+                    : value.toString();
+        }
+    }
+}

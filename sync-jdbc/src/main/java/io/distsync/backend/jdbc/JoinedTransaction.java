@@ -1,0 +1,115 @@
+package io.distsync.backend.jdbc;
+
+import static java.util.Objects.requireNonNull;
+
+import io.distsync.backend.BackendTransaction;
+import io.distsync.backend.Commit;
+import io.distsync.backend.CommitResult;
+import io.distsync.backend.Page;
+import io.distsync.backend.Selection;
+import io.distsync.version.Limits;
+import io.distsync.version.Version;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/** Runs the calls of a backend on a connection of the application, without ending its transaction. */
+final class JoinedTransaction implements BackendTransaction {
+
+    private final Connection connection;
+    private final Dialect dialect;
+    private final JdbcSettings settings;
+    private final Announcer announcer;
+    private final Dialect.Locking locking;
+
+    /** A rollback to a savepoint may have undone a head. Announcing it costs the receivers only a read of the log. */
+    private final Map<String, Version> heads = new HashMap<>();
+
+    JoinedTransaction(Connection connection, Dialect dialect, JdbcSettings settings, Announcer announcer) {
+        this.connection = connection;
+        this.dialect = dialect;
+        this.settings = settings;
+        this.announcer = announcer;
+        this.locking = new Dialect.Locking(true, settings.transactionIdleTimeout());
+    }
+
+    @Override
+    public void lock(Collection<String> topics) {
+        List<String> sorted =
+                topics.stream().map(this::stored).distinct().sorted().toList();
+        run("locking the topics " + topics, () -> {
+            dialect.lock(connection, sorted, locking);
+            return true;
+        });
+    }
+
+    @Override
+    public Page read(String topic, Selection selection) {
+        String stored = stored(topic);
+        requireNonNull(selection, "selection");
+        return run("the read of topic '" + topic + "'", () -> {
+            Page page = dialect.read(connection, stored, selection, true).page();
+            if (page == null) {
+                page = dialect.expireAndRead(connection, stored, selection, locking);
+                heads.put(stored, page.head());
+            }
+            return page;
+        });
+    }
+
+    @Override
+    public CommitResult commit(Commit commit) {
+        String stored = stored(commit.topic());
+        if (commit.payloadBytes() > settings.maxPayloadBytes()) {
+            throw new IllegalArgumentException("payloads of a commit may have at most " + settings.maxPayloadBytes()
+                    + " bytes, but this one for topic '" + commit.topic() + "' has " + commit.payloadBytes());
+        }
+        CommitResult result = run(
+                "the commit to topic '" + commit.topic() + "'",
+                () -> dialect.commit(connection, stored, commit, locking));
+        heads.put(stored, result.head());
+        return result;
+    }
+
+    @Override
+    public @Nullable Version raiseFence(String topic, String name, Version token) {
+        String stored = stored(topic);
+        Limits.checkKey(name);
+        requireNonNull(token, "token");
+        Version recorded = run(
+                "the fence of topic '" + topic + "'",
+                () -> dialect.raiseFence(connection, stored, name, token, locking));
+        return recorded.isNewerThan(token) ? recorded : null;
+    }
+
+    @Override
+    public void afterCommit() {
+        heads.forEach(announcer::announce);
+        heads.clear();
+    }
+
+    private String stored(String topic) {
+        return settings.stored(Limits.checkTopic(topic));
+    }
+
+    /** No failure leaves an effect, because only the application can commit the transaction. */
+    private <R> R run(String action, Statements<R> statements) {
+        try {
+            if (connection.getAutoCommit()) {
+                throw new IllegalStateException(
+                        action + " needs a transaction, but the connection is in auto-commit mode");
+            }
+            return statements.run();
+        } catch (SQLException e) {
+            throw Database.notApplied(action, dialect, e);
+        }
+    }
+
+    private interface Statements<R> {
+        R run() throws SQLException;
+    }
+}

@@ -1,0 +1,271 @@
+package io.distsync.backend.jdbc;
+
+import io.distsync.version.Version;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.UUID;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Watches the database on a thread and a connection of its own. It receives notifications, and between them it sends
+ * heartbeats. A heartbeat detects a silent connection, repairs lost notifications and finds work for the sweeper. If
+ * notifications do not arrive, the monitor polls the heads instead.
+ */
+final class Monitor {
+
+    private static final Logger log = LoggerFactory.getLogger(Monitor.class);
+
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
+    private static final Duration PROBE_TIMEOUT = Duration.ofMillis(500);
+    private static final Duration PROBE_INTERVAL = Duration.ofMinutes(10);
+    private static final Duration DESCRIBE_INTERVAL = Duration.ofSeconds(10);
+
+    /** Polling many topics takes at most a tenth of the time. */
+    private static final int POLL_PAUSE_FACTOR = 9;
+
+    private final Database database;
+    private final JdbcSettings settings;
+    private final List<Workers> pools;
+    private final Feeds feeds;
+    private final Announcer announcer;
+    private final Sweeper sweeper;
+    private final Thread thread = new Thread(this::run, "sync-jdbc-monitor");
+    private final CountDownLatch closed = new CountDownLatch(1);
+    private final String probeChannel = "distsync_probe_" + UUID.randomUUID();
+
+    private volatile @Nullable Connection connection;
+    private volatile @Nullable Instant unreachableSince;
+    private volatile Map<String, String> details = Map.of();
+
+    // Only the thread accesses these fields.
+    private @Nullable Long incarnation;
+    private boolean listening;
+
+    /** Creates a monitor that is not running. The first of the pools sends the probes. */
+    Monitor(
+            Database database,
+            JdbcSettings settings,
+            List<Workers> pools,
+            Feeds feeds,
+            Announcer announcer,
+            Sweeper sweeper) {
+        this.database = database;
+        this.settings = settings;
+        this.pools = pools;
+        this.feeds = feeds;
+        this.announcer = announcer;
+        this.sweeper = sweeper;
+        thread.setDaemon(true);
+    }
+
+    /** Starts the thread. Further calls have no effect. */
+    synchronized void start() {
+        if (thread.getState() == Thread.State.NEW && !isClosed()) {
+            thread.start();
+        }
+    }
+
+    /** Returns the start of the current outage, or {@code null}. */
+    @Nullable
+    Instant unreachableSince() {
+        return unreachableSince;
+    }
+
+    Map<String, String> details() {
+        return details;
+    }
+
+    /** Stops the thread. */
+    synchronized void close() {
+        closed.countDown();
+        Connection current = connection;
+        if (current != null) {
+            database.abort(current);
+        }
+    }
+
+    void awaitTermination(long deadline) throws InterruptedException {
+        TimeUnit.NANOSECONDS.timedJoin(thread, deadline - System.nanoTime());
+    }
+
+    private void run() {
+        for (int failures = 0; !isClosed(); failures++) {
+            try {
+                // With the interval, this timeout detects a silent connection within three heartbeats.
+                Database.Session session =
+                        database.connect(max(settings.heartbeat().multipliedBy(2), Duration.ofMillis(250)));
+                connection = session.connection();
+                try {
+                    watch(session.dialect(), session.connection());
+                } finally {
+                    database.abort(session.connection());
+                }
+            } catch (SQLException | RuntimeException | OutOfMemoryError e) {
+                if (!isClosed()) {
+                    failures = unreachableSince == null ? 0 : failures;
+                    onFailure(e);
+                    pause(backOff(failures));
+                }
+            }
+        }
+    }
+
+    private void watch(Dialect dialect, Connection current) throws SQLException {
+        listening = listen(dialect, current);
+        beat(dialect, current, false);
+        describe(dialect, current);
+        onConnected();
+        Interval heads = new Interval(settings.heartbeat());
+        Interval facts = new Interval(DESCRIBE_INTERVAL);
+        Interval probe = new Interval(PROBE_INTERVAL);
+        Duration tick = min(settings.heartbeat(), settings.sweep());
+        while (!isClosed()) {
+            long start = System.nanoTime();
+            beat(dialect, current, heads.hasElapsed() || !listening);
+            Duration duration = Duration.ofNanos(System.nanoTime() - start);
+            if (!listening && probe.hasElapsed()) {
+                listening = listen(dialect, current);
+            }
+            if (facts.hasElapsed()) {
+                describe(dialect, current);
+                pools.forEach(Workers::closeSpareConnections);
+            }
+            if (listening) {
+                receiveFor(tick, dialect, current);
+            } else {
+                pause(feeds.isEmpty() ? tick : min(tick, max(POLL_INTERVAL, duration.multipliedBy(POLL_PAUSE_FACTOR))));
+            }
+        }
+    }
+
+    /**
+     * Starts to listen if a notification from another connection arrives. Behind a pooler, {@code LISTEN} succeeds, but the
+     * notifications reach other clients. The probe therefore uses a channel that is otherwise silent.
+     */
+    private boolean listen(Dialect dialect, Connection current) throws SQLException {
+        dialect.listen(current, probeChannel);
+        pools.get(0).run("the probe", Workers.Effect.NONE, (sender, other) -> {
+            sender.send(other, probeChannel, List.of("probe"));
+            return true;
+        });
+        if (dialect.receive(current, PROBE_TIMEOUT).isEmpty()) {
+            return false;
+        }
+        dialect.listen(current, dialect.channel());
+        return true;
+    }
+
+    private void receiveFor(Duration time, Dialect dialect, Connection current) throws SQLException {
+        long end = System.nanoTime() + time.toNanos();
+        for (long left = time.toNanos(); left > 0 && !isClosed(); left = end - System.nanoTime()) {
+            dialect.receive(current, Duration.ofNanos(left)).forEach(announcer::onReceived);
+        }
+    }
+
+    private void beat(Dialect dialect, Connection current, boolean withHeads) throws SQLException {
+        List<String> topics = withHeads ? feeds.takeTopics() : List.of();
+        Dialect.Pulse pulse = dialect.heartbeat(current, topics);
+        if (incarnation != null && incarnation != pulse.incarnation()) {
+            JdbcLogEvent.REPLACED.on(log).log("The database was restarted, promoted or restored");
+            if (unreachableSince == null) { // each follower must check its own position
+                feeds.setState(Feeds.State.DISCONNECTED);
+                feeds.setState(Feeds.State.CONNECTED);
+            }
+        }
+        incarnation = pulse.incarnation();
+        for (String topic : topics) {
+            feeds.ifFollowed(topic, feed -> feed.onPolled(pulse.heads().getOrDefault(topic, Version.ABSENT)));
+        }
+        if (pulse.needsSweep() && settings.sweeps()) {
+            sweeper.start();
+        }
+    }
+
+    private void describe(Dialect dialect, Connection current) throws SQLException {
+        Map<String, String> facts = new HashMap<>(dialect.describe(current));
+        facts.put("feed", listening ? "notifications" : "polling");
+        details = Map.copyOf(facts);
+    }
+
+    private void onConnected() {
+        unreachableSince = null;
+        feeds.setState(Feeds.State.CONNECTED);
+        JdbcLogEvent.CONNECTED.on(log).log("Connected to the database: {}", new TreeMap<>(details));
+        if (!listening) {
+            JdbcLogEvent.POLLING
+                    .on(log)
+                    .log("Notifications do not arrive; polling for changes every {} ms", POLL_INTERVAL.toMillis());
+        }
+    }
+
+    private void onFailure(Throwable failure) {
+        String reason =
+                failure instanceof SQLException error ? Database.reason(error) : String.valueOf(failure.getMessage());
+        Map<String, String> facts = new HashMap<>(details);
+        facts.put("problem", reason);
+        details = Map.copyOf(facts);
+        if (unreachableSince == null) {
+            unreachableSince = Instant.now();
+            pools.forEach(Workers::discardConnections);
+            feeds.setState(Feeds.State.DISCONNECTED);
+            JdbcLogEvent.UNREACHABLE.on(log).log("The database is unreachable: {}", reason);
+        }
+    }
+
+    /** Returns a random time, so that the nodes do not reconnect together. It grows to one heartbeat. */
+    private Duration backOff(int failures) {
+        long limit = Math.min(settings.heartbeat().toMillis(), 50L << Math.min(failures, 10));
+        return Duration.ofMillis(ThreadLocalRandom.current().nextLong(limit / 2, limit + 1));
+    }
+
+    private void pause(Duration time) {
+        try {
+            var unused = closed.await(time.toNanos(), TimeUnit.NANOSECONDS);
+        } catch (InterruptedException e) {
+            // Only a listener can have interrupted this thread, and only close() may stop it.
+        }
+    }
+
+    private boolean isClosed() {
+        return closed.getCount() == 0;
+    }
+
+    private static Duration min(Duration a, Duration b) {
+        return a.compareTo(b) <= 0 ? a : b;
+    }
+
+    private static Duration max(Duration a, Duration b) {
+        return a.compareTo(b) >= 0 ? a : b;
+    }
+
+    /** A period that starts again whenever it has elapsed. */
+    private static final class Interval {
+
+        private final long nanos;
+        private long start = System.nanoTime();
+
+        Interval(Duration period) {
+            this.nanos = period.toNanos();
+        }
+
+        boolean hasElapsed() {
+            long now = System.nanoTime();
+            if (now - start < nanos) {
+                return false;
+            }
+            start = now;
+            return true;
+        }
+    }
+}

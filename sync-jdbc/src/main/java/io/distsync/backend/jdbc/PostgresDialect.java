@@ -1,0 +1,345 @@
+package io.distsync.backend.jdbc;
+
+import static java.util.Objects.requireNonNull;
+
+import io.distsync.backend.Commit;
+import io.distsync.backend.CommitResult;
+import io.distsync.backend.History;
+import io.distsync.backend.Lease;
+import io.distsync.backend.Mutation;
+import io.distsync.backend.Page;
+import io.distsync.backend.Selection;
+import io.distsync.error.RejectedException;
+import io.distsync.version.Limits;
+import io.distsync.version.Version;
+import java.sql.Connection;
+import java.sql.PreparedStatement;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.postgresql.PGConnection;
+import org.postgresql.PGNotification;
+import org.postgresql.util.PSQLException;
+import org.postgresql.util.ServerErrorMessage;
+
+/** Calls the functions of {@code postgresql/V1__distsync.sql}. */
+final class PostgresDialect implements Dialect {
+
+    private static final int MAX_HISTORY_BYTES = 8 << 20;
+    private static final int MAX_SWEEP = 200;
+
+    /** PostgreSQL limits a notification to 8,000 bytes. */
+    private static final int MAX_MESSAGE = 7_500;
+
+    private static final String DESCRIBE = """
+            SELECT current_setting('server_version') AS version, current_database() AS database,
+                CASE WHEN current_setting('fsync') = 'off' THEN 'none (fsync is off)'
+                    WHEN current_setting('synchronous_standby_names') = '' OR current_setting('synchronous_commit') = 'local'
+                        THEN 'local disk' ELSE 'synchronous standby' END AS durability,
+                (SELECT coalesce(max(age(backend_xmin)), 0) FROM pg_catalog.pg_stat_activity
+                    WHERE datname = current_database()) || ' transactions' AS "oldestSnapshotAge"
+            """;
+
+    private interface Binder {
+        void bind(PostgresArguments arguments) throws SQLException;
+    }
+
+    private interface Reader<R> {
+        R read(ResultSet rows) throws SQLException;
+    }
+
+    private final String schema;
+    private final boolean readsCommitted;
+    private final String read;
+    private final String expireAndRead;
+    private final String commit;
+    private final String history;
+    private final String renew;
+    private final String lock;
+    private final String raiseFence;
+    private final String heartbeat;
+    private final String sweep;
+
+    /**
+     * Creates the dialect for the tables in a schema.
+     *
+     * @param readsCommitted whether {@code READ COMMITTED} is the default isolation level
+     */
+    PostgresDialect(String schema, boolean readsCommitted) {
+        this.schema = schema;
+        this.readsCommitted = readsCommitted;
+        this.read = callOf("sync_read", 5);
+        this.expireAndRead = callOf("sync_expire_and_read", 7);
+        this.commit = callOf("sync_commit", 28);
+        this.history = callOf("sync_history", 4);
+        this.renew = callOf("sync_renew", 4);
+        this.lock = callOf("sync_lock", 2);
+        this.raiseFence = callOf("sync_raise_fence", 6);
+        this.heartbeat = callOf("sync_heartbeat", 1);
+        this.sweep = callOf("sync_sweep", 3);
+    }
+
+    private String callOf(String function, int arguments) {
+        return "SELECT * FROM " + PostgresSchema.quote(schema) + "." + function + "(?" + ", ?".repeat(arguments - 1)
+                + ")";
+    }
+
+    @Override
+    public Read read(Connection connection, String topic, Selection selection, boolean joined) throws SQLException {
+        return call(
+                connection,
+                read,
+                joined,
+                arguments -> arguments.text(topic).selection(selection),
+                rows -> PostgresReplies.read(rows, selection));
+    }
+
+    @Override
+    public Page expireAndRead(Connection connection, String topic, Selection selection, Locking locking)
+            throws SQLException {
+        return call(
+                connection,
+                expireAndRead,
+                locking.joined(),
+                arguments -> arguments.text(topic).selection(selection).locking(locking),
+                rows -> requireNonNull(PostgresReplies.read(rows, selection).page()));
+    }
+
+    @Override
+    public CommitResult commit(Connection connection, String topic, Commit request, Locking locking)
+            throws SQLException {
+        List<LogRecord.Step> steps = LogRecord.steps(request);
+        try {
+            return call(
+                    connection,
+                    commit,
+                    locking.joined(),
+                    arguments -> arguments.text(topic).commit(request, steps).locking(locking),
+                    rows -> PostgresReplies.commit(rows, request, steps));
+        } catch (PSQLException e) {
+            ServerErrorMessage error = e.getServerErrorMessage();
+            String rejection = error == null ? null : rejection(error, request, steps);
+            if (rejection != null) {
+                throw new RejectedException(rejection, e);
+            }
+            throw e;
+        }
+    }
+
+    /** Returns the message for an error that {@code sync_commit} has raised itself, or else {@code null}. */
+    private static @Nullable String rejection(ServerErrorMessage error, Commit commit, List<LogRecord.Step> steps) {
+        String state = String.valueOf(error.getSQLState());
+        if (state.equals("DS004")) {
+            return "request " + commit.request() + " was already used in topic '" + commit.topic()
+                    + "' for another commit";
+        }
+        if (!Set.of("DS002", "DS003", "DS005").contains(state)) {
+            return null;
+        }
+        int index = Integer.parseInt(requireNonNull(error.getDetail()));
+        String entry = "entry '" + steps.get(index).key() + "' of topic '" + commit.topic() + "'";
+        return switch (state) {
+            case "DS002" -> entry + " holds no decimal integer";
+            case "DS003" ->
+                "adding " + ((Mutation.Add) commit.mutations().get(index)).delta() + " to " + entry
+                        + " would leave the range of ±" + Limits.MAX_INTEGER;
+            default -> "a transaction cannot write " + entry + ", because the entry has or would get a renewable lease";
+        };
+    }
+
+    @Override
+    public History history(Connection connection, String topic, Version after, int limit) throws SQLException {
+        return call(
+                connection,
+                history,
+                false,
+                arguments -> arguments
+                        .text(topic)
+                        .bigint(after.revision())
+                        .integer(limit)
+                        .integer(MAX_HISTORY_BYTES),
+                rows -> PostgresReplies.history(rows, after));
+    }
+
+    @Override
+    public List<Renewal> renew(Connection connection, List<Lease> leases, Locking locking) throws SQLException {
+        String outcomes = call(
+                connection,
+                renew,
+                false,
+                arguments -> arguments
+                        .texts(leases.stream().map(Lease::topic).toList())
+                        .byteArrays(StoredText.encode(
+                                leases.stream().map(Lease::key).toList()))
+                        .byteArrays(
+                                StoredText.encode(leases.stream().map(Lease::id).toList()))
+                        .millis(locking.timeout()),
+                row -> only(row).getString(1));
+        return outcomes.chars()
+                .mapToObj(letter -> letter == 'r' ? Renewal.RENEWED : letter == 'b' ? Renewal.BUSY : Renewal.GONE)
+                .toList();
+    }
+
+    @Override
+    public void lock(Connection connection, List<String> topics, Locking locking) throws SQLException {
+        call(connection, lock, true, arguments -> arguments.texts(topics).millis(locking.timeout()), ResultSet::next);
+    }
+
+    @Override
+    public Version raiseFence(Connection connection, String topic, String name, Version token, Locking locking)
+            throws SQLException {
+        return call(
+                connection,
+                raiseFence,
+                true,
+                arguments -> arguments
+                        .text(topic)
+                        .bytes(StoredText.encode(name))
+                        .bigint(token.epoch())
+                        .bigint(token.revision())
+                        .bigint(token.link())
+                        .millis(locking.timeout()),
+                row -> PostgresReplies.version(only(row)));
+    }
+
+    @Override
+    public Pulse heartbeat(Connection connection, Collection<String> topics) throws SQLException {
+        return call(
+                connection,
+                heartbeat,
+                false,
+                arguments -> arguments.texts(topics),
+                row -> PostgresReplies.heartbeat(only(row), schema));
+    }
+
+    @Override
+    public Sweep sweep(Connection connection, Duration secondLook, Locking locking) throws SQLException {
+        return call(
+                connection,
+                sweep,
+                false,
+                arguments -> arguments.integer(MAX_SWEEP).millis(secondLook).millis(locking.timeout()),
+                PostgresReplies::sweep);
+    }
+
+    @Override
+    public void send(Connection connection, String channel, List<String> lines) throws SQLException {
+        List<String> messages = new ArrayList<>();
+        StringBuilder message = new StringBuilder();
+        for (String line : lines) {
+            if (message.length() + line.length() > MAX_MESSAGE) {
+                messages.add(message.toString());
+                message.setLength(0);
+            }
+            message.append(line).append('\n');
+        }
+        messages.add(message.toString());
+        try (PreparedStatement statement =
+                connection.prepareStatement("SELECT pg_notify(?, message) FROM unnest(?) message")) {
+            new PostgresArguments(statement).text(channel).texts(messages);
+            statement.execute();
+        }
+    }
+
+    @Override
+    public void listen(Connection connection, String channel) throws SQLException {
+        try (Statement statement = connection.createStatement()) {
+            statement.execute("UNLISTEN *; LISTEN " + PostgresSchema.quote(channel));
+        }
+    }
+
+    @Override
+    public List<String> receive(Connection connection, Duration timeout) throws SQLException {
+        int millis = (int) Math.max(1, timeout.toMillis()); // 0 would wait for ever
+        PGNotification[] notifications = connection.unwrap(PGConnection.class).getNotifications(millis);
+        return notifications == null
+                ? List.of()
+                : Stream.of(notifications)
+                        .flatMap(message -> message.getParameter().lines())
+                        .toList();
+    }
+
+    @Override
+    public String channel() {
+        return "distsync_" + Integer.toHexString(schema.hashCode());
+    }
+
+    @Override
+    public Map<String, String> describe(Connection connection) throws SQLException {
+        try (PreparedStatement statement = connection.prepareStatement(DESCRIBE);
+                ResultSet row = only(statement.executeQuery())) {
+            Map<String, String> facts = new HashMap<>(Map.of("schema", schema));
+            for (int column = 1; column <= row.getMetaData().getColumnCount(); column++) {
+                facts.put(row.getMetaData().getColumnLabel(column), row.getString(column));
+            }
+            return facts;
+        }
+    }
+
+    @Override
+    public boolean isFromServer(SQLException error) {
+        return error instanceof PSQLException postgres && postgres.getServerErrorMessage() != null;
+    }
+
+    @Override
+    public ErrorKind classify(SQLException error) {
+        String state = String.valueOf(error.getSQLState());
+        if (state.equals("55P03")) {
+            return ErrorKind.LOCKED;
+        }
+        if (state.equals("25006")) {
+            return ErrorKind.READ_ONLY;
+        }
+        // Invalid data, violated constraints, missing objects or privileges, exceeded limits, and damaged topics.
+        return Stream.of("22", "23", "3F", "42", "54", "DS").anyMatch(state::startsWith)
+                ? ErrorKind.PERMANENT
+                : ErrorKind.TRANSIENT;
+    }
+
+    /**
+     * Calls a function. At a higher isolation level than {@code READ COMMITTED}, a call that waits for a head would fail.
+     * The level is set for each transaction, because behind a pooler a setting of the session would reach the application.
+     */
+    private <R> R call(Connection connection, String call, boolean joined, Binder binder, Reader<R> reader)
+            throws SQLException {
+        boolean begins = !joined && !readsCommitted;
+        String sql = begins ? "BEGIN ISOLATION LEVEL READ COMMITTED; " + call + "; COMMIT" : call;
+        try (PreparedStatement statement = connection.prepareStatement(sql)) {
+            binder.bind(new PostgresArguments(statement));
+            if (!statement.execute()) {
+                statement.getMoreResults();
+            }
+            return reader.read(statement.getResultSet());
+        } catch (SQLException e) {
+            if (begins) {
+                rollBack(connection, e);
+            }
+            throw e;
+        }
+    }
+
+    /** Ends a transaction that a {@code BEGIN} statement has started. */
+    static void rollBack(Connection connection, SQLException cause) {
+        try (Statement statement = connection.createStatement()) {
+            statement.execute("ROLLBACK");
+        } catch (SQLException e) {
+            cause.addSuppressed(e);
+        }
+    }
+
+    private static ResultSet only(ResultSet rows) throws SQLException {
+        if (!rows.next()) {
+            throw new SQLException("the reply has no row");
+        }
+        return rows;
+    }
+}

@@ -1,0 +1,189 @@
+package io.distsync.backend.jdbc;
+
+import static java.util.Objects.requireNonNull;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.sql.Connection;
+import java.sql.PreparedStatement;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.sql.Statement;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Finds, creates and checks the tables and functions in PostgreSQL. */
+final class PostgresSchema {
+
+    static final int OLDEST_SERVER = 14;
+    static final int LAYOUT = 1;
+
+    private static final Logger log = LoggerFactory.getLogger(PostgresSchema.class);
+
+    private static final String SCRIPT = "postgresql/V1__distsync.sql";
+    private static final String SCRIPT_LOCATION = "classpath:io/distsync/backend/jdbc/" + SCRIPT;
+    private static final String INSUFFICIENT_PRIVILEGE = "42501";
+
+    /** The key of the advisory lock that serializes the creation. It is "distsync" in ASCII. */
+    private static final long CREATION_LOCK = 0x6469737473796E63L;
+
+    /** Selects the given schema, or else the first schema of the search path that has the tables. */
+    private static final String FIND = """
+            SELECT n.nspname FROM pg_catalog.pg_class c JOIN pg_catalog.pg_namespace n ON n.oid = c.relnamespace
+            WHERE c.relname = 'sync_store' AND coalesce(n.nspname = ?::text, n.nspname = ANY (current_schemas(false)))
+            ORDER BY array_position(current_schemas(false), n.nspname) LIMIT 1""";
+
+    private static final String MISSING_PRIVILEGES = """
+            SELECT string_agg(privilege || ' on ' || c.relname, ', ')
+            FROM pg_catalog.pg_class c JOIN pg_catalog.pg_namespace n ON n.oid = c.relnamespace,
+                unnest(ARRAY['SELECT', 'INSERT', 'UPDATE', 'DELETE']) privilege
+            WHERE n.nspname = ?::text AND c.relname IN ('sync_store', 'sync_topic', 'sync_entry', 'sync_log', 'sync_fence')
+                AND NOT has_table_privilege(c.oid, privilege)""";
+
+    /** A function keeps its search path when its schema is renamed or copied, and would then use other tables. */
+    private static final String USES_OWN_TABLES = """
+            SELECT count(*) FROM pg_catalog.pg_proc p JOIN pg_catalog.pg_namespace n ON n.oid = p.pronamespace
+            WHERE n.nspname = ?::text AND p.proname = 'sync_commit'
+                AND 'search_path=' || quote_ident(n.nspname) || ', pg_temp' = ANY (p.proconfig)""";
+
+    private PostgresSchema() {}
+
+    /** Implements {@link Dialect#open}. */
+    static Dialect open(Connection connection, JdbcSettings settings) throws SQLException {
+        if ("true".equals(queryText(connection, "SELECT pg_is_in_recovery()::text"))) {
+            throw new SQLException("the server is a standby, but distsync needs the primary", "25006");
+        }
+        String schema = queryText(connection, FIND, settings.schema());
+        if (schema == null) {
+            schema = create(connection, settings);
+        }
+        check(connection, schema);
+        // A client that stops reading a large reply would hold its locks for ever.
+        queryText(connection, "SELECT set_config('tcp_user_timeout', '10s', false)");
+        return new PostgresDialect(
+                schema, "read committed".equals(queryText(connection, "SHOW default_transaction_isolation")));
+    }
+
+    /** Throws if this release cannot use a store with these layouts. */
+    static void checkLayout(String schema, int layout, int oldestLayout) {
+        if (layout < LAYOUT || oldestLayout > LAYOUT) {
+            throw new JdbcSetupException(
+                    JdbcSetupException.Problem.UNKNOWN_LAYOUT,
+                    "the distsync tables in schema " + quote(schema) + " have layout " + layout
+                            + ", but this release supports layout " + LAYOUT);
+        }
+    }
+
+    /** Returns the name as a quoted identifier. */
+    static String quote(String name) {
+        return '"' + name.replace("\"", "\"\"") + '"';
+    }
+
+    private static String create(Connection connection, JdbcSettings settings) throws SQLException {
+        String schema =
+                settings.schema() != null ? settings.schema() : queryText(connection, "SELECT current_schema()");
+        if (schema == null) {
+            throw new JdbcSetupException(
+                    JdbcSetupException.Problem.MISSING_SCHEMA,
+                    "the search path of the database user contains no schema that exists and that the user may use");
+        }
+        String missing = "schema " + quote(schema) + " has no distsync tables";
+        if (!settings.createSchema()) {
+            throw new JdbcSetupException(
+                    JdbcSetupException.Problem.MISSING_SCHEMA, missing + "; create them with " + SCRIPT_LOCATION);
+        }
+        try (Statement statement = connection.createStatement()) {
+            statement.setEscapeProcessing(false);
+            statement.execute("BEGIN ISOLATION LEVEL READ COMMITTED");
+            statement.execute("SELECT pg_advisory_xact_lock(" + CREATION_LOCK + ")");
+            boolean absent = queryText(connection, FIND, schema) == null;
+            if (absent) {
+                if (queryText(connection, "SELECT nspname FROM pg_catalog.pg_namespace WHERE nspname = ?::text", schema)
+                        == null) {
+                    statement.execute("CREATE SCHEMA " + quote(schema));
+                }
+                statement.execute("SET LOCAL search_path = " + quote(schema));
+                statement.execute(script());
+            }
+            statement.execute("COMMIT");
+            if (absent) {
+                JdbcLogEvent.SCHEMA_CREATED.on(log).log("Created the distsync tables in schema {}", quote(schema));
+            }
+            return schema;
+        } catch (SQLException e) {
+            PostgresDialect.rollBack(connection, e);
+            // Class 42 covers missing privileges and objects of another application with the same names.
+            if (String.valueOf(e.getSQLState()).startsWith("42") || "3F000".equals(e.getSQLState())) {
+                throw new JdbcSetupException(
+                        JdbcSetupException.Problem.MISSING_SCHEMA,
+                        missing + ", and creating them failed: " + Database.reason(e) + "; create them with "
+                                + SCRIPT_LOCATION,
+                        e);
+            }
+            throw e;
+        }
+    }
+
+    private static void check(Connection connection, String schema) throws SQLException {
+        String lacking = queryText(connection, MISSING_PRIVILEGES, schema);
+        if (lacking != null) {
+            throw new JdbcSetupException(
+                    JdbcSetupException.Problem.MISSING_PRIVILEGE,
+                    "the database user lacks privileges in schema " + quote(schema) + ": " + lacking);
+        }
+        try (Statement statement = connection.createStatement();
+                ResultSet row =
+                        statement.executeQuery("SELECT layout, oldest_layout FROM " + quote(schema) + ".sync_store")) {
+            if (!row.next()) {
+                throw new SQLException("sync_store is empty, as it is while a dump is being restored", "55000");
+            }
+            checkLayout(schema, row.getInt(1), row.getInt(2));
+        } catch (SQLException e) {
+            if (INSUFFICIENT_PRIVILEGE.equals(e.getSQLState())) {
+                throw new JdbcSetupException(
+                        JdbcSetupException.Problem.MISSING_PRIVILEGE,
+                        "the database user lacks USAGE on schema " + quote(schema),
+                        e);
+            }
+            throw e;
+        }
+        if ("0".equals(queryText(connection, USES_OWN_TABLES, schema))) {
+            throw new JdbcSetupException(
+                    JdbcSetupException.Problem.UNKNOWN_LAYOUT,
+                    "the distsync functions in schema " + quote(schema) + " are missing or belong to another schema; "
+                            + "after renaming or copying a schema, run the last DO block of " + SCRIPT_LOCATION
+                            + " in it");
+        }
+    }
+
+    private static @Nullable String queryText(Connection connection, String sql) throws SQLException {
+        try (PreparedStatement statement = connection.prepareStatement(sql)) {
+            return firstValue(statement);
+        }
+    }
+
+    private static @Nullable String queryText(Connection connection, String sql, @Nullable String argument)
+            throws SQLException {
+        try (PreparedStatement statement = connection.prepareStatement(sql)) {
+            statement.setString(1, argument);
+            return firstValue(statement);
+        }
+    }
+
+    private static @Nullable String firstValue(PreparedStatement statement) throws SQLException {
+        try (ResultSet rows = statement.executeQuery()) {
+            return rows.next() ? rows.getString(1) : null;
+        }
+    }
+
+    static String script() {
+        try (InputStream script = requireNonNull(PostgresSchema.class.getResourceAsStream(SCRIPT), SCRIPT)) {
+            return new String(script.readAllBytes(), StandardCharsets.UTF_8);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+}

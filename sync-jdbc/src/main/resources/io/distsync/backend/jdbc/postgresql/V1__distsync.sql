@@ -1,0 +1,776 @@
+-- distsync, layout 1, for PostgreSQL 14 and later. The script creates its objects in the current schema.
+--
+-- Run it in one transaction, as Flyway does. With Liquibase, set splitStatements to false. With psql, pass
+-- --single-transaction. A running node needs USAGE on the schema, and SELECT, INSERT, UPDATE and DELETE on the tables.
+--
+-- Times are milliseconds since 1970 by the clock of the server. A topic is "prefix|name", or the name if the prefix is
+-- empty. Keys, lease ids and fence names have two bytes for each UTF-16 code unit, high byte first. They therefore
+-- sort like Java strings and can hold any character.
+
+-- Tables -------------------------------------------------------------------------------------------------------------
+--
+-- No index covers a column that a plain update changes, so PostgreSQL can update rows within their page.
+
+CREATE TABLE sync_store (
+    singleton     boolean PRIMARY KEY DEFAULT true CHECK (singleton),
+    layout        integer NOT NULL,
+    oldest_layout integer NOT NULL, -- nodes of this layout can still use the store
+    incarnation   bigint NOT NULL,  -- the incarnation in which the leases received their grace period
+    dropped_epoch bigint NOT NULL   -- the highest epoch of any dropped topic
+);
+
+CREATE TABLE sync_topic (
+    topic            text COLLATE "C" PRIMARY KEY,
+    epoch            bigint NOT NULL,           -- the head: epoch, revision and link
+    revision         bigint NOT NULL DEFAULT 0,
+    link             bigint NOT NULL DEFAULT 0,
+    next_epoch       bigint NOT NULL,           -- the epoch of the next change
+    incarnation      bigint NOT NULL,           -- the incarnation in which next_epoch was chosen
+    base_epoch       bigint NOT NULL,           -- the position before the oldest logged change
+    base_revision    bigint NOT NULL DEFAULT 0,
+    base_link        bigint NOT NULL DEFAULT 0,
+    horizon          bigint NOT NULL DEFAULT 0, -- a commit that knows only an older epoch is too old
+    retained_changes bigint NOT NULL DEFAULT 1000,
+    retained_millis  bigint NOT NULL DEFAULT 0,
+    idle_millis      bigint,                    -- null if the topic is never idle
+    used_at          bigint NOT NULL,
+    review_at        bigint,                    -- the time of the next check for idleness
+    log_payloads     boolean NOT NULL DEFAULT true,
+    had_leases       boolean NOT NULL DEFAULT false
+) WITH (fillfactor = 50, autovacuum_vacuum_scale_factor = 0, autovacuum_vacuum_threshold = 1000);
+
+CREATE INDEX sync_topic_review ON sync_topic (review_at) WHERE review_at IS NOT NULL;
+
+CREATE TABLE sync_entry (
+    topic     text COLLATE "C",
+    key       bytea,
+    epoch     bigint NOT NULL,
+    revision  bigint NOT NULL,
+    link      bigint NOT NULL,
+    deadline  bigint, -- this column and the next three are null without a lease
+    ttl       bigint,
+    renewable boolean,
+    lease     bytea,
+    payload   bytea NOT NULL,
+    PRIMARY KEY (topic, key)
+) WITH (fillfactor = 85, autovacuum_vacuum_scale_factor = 0.01, autovacuum_vacuum_threshold = 5000);
+
+CREATE INDEX sync_entry_deadline ON sync_entry (deadline) WHERE deadline IS NOT NULL;
+
+-- One row for each commit. The log is also the request memory. The links of a commit are consecutive numbers.
+CREATE TABLE sync_log (
+    topic          text COLLATE "C",
+    revision       bigint,           -- the version of the last change
+    epoch          bigint NOT NULL,
+    link           bigint NOT NULL,
+    previous_epoch bigint NOT NULL,  -- the head before the commit
+    previous_link  bigint NOT NULL,
+    sender         bigint,           -- the request id and the digest are null for an expiry
+    sequence       bigint,
+    digest         bigint,
+    logged_at      bigint NOT NULL,
+    payload_bytes  integer NOT NULL,
+    kinds          text NOT NULL,    -- for each mutation: p(ut), s(equential put), a(dd), d(elete) or e(xpiry)
+    keys           bytea[] NOT NULL, -- the key or the prefix of each mutation
+    replaced       bigint[] NOT NULL, -- the earlier version of each key as three numbers, zeros if it was absent
+    sums           bigint[] NOT NULL, -- the result of each addition
+    headers        bytea,
+    payloads       bytea[],          -- null in a keys-only log
+    PRIMARY KEY (topic, revision)
+) WITH (autovacuum_vacuum_scale_factor = 0.01, autovacuum_vacuum_threshold = 5000);
+
+CREATE INDEX sync_log_request ON sync_log (sender, sequence) WHERE sender IS NOT NULL;
+
+CREATE TABLE sync_fence (
+    topic    text COLLATE "C",
+    name     bytea,
+    epoch    bigint NOT NULL,
+    revision bigint NOT NULL,
+    link     bigint NOT NULL,
+    PRIMARY KEY (topic, name)
+) WITH (fillfactor = 50);
+
+-- A row in the reply to a read or a commit. The tag selects the meaning:
+--   committed  the last change, or the head; previous_link, replaced and sums as in sync_log, if there are changes
+--   conflict   the head
+--   too old    the head
+--   failed     the check with this index (from 0), with its entry or the recorded token
+--   page       the head after the selection; index is 1 if the node should report that it uses the topic
+--   entry      a selected entry
+--   overdue    a selected entry that must expire first
+CREATE TYPE sync_reply AS (
+    tag text, index integer, epoch bigint, revision bigint, link bigint,
+    key bytea, payload bytea, lease bytea, previous_link bigint, replaced bigint[], sums bigint[]
+);
+
+-- Time and identity --------------------------------------------------------------------------------------------------
+
+-- now() would be the start of the transaction, which may have waited for a lock since then.
+CREATE FUNCTION sync_now() RETURNS bigint LANGUAGE sql AS $$
+    SELECT (date_part('epoch', clock_timestamp()) * 1000)::bigint
+$$;
+
+-- Changes with each event that can lose commits: a restart, the promotion of a standby and the restore of a dump.
+CREATE FUNCTION sync_incarnation() RETURNS bigint LANGUAGE sql STABLE AS $$
+    SELECT (date_part('epoch', pg_postmaster_start_time()) * 1000000)::bigint
+        # pg_relation_filenode('sync_topic')::bigint
+$$;
+
+-- A positive number that leaves room for the links of a commit. It does not depend on the seed of the session.
+CREATE FUNCTION sync_random_link() RETURNS bigint LANGUAGE sql AS $$
+    SELECT uuid_hash_extended(gen_random_uuid(), 0) & 4611686018427387903
+$$;
+
+-- In a new incarnation, renewable leases do not end until sync_sweep has given them their grace period.
+CREATE FUNCTION sync_is_overdue(p_deadline bigint, p_renewable boolean, p_now bigint) RETURNS boolean
+LANGUAGE plpgsql STABLE AS $$
+BEGIN
+    IF p_deadline IS NULL OR p_deadline > p_now THEN
+        RETURN false;
+    END IF;
+    RETURN NOT p_renewable OR (SELECT incarnation FROM sync_store WHERE singleton) = sync_incarnation();
+END $$;
+
+-- A followed topic reports its use at least twice in its idle time.
+CREATE FUNCTION sync_needs_use(p_topic sync_topic, p_now bigint) RETURNS boolean LANGUAGE sql IMMUTABLE AS $$
+    SELECT p_topic.idle_millis IS NOT NULL AND p_now - p_topic.used_at >= least(p_topic.idle_millis / 2, 60000)
+$$;
+
+CREATE FUNCTION sync_require_primary() RETURNS boolean LANGUAGE plpgsql STABLE AS $$
+BEGIN
+    IF pg_is_in_recovery() THEN
+        RAISE read_only_sql_transaction USING MESSAGE = 'the server is a standby, but distsync needs the primary';
+    END IF;
+    RETURN true;
+END $$;
+
+-- Locks --------------------------------------------------------------------------------------------------------------
+
+-- Prepares the transaction for a write. A joined transaction belongs to the application, and the timeout limits how
+-- long it may stay idle while it holds a lock. Otherwise, the timeout limits the wait for a lock.
+CREATE FUNCTION sync_begin(p_joined boolean, p_timeout integer) RETURNS boolean LANGUAGE plpgsql AS $$
+DECLARE
+    v_setting text;
+BEGIN
+    IF NOT p_joined THEN
+        v_setting := set_config('lock_timeout', p_timeout::text, true);
+    ELSIF current_setting('idle_in_transaction_session_timeout') = '0' THEN
+        v_setting := set_config('idle_in_transaction_session_timeout', p_timeout::text, true);
+    END IF;
+    IF current_setting('synchronous_commit') = 'off' THEN -- a crash recovery keeps the incarnation
+        v_setting := set_config('synchronous_commit', 'on', true);
+    END IF;
+    RETURN true;
+END $$;
+
+-- Locks the head of a topic, and creates the topic if necessary. Every write to a topic starts here, so revisions
+-- follow the order of the commits without gaps. The arguments are the newest version that the sender knows.
+CREATE FUNCTION sync_lock_head(p_topic text, p_epoch bigint, p_revision bigint) RETURNS sync_topic
+LANGUAGE plpgsql AS $$
+DECLARE
+    head      sync_topic;
+    v_dropped bigint;
+    v_epoch   bigint;
+BEGIN
+    LOOP
+        SELECT * INTO head FROM sync_topic WHERE topic = p_topic FOR NO KEY UPDATE;
+        EXIT WHEN FOUND;
+        INSERT INTO sync_topic (topic, epoch, next_epoch, base_epoch, incarnation, used_at)
+            VALUES (p_topic, 0, 0, 0, sync_incarnation(), sync_now()) ON CONFLICT DO NOTHING;
+        CONTINUE WHEN NOT FOUND;
+        IF EXISTS (SELECT FROM sync_entry WHERE topic = p_topic)
+                OR EXISTS (SELECT FROM sync_log WHERE topic = p_topic) THEN
+            RAISE SQLSTATE 'DS001' USING MESSAGE = 'sync_entry or sync_log has rows of the topic, but sync_topic has none';
+        END IF;
+        -- Read after the insert, which may have waited for the drop of this topic.
+        SELECT dropped_epoch INTO STRICT v_dropped FROM sync_store WHERE singleton;
+        v_epoch := greatest(sync_now(), v_dropped + 1, p_epoch + 1);
+        UPDATE sync_topic SET epoch = v_epoch, next_epoch = v_epoch, base_epoch = v_epoch,
+                horizon = CASE WHEN v_dropped > 0 OR p_epoch > 0 THEN v_epoch ELSE 0 END
+            WHERE topic = p_topic RETURNING * INTO head;
+        RETURN head;
+    END LOOP;
+    IF head.incarnation <> sync_incarnation()
+            OR p_epoch > head.epoch OR p_epoch = head.epoch AND p_revision > head.revision THEN
+        UPDATE sync_topic SET next_epoch = greatest(sync_now(), next_epoch + 1, p_epoch + 1),
+                incarnation = sync_incarnation()
+            WHERE topic = p_topic RETURNING * INTO head;
+    END IF;
+    RETURN head;
+END $$;
+
+-- The lock is advisory, because the fence may have no row yet. Writers lock fences before heads.
+CREATE FUNCTION sync_lock_fence(p_topic text, p_name bytea) RETURNS void LANGUAGE plpgsql AS $$
+BEGIN
+    PERFORM pg_advisory_xact_lock(hashtextextended(p_topic || ' ' || encode(p_name, 'hex'), 'sync_fence'::regclass::bigint));
+END $$;
+
+CREATE FUNCTION sync_store_fence(p_topic text, p_name bytea, p_epoch bigint, p_revision bigint, p_link bigint)
+RETURNS void LANGUAGE plpgsql AS $$
+BEGIN
+    INSERT INTO sync_fence AS f VALUES (p_topic, p_name, p_epoch, p_revision, p_link)
+        ON CONFLICT (topic, name) DO UPDATE SET epoch = p_epoch, revision = p_revision, link = p_link
+        WHERE (f.epoch, f.revision) < (p_epoch, p_revision);
+END $$;
+
+-- Locks the heads in the given order, for a joined transaction.
+CREATE FUNCTION sync_lock(p_topics text[], p_timeout integer) RETURNS void LANGUAGE plpgsql AS $$
+DECLARE
+    v_topic text;
+BEGIN
+    PERFORM sync_begin(true, p_timeout);
+    FOREACH v_topic IN ARRAY p_topics LOOP
+        PERFORM sync_lock_head(v_topic, 0, 0);
+    END LOOP;
+END $$;
+
+-- Raises a fence for a joined transaction, and returns the recorded token.
+CREATE FUNCTION sync_raise_fence(
+    p_topic text, p_name bytea, p_epoch bigint, p_revision bigint, p_link bigint, p_timeout integer)
+RETURNS SETOF sync_fence LANGUAGE plpgsql AS $$
+BEGIN
+    PERFORM sync_begin(true, p_timeout);
+    PERFORM sync_lock_fence(p_topic, p_name);
+    PERFORM sync_store_fence(p_topic, p_name, p_epoch, p_revision, p_link);
+    RETURN QUERY SELECT * FROM sync_fence WHERE topic = p_topic AND name = p_name;
+END $$;
+
+-- Log and expiry. The caller holds the head. -------------------------------------------------------------------------
+
+-- Trims whole commits beyond the retention, at most 2,048 changes at a time.
+CREATE FUNCTION sync_trim(head sync_topic, p_now bigint) RETURNS void LANGUAGE plpgsql AS $$
+DECLARE
+    v_last bigint := least(head.revision - head.retained_changes, head.base_revision + 2048);
+    base   record;
+BEGIN
+    IF v_last <= head.base_revision THEN
+        RETURN;
+    END IF;
+    IF head.retained_millis > 0 THEN
+        v_last := coalesce((
+            SELECT revision - 1 FROM sync_log
+            WHERE topic = head.topic AND revision > head.base_revision AND revision <= v_last
+                AND p_now - logged_at < head.retained_millis
+            ORDER BY revision LIMIT 1), v_last);
+    END IF;
+    WITH trimmed AS (
+        DELETE FROM sync_log WHERE topic = head.topic AND revision > head.base_revision AND revision <= v_last
+        RETURNING epoch, revision, link)
+    SELECT * INTO base FROM trimmed ORDER BY revision DESC LIMIT 1;
+    IF NOT FOUND AND v_last = head.base_revision + 2048 THEN -- someone else has deleted the start of the log
+        SELECT epoch, revision, link INTO base FROM sync_log
+            WHERE topic = head.topic AND revision > v_last ORDER BY revision LIMIT 1;
+        DELETE FROM sync_log WHERE topic = head.topic AND revision = base.revision;
+    END IF;
+    IF FOUND THEN
+        UPDATE sync_topic SET base_epoch = base.epoch, base_revision = base.revision, base_link = base.link
+            WHERE topic = head.topic;
+    END IF;
+END $$;
+
+-- Expires the overdue entries among the keys, each in a commit of its own, and returns the new head.
+CREATE FUNCTION sync_expire(head sync_topic, p_keys bytea[], p_now bigint) RETURNS sync_topic LANGUAGE plpgsql AS $$
+DECLARE
+    v_start bigint := head.revision;
+    v_key   bytea;
+    v_link  bigint;
+    expired record;
+BEGIN
+    FOREACH v_key IN ARRAY p_keys LOOP
+        -- A concurrent renewal locks the row, and PostgreSQL then evaluates the condition again.
+        DELETE FROM sync_entry
+            WHERE topic = head.topic AND key = v_key AND sync_is_overdue(deadline, renewable, p_now)
+            RETURNING epoch, revision, link INTO expired;
+        CONTINUE WHEN NOT FOUND;
+        v_link := sync_random_link() + 1;
+        INSERT INTO sync_log VALUES (
+            head.topic, head.revision + 1, head.next_epoch, v_link, head.epoch, head.link, NULL, NULL, NULL, p_now, 0,
+            'e', ARRAY[v_key], ARRAY[expired.epoch, expired.revision, expired.link], '{}', NULL, NULL);
+        head.epoch := head.next_epoch;
+        head.revision := head.revision + 1;
+        head.link := v_link;
+    END LOOP;
+    IF head.revision > v_start THEN
+        UPDATE sync_topic SET epoch = head.epoch, revision = head.revision, link = head.link WHERE topic = head.topic;
+        IF head.revision / 128 > v_start / 128 THEN
+            PERFORM sync_trim(head, p_now);
+            SELECT * INTO head FROM sync_topic WHERE topic = head.topic;
+        END IF;
+    END IF;
+    RETURN head;
+END $$;
+
+-- Reads --------------------------------------------------------------------------------------------------------------
+--
+-- A selection is a list of keys, or else the keys from p_low (inclusive) to p_high (exclusive, null for no bound).
+-- A negative limit selects in descending order.
+
+CREATE FUNCTION sync_entry_reply(entry sync_entry, p_now bigint) RETURNS sync_reply LANGUAGE sql STABLE AS $$
+    SELECT ROW(
+        CASE WHEN entry.deadline <= p_now AND sync_is_overdue(entry.deadline, entry.renewable, p_now)
+            THEN 'overdue' ELSE 'entry' END,
+        NULL, entry.epoch, entry.revision, entry.link, entry.key, entry.payload, entry.lease, NULL, NULL, NULL)::sync_reply
+$$;
+
+CREATE FUNCTION sync_head_reply(p_tag text, p_index integer, p_epoch bigint, p_revision bigint, p_link bigint)
+RETURNS sync_reply LANGUAGE sql IMMUTABLE AS $$
+    SELECT ROW(p_tag, p_index, p_epoch, p_revision, p_link, NULL, NULL, NULL, NULL, NULL, NULL)::sync_reply
+$$;
+
+-- The function is stable, so all its queries use one snapshot.
+CREATE FUNCTION sync_select(p_topic text, p_keys bytea[], p_low bytea, p_high bytea, p_limit integer, p_now bigint)
+RETURNS SETOF sync_reply LANGUAGE plpgsql STABLE AS $$
+DECLARE
+    v_high bytea := coalesce(p_high, decode(repeat('ff', 2049), 'hex')); -- above the longest key
+BEGIN
+    IF p_keys IS NOT NULL THEN
+        RETURN QUERY SELECT (sync_entry_reply(e, p_now)).* FROM sync_entry e WHERE topic = p_topic AND key = ANY (p_keys);
+    ELSIF p_limit > 0 THEN
+        RETURN QUERY SELECT (sync_entry_reply(e, p_now)).* FROM sync_entry e
+            WHERE topic = p_topic AND key >= p_low AND key < v_high ORDER BY e.key LIMIT p_limit;
+    ELSE
+        RETURN QUERY SELECT (sync_entry_reply(e, p_now)).* FROM sync_entry e
+            WHERE topic = p_topic AND key >= p_low AND key < v_high ORDER BY e.key DESC LIMIT -p_limit;
+    END IF;
+END $$;
+
+-- Reads without a lock. If the reply has an overdue entry, the node calls sync_expire_and_read.
+CREATE FUNCTION sync_read(p_topic text, p_keys bytea[], p_low bytea, p_high bytea, p_limit integer)
+RETURNS SETOF sync_reply LANGUAGE plpgsql STABLE AS $$
+DECLARE
+    v_primary boolean := sync_require_primary();
+    v_now     bigint := sync_now();
+    head      sync_topic;
+BEGIN
+    SELECT * INTO head FROM sync_topic WHERE topic = p_topic;
+    IF FOUND THEN
+        RETURN NEXT sync_head_reply('page', sync_needs_use(head, v_now)::integer, head.epoch, head.revision, head.link);
+        RETURN QUERY SELECT * FROM sync_select(p_topic, p_keys, p_low, p_high, p_limit, v_now);
+    END IF;
+END $$;
+
+-- Expires the overdue entries of a selection, and returns the others. The caller holds the head.
+CREATE FUNCTION sync_select_live(head sync_topic, p_keys bytea[], p_low bytea, p_high bytea, p_limit integer, p_now bigint)
+RETURNS SETOF sync_reply LANGUAGE plpgsql AS $$
+DECLARE
+    v_replies sync_reply[];
+    v_overdue bytea[];
+    reply     sync_reply;
+BEGIN
+    LOOP
+        v_replies := '{}';
+        v_overdue := '{}';
+        FOR reply IN SELECT * FROM sync_select(head.topic, p_keys, p_low, p_high, p_limit, p_now) LOOP
+            IF reply.tag = 'overdue' THEN
+                v_overdue := v_overdue || reply.key;
+            ELSE
+                v_replies := v_replies || reply;
+            END IF;
+        END LOOP;
+        EXIT WHEN cardinality(v_overdue) = 0;
+        head := sync_expire(head, coalesce(p_keys, v_overdue), p_now);
+    END LOOP;
+    RETURN NEXT sync_head_reply('page', 0, head.epoch, head.revision, head.link);
+    FOREACH reply IN ARRAY v_replies LOOP
+        RETURN NEXT reply;
+    END LOOP;
+END $$;
+
+CREATE FUNCTION sync_expire_and_read(
+    p_topic text, p_keys bytea[], p_low bytea, p_high bytea, p_limit integer, p_joined boolean, p_timeout integer)
+RETURNS SETOF sync_reply LANGUAGE plpgsql AS $$
+DECLARE
+    v_begun boolean := sync_begin(p_joined, p_timeout);
+    head    sync_topic := sync_lock_head(p_topic, 0, 0);
+BEGIN
+    RETURN QUERY SELECT * FROM sync_select_live(head, p_keys, p_low, p_high, p_limit, sync_now());
+END $$;
+
+-- Returns the head and the base of a topic, with each commit after a revision. The page ends before it exceeds a
+-- limit, but has at least one commit. The columns of the commit are null if there is none.
+CREATE FUNCTION sync_history(p_topic text, p_after bigint, p_changes integer, p_bytes integer)
+RETURNS TABLE (
+    bounds bigint[], log_payloads boolean, epoch bigint, revision bigint, link bigint, previous_epoch bigint, previous_link bigint,
+    sender bigint, sequence bigint, kinds text, keys bytea[], replaced bigint[], sums bigint[], headers bytea,
+    payloads bytea[])
+LANGUAGE plpgsql STABLE AS $$
+DECLARE
+    v_primary boolean := sync_require_primary();
+    head      sync_topic;
+    v_bounds  bigint[];
+BEGIN
+    SELECT * INTO head FROM sync_topic WHERE topic = p_topic;
+    IF NOT FOUND THEN
+        RETURN;
+    END IF;
+    v_bounds := ARRAY[head.epoch, head.revision, head.link, head.base_epoch, head.base_revision, head.base_link];
+    RETURN QUERY
+        SELECT v_bounds, head.log_payloads, l.epoch, l.revision, l.link, l.previous_epoch, l.previous_link, l.sender,
+            l.sequence, l.kinds, l.keys, l.replaced, l.sums, l.headers, CASE WHEN head.log_payloads THEN l.payloads END
+        FROM (
+            SELECT c.*, row_number() OVER page AS number, sum(c.payload_bytes) OVER page AS bytes
+            FROM sync_log c WHERE c.topic = p_topic AND c.revision > p_after
+            WINDOW page AS (ORDER BY c.revision ROWS UNBOUNDED PRECEDING)
+            ORDER BY c.revision LIMIT p_changes) l
+        WHERE l.number = 1 OR l.revision - p_after <= p_changes AND l.bytes <= p_bytes;
+    IF NOT FOUND THEN
+        bounds := v_bounds;
+        RETURN NEXT;
+    END IF;
+END $$;
+
+-- Commit -------------------------------------------------------------------------------------------------------------
+
+-- Returns the sum of a decimal integer and a delta. The detail of an error is the index of the mutation.
+CREATE FUNCTION sync_sum(p_payload bytea, p_delta bigint, p_index integer) RETURNS bigint LANGUAGE plpgsql AS $$
+DECLARE
+    v_text text := encode(coalesce(p_payload, '0'), 'escape');
+BEGIN
+    IF v_text !~ '^[+-]?0*[0-9]{1,19}$' OR v_text::numeric NOT BETWEEN -9223372036854775808 AND 9223372036854775807 THEN
+        RAISE SQLSTATE 'DS002' USING MESSAGE = 'the entry holds no decimal integer', DETAIL = p_index;
+    ELSIF abs(v_text::numeric + p_delta) > 9007199254740991 THEN
+        RAISE SQLSTATE 'DS003' USING MESSAGE = 'the sum is out of range', DETAIL = p_index;
+    END IF;
+    RETURN v_text::numeric + p_delta;
+END $$;
+
+-- Performs the steps that the package documentation of io.distsync.backend lists.
+CREATE FUNCTION sync_commit(
+    p_topic text, p_sender bigint, p_sequence bigint, p_digest bigint, p_known_epoch bigint, p_known_revision bigint,
+    p_retained_changes bigint, p_retained_millis bigint, p_idle_millis bigint, p_log_payloads boolean,
+    -- For each check: v(ersion), e(xists) or f(ence), the key or the name, and a version as three numbers.
+    p_checks text, p_check_keys bytea[], p_check_versions bigint[],
+    -- For each mutation: the kind and the key as in sync_log, the payload and the delta.
+    p_kinds text, p_keys bytea[], p_payloads bytea[], p_deltas bigint[], p_headers bytea, p_payload_bytes integer,
+    -- For each mutation: k(eep), n(one), r(enewable) or f(ixed), the lease id and the time to live.
+    p_lease_rules text, p_leases bytea[], p_ttls bigint[],
+    -- The selection. If p_select_keys and p_low are null, the reply has no page.
+    p_select_keys bytea[], p_low bytea, p_high bytea, p_limit integer,
+    p_joined boolean, p_timeout integer)
+RETURNS SETOF sync_reply LANGUAGE plpgsql AS $$
+DECLARE
+    v_begun    boolean := sync_begin(p_joined, p_timeout);
+    v_fenced   boolean := strpos(p_checks, 'f') > 0;
+    v_conflict boolean := false;
+    v_replaced bigint[] := '{}';
+    v_sums     bigint[] := '{}';
+    v_now      bigint;
+    v_revision bigint;
+    v_link     bigint;
+    v_kind     text;
+    v_rule     text;
+    v_key      bytea;
+    v_exists   boolean;
+    head       sync_topic;
+    entry      sync_entry;
+    reply      sync_reply;
+    logged     record;
+    recorded   record;
+BEGIN
+    IF v_fenced THEN
+        PERFORM sync_lock_fence(p_topic, name) FROM (
+            SELECT name FROM unnest(p_check_keys, string_to_array(p_checks, NULL)) AS c (name, kind)
+            WHERE kind = 'f' ORDER BY name) fences;
+    END IF;
+    head := sync_lock_head(p_topic, p_known_epoch, p_known_revision);
+    v_now := sync_now();
+
+    <<evaluation>>
+    BEGIN
+        -- 1. A retry receives the original outcome. The concatenation keeps the planner from scanning the topic.
+        SELECT epoch, revision, link, previous_link, digest, kinds, replaced, sums INTO logged FROM sync_log
+            WHERE sender = p_sender AND sequence = p_sequence AND topic || '' = p_topic;
+        IF FOUND THEN
+            IF logged.digest <> p_digest OR logged.kinds <> p_kinds THEN
+                RAISE SQLSTATE 'DS004' USING MESSAGE = 'the request id belongs to another commit';
+            END IF;
+            reply := ROW('committed', NULL, logged.epoch, logged.revision, logged.link, NULL, NULL, NULL,
+                logged.previous_link, logged.replaced, logged.sums);
+            RETURN NEXT reply;
+            EXIT evaluation;
+        END IF;
+
+        -- 2. The log may no longer hold an earlier attempt.
+        IF NOT p_joined AND (p_known_epoch < head.horizon OR head.base_revision > 0 AND (p_known_epoch < head.base_epoch
+                OR p_known_epoch = head.base_epoch AND p_known_revision < head.base_revision)) THEN
+            RETURN NEXT sync_head_reply('too old', NULL, head.epoch, head.revision, head.link);
+            IF head.revision = 0 AND head.idle_millis IS NULL AND p_idle_millis IS NOT NULL THEN
+                UPDATE sync_topic SET idle_millis = p_idle_millis, review_at = v_now WHERE topic = p_topic;
+            END IF;
+            RETURN;
+        END IF;
+
+        -- 3. Adopt the options, and expire the overdue entries that the commit names.
+        IF head.retained_changes <> p_retained_changes OR head.retained_millis <> p_retained_millis
+                OR head.idle_millis IS DISTINCT FROM p_idle_millis OR head.log_payloads <> p_log_payloads THEN
+            UPDATE sync_topic SET retained_changes = p_retained_changes, retained_millis = p_retained_millis,
+                    idle_millis = p_idle_millis, log_payloads = p_log_payloads, used_at = v_now,
+                    review_at = v_now + p_idle_millis
+                WHERE topic = p_topic RETURNING * INTO head;
+        END IF;
+        IF head.had_leases THEN
+            FOR i IN 1 .. length(p_checks) + length(p_kinds) LOOP
+                CONTINUE WHEN substr(p_checks || p_kinds, i, 1) IN ('f', 's');
+                v_key := coalesce(p_check_keys[i], p_keys[i - length(p_checks)]);
+                head := sync_expire(head, ARRAY[v_key], v_now);
+            END LOOP;
+        END IF;
+
+        -- 4. Evaluate every check.
+        FOR i IN 1 .. length(p_checks) LOOP
+            v_kind := substr(p_checks, i, 1);
+            IF v_kind = 'f' THEN
+                SELECT epoch, revision, link INTO recorded FROM sync_fence
+                    WHERE topic = p_topic AND name = p_check_keys[i]
+                        AND (epoch, revision) > (p_check_versions[3 * i - 2], p_check_versions[3 * i - 1]);
+                CONTINUE WHEN NOT FOUND;
+                RETURN NEXT sync_head_reply('failed', i - 1, recorded.epoch, recorded.revision, recorded.link);
+            ELSE
+                SELECT epoch, revision, link INTO recorded FROM sync_entry WHERE topic = p_topic AND key = p_check_keys[i];
+                CONTINUE WHEN CASE WHEN v_kind = 'e' THEN FOUND
+                    ELSE coalesce(recorded.epoch, 0) = p_check_versions[3 * i - 2]
+                        AND coalesce(recorded.revision, 0) = p_check_versions[3 * i - 1]
+                        AND coalesce(recorded.link, 0) = p_check_versions[3 * i] END;
+                SELECT * INTO entry FROM sync_entry WHERE topic = p_topic AND key = p_check_keys[i];
+                reply := ROW('failed', i - 1, entry.epoch, entry.revision, entry.link, entry.key, entry.payload,
+                    entry.lease, NULL, NULL, NULL);
+                RETURN NEXT reply;
+            END IF;
+            v_conflict := true;
+        END LOOP;
+
+        -- 5. Raise the fences. A failed addition rolls the transaction back.
+        IF v_fenced AND NOT v_conflict THEN
+            FOR i IN 1 .. length(p_checks) LOOP
+                CONTINUE WHEN substr(p_checks, i, 1) <> 'f';
+                PERFORM sync_store_fence(p_topic, p_check_keys[i],
+                    p_check_versions[3 * i - 2], p_check_versions[3 * i - 1], p_check_versions[3 * i]);
+            END LOOP;
+        END IF;
+
+        -- 6. Apply the mutations in order.
+        v_revision := head.revision;
+        v_link := sync_random_link();
+        FOR i IN 1 .. CASE WHEN v_conflict THEN 0 ELSE length(p_kinds) END LOOP
+            v_kind := substr(p_kinds, i, 1);
+            v_rule := substr(p_lease_rules, i, 1);
+            v_key := p_keys[i];
+            IF v_kind = 's' THEN -- the digit d is the code unit 003d
+                v_key := v_key || decode('003' || array_to_string(
+                    string_to_array(lpad((v_revision + 1)::text, 19, '0'), NULL), '003'), 'hex');
+            END IF;
+            SELECT topic, key, epoch, revision, link, deadline, ttl, renewable, lease, CASE WHEN v_kind = 'a' THEN payload END
+                INTO entry FROM sync_entry WHERE topic = p_topic AND key = v_key;
+            v_exists := FOUND;
+            v_replaced := v_replaced || ARRAY[coalesce(entry.epoch, 0), coalesce(entry.revision, 0), coalesce(entry.link, 0)];
+            CONTINUE WHEN v_kind = 'd' AND NOT v_exists;
+            IF p_joined AND (v_rule = 'r' OR entry.renewable) THEN -- the row lock would stop the renewals
+                RAISE SQLSTATE 'DS005' USING MESSAGE = 'the entry has a renewable lease', DETAIL = i - 1;
+            END IF;
+            v_revision := v_revision + 1;
+            v_link := v_link + 1;
+            IF v_kind = 'd' THEN
+                DELETE FROM sync_entry WHERE topic = p_topic AND key = v_key;
+                CONTINUE;
+            ELSIF v_kind = 'a' THEN
+                v_sums := v_sums || sync_sum(entry.payload, p_deltas[i], i - 1);
+                entry.payload := convert_to(v_sums[cardinality(v_sums)]::text, 'UTF8');
+            ELSE
+                entry.payload := p_payloads[i];
+            END IF;
+            IF v_exists AND v_rule = 'k' THEN -- leaves the deadline alone, which a renewal may have moved
+                UPDATE sync_entry SET epoch = head.next_epoch, revision = v_revision, link = v_link, payload = entry.payload
+                    WHERE topic = p_topic AND key = v_key;
+                CONTINUE;
+            END IF;
+            entry.ttl := nullif(p_ttls[i], 0);
+            entry.renewable := CASE v_rule WHEN 'r' THEN true WHEN 'f' THEN false END;
+            head.had_leases := head.had_leases OR entry.ttl IS NOT NULL;
+            IF v_exists THEN
+                UPDATE sync_entry SET epoch = head.next_epoch, revision = v_revision, link = v_link, payload = entry.payload,
+                        deadline = v_now + entry.ttl, ttl = entry.ttl, renewable = entry.renewable, lease = p_leases[i]
+                    WHERE topic = p_topic AND key = v_key;
+            ELSE
+                INSERT INTO sync_entry VALUES (p_topic, v_key, head.next_epoch, v_revision, v_link,
+                    v_now + entry.ttl, entry.ttl, entry.renewable, p_leases[i], entry.payload);
+            END IF;
+        END LOOP;
+
+        IF v_revision = head.revision THEN
+            RETURN NEXT sync_head_reply(CASE WHEN v_conflict THEN 'conflict' ELSE 'committed' END, NULL,
+                head.epoch, head.revision, head.link);
+            IF sync_needs_use(head, v_now) THEN
+                UPDATE sync_topic SET used_at = v_now WHERE topic = p_topic;
+            END IF;
+            EXIT evaluation;
+        END IF;
+
+        -- 7. Log the commit, move the head, and trim the log after every 128 changes.
+        INSERT INTO sync_log VALUES (
+            p_topic, v_revision, head.next_epoch, v_link, head.epoch, head.link, p_sender, p_sequence, p_digest, v_now,
+            CASE WHEN p_log_payloads THEN p_payload_bytes ELSE 0 END, p_kinds, p_keys, v_replaced, v_sums, p_headers,
+            CASE WHEN p_log_payloads THEN p_payloads END);
+        UPDATE sync_topic SET epoch = next_epoch, revision = v_revision, link = v_link, used_at = v_now,
+                had_leases = head.had_leases
+            WHERE topic = p_topic;
+        reply := ROW('committed', NULL, head.next_epoch, v_revision, v_link, NULL, NULL, NULL, head.link, v_replaced, v_sums);
+        RETURN NEXT reply;
+        IF v_revision / 128 > head.revision / 128 THEN
+            head.revision := v_revision;
+            PERFORM sync_trim(head, v_now);
+            SELECT * INTO head FROM sync_topic WHERE topic = p_topic;
+        END IF;
+        head.epoch := head.next_epoch;
+        head.revision := v_revision;
+        head.link := v_link;
+    END;
+
+    -- 8. Read the selection.
+    IF p_select_keys IS NOT NULL OR p_low IS NOT NULL THEN
+        RETURN QUERY SELECT * FROM sync_select_live(head, p_select_keys, p_low, p_high, p_limit, v_now);
+    END IF;
+END $$;
+
+-- Maintenance --------------------------------------------------------------------------------------------------------
+
+-- Renews leases without locking a head. Returns one letter for each lease: r(enewed), g(one) or b(usy). A lease is busy
+-- if a commit has locked its entry. Only a call for a single lease waits for that commit, so renewals cannot deadlock.
+CREATE FUNCTION sync_renew(p_topics text[], p_keys bytea[], p_leases bytea[], p_timeout integer) RETURNS text
+LANGUAGE plpgsql AS $$
+DECLARE
+    v_begun    boolean := sync_require_primary() AND sync_begin(false, p_timeout);
+    v_outcomes text[] := '{}';
+BEGIN
+    FOR i IN 1 .. cardinality(p_topics) LOOP
+        v_outcomes[i] := 'g';
+        CONTINUE WHEN NOT EXISTS (
+            SELECT FROM sync_entry WHERE topic = p_topics[i] AND key = p_keys[i] AND lease = p_leases[i]
+                AND NOT sync_is_overdue(deadline, renewable, sync_now()));
+        IF cardinality(p_topics) > 1 THEN
+            v_outcomes[i] := 'b';
+            PERFORM FROM sync_entry WHERE topic = p_topics[i] AND key = p_keys[i] FOR NO KEY UPDATE SKIP LOCKED;
+            CONTINUE WHEN NOT FOUND;
+        END IF;
+        UPDATE sync_entry SET deadline = sync_now() + ttl
+            WHERE topic = p_topics[i] AND key = p_keys[i] AND lease = p_leases[i]
+                AND NOT sync_is_overdue(deadline, renewable, sync_now());
+        v_outcomes[i] := CASE WHEN FOUND THEN 'r' ELSE 'g' END;
+    END LOOP;
+    RETURN array_to_string(v_outcomes, '');
+END $$;
+
+-- Returns the state of the store and the heads of the topics, and records that these topics are in use. It waits
+-- neither for a lock nor for the disk.
+CREATE FUNCTION sync_heartbeat(p_topics text[],
+    OUT layout integer, OUT oldest_layout integer, OUT incarnation bigint, OUT needs_sweep boolean,
+    OUT topics text[], OUT heads bigint[])
+LANGUAGE plpgsql AS $$
+DECLARE
+    v_primary boolean := sync_require_primary();
+    v_now     bigint := sync_now();
+    v_unused  text[];
+BEGIN
+    incarnation := sync_incarnation();
+    SELECT s.layout, s.oldest_layout, s.incarnation <> sync_incarnation()
+            OR (SELECT min(deadline) FROM sync_entry) <= v_now OR (SELECT min(review_at) FROM sync_topic) <= v_now
+        INTO STRICT layout, oldest_layout, needs_sweep FROM sync_store s WHERE singleton;
+    SELECT array_agg(topic), array_agg(ARRAY[epoch, revision, link]), array_agg(topic) FILTER (WHERE sync_needs_use(t, v_now))
+        INTO topics, heads, v_unused FROM sync_topic t WHERE topic = ANY (p_topics);
+    IF v_unused IS NOT NULL THEN
+        PERFORM set_config('synchronous_commit', 'off', true);
+        UPDATE sync_topic SET used_at = v_now WHERE topic = ANY (ARRAY(
+            SELECT topic FROM sync_topic WHERE topic = ANY (v_unused) FOR NO KEY UPDATE SKIP LOCKED));
+    END IF;
+END $$;
+
+-- Drops a topic that is still idle at a second look, which leaves its subscribers time to report. The caller holds the
+-- head.
+CREATE FUNCTION sync_review(head sync_topic, p_now bigint, p_second_look integer) RETURNS void LANGUAGE plpgsql AS $$
+DECLARE
+    v_idle_at bigint := head.used_at + head.idle_millis;
+BEGIN
+    IF v_idle_at > p_now THEN
+        UPDATE sync_topic SET review_at = v_idle_at WHERE topic = head.topic;
+    ELSIF EXISTS (SELECT FROM sync_fence WHERE topic = head.topic)
+            OR head.had_leases AND EXISTS (SELECT FROM sync_entry WHERE topic = head.topic AND lease IS NOT NULL) THEN
+        UPDATE sync_topic SET used_at = p_now, review_at = p_now + idle_millis WHERE topic = head.topic;
+    ELSIF head.review_at <= greatest(v_idle_at, head.used_at + p_second_look) THEN -- no look since the last use
+        UPDATE sync_topic SET review_at = p_now + p_second_look WHERE topic = head.topic;
+    ELSE
+        UPDATE sync_store SET dropped_epoch = head.next_epoch WHERE singleton AND dropped_epoch < head.next_epoch;
+        DELETE FROM sync_entry WHERE topic = head.topic;
+        DELETE FROM sync_log WHERE topic = head.topic;
+        DELETE FROM sync_topic WHERE topic = head.topic;
+    END IF;
+END $$;
+
+-- Expires overdue entries and reviews idle topics, at most p_limit of each. Returns a row for each topic that it has
+-- visited. busy_keys lists the overdue keys of a topic that another transaction has locked.
+CREATE FUNCTION sync_sweep(p_limit integer, p_second_look integer, p_timeout integer)
+RETURNS TABLE (visited text, new_head bigint[], busy_keys bytea[]) LANGUAGE plpgsql AS $$
+DECLARE
+    v_begun boolean := sync_begin(false, p_timeout);
+    v_now   bigint := sync_now();
+    v_busy  text[] := '{}';
+    v_done  boolean := false;
+    head    sync_topic;
+    due     record;
+BEGIN
+    -- Holders could not renew while the store was away, so each renewable lease starts again.
+    PERFORM FROM sync_store WHERE singleton AND incarnation <> sync_incarnation() FOR NO KEY UPDATE SKIP LOCKED;
+    IF FOUND THEN
+        UPDATE sync_entry SET deadline = greatest(deadline, v_now + ttl) WHERE deadline IS NOT NULL AND renewable;
+        UPDATE sync_store SET incarnation = sync_incarnation() WHERE singleton;
+    END IF;
+
+    WHILE NOT v_done LOOP -- repeats only while every topic is busy
+        v_done := NULL;
+        FOR due IN
+            SELECT topic, array_agg(key ORDER BY deadline) AS keys FROM (
+                SELECT topic, key, deadline FROM sync_entry
+                WHERE deadline <= v_now AND topic <> ALL (v_busy) ORDER BY deadline LIMIT p_limit) overdue
+            GROUP BY topic
+        LOOP
+            visited := due.topic;
+            new_head := NULL;
+            busy_keys := NULL;
+            PERFORM FROM sync_topic WHERE topic = due.topic FOR NO KEY UPDATE SKIP LOCKED;
+            v_done := FOUND OR coalesce(v_done, false);
+            IF FOUND THEN
+                head := sync_expire(sync_lock_head(due.topic, 0, 0), due.keys, v_now);
+                new_head := ARRAY[head.epoch, head.revision, head.link];
+            ELSE
+                v_busy := v_busy || due.topic;
+                busy_keys := due.keys;
+            END IF;
+            RETURN NEXT;
+        END LOOP;
+    END LOOP;
+
+    new_head := NULL;
+    busy_keys := NULL;
+    FOR head IN
+        SELECT * FROM sync_topic WHERE review_at <= v_now ORDER BY review_at LIMIT p_limit FOR NO KEY UPDATE SKIP LOCKED
+    LOOP
+        PERFORM sync_review(head, v_now, p_second_look);
+        visited := head.topic;
+        RETURN NEXT;
+    END LOOP;
+END $$;
+
+-- The functions that nodes call use this schema and fixed plans. Without these settings, PostgreSQL would keep plans
+-- that it made while the tables were almost empty. The settings end when the function returns.
+DO $$
+DECLARE
+    v_name text;
+BEGIN
+    FOREACH v_name IN ARRAY ARRAY[
+        'sync_read', 'sync_expire_and_read', 'sync_history', 'sync_commit', 'sync_lock', 'sync_raise_fence', 'sync_renew',
+        'sync_heartbeat', 'sync_sweep']
+    LOOP
+        EXECUTE format('ALTER FUNCTION %1$I.%2$I SET search_path = %1$I, pg_temp SET plan_cache_mode = force_generic_plan'
+            || ' SET enable_seqscan = off SET enable_bitmapscan = off SET jit = off', current_schema(), v_name);
+    END LOOP;
+END $$;
+
+INSERT INTO sync_store (layout, oldest_layout, incarnation, dropped_epoch) VALUES (1, 1, sync_incarnation(), 0);

@@ -1,0 +1,211 @@
+package io.distsync.backend.jdbc;
+
+import java.sql.DriverManager;
+/**
+ * A store in a schema of its own, with one fault proxy for each client. The functions read the time from a table, so tests
+ * can skip long leases and reach exact deadlines.
+ */
+public final class JdbcFixture implements BackendFixture {
+
+    private static final Duration HEARTBEAT = Duration.ofSeconds(1);
+    private static final Duration SWEEP = Duration.ofMillis(50);
+    private static final Duration BOUND = Duration.ofSeconds(20);
+    private static final List<String> TABLES = List.of("sync_topic", "sync_entry", "sync_log", "sync_fence");
+    private static final AtomicInteger SCHEMAS = new AtomicInteger();
+
+    private final PostgresServer server;
+    private final String database;
+    private final String schema = "store_" + SCHEMAS.incrementAndGet();
+    private final Map<SyncBackend, FaultProxy> proxies = new IdentityHashMap<>();
+    private final AtomicInteger savedStates = new AtomicInteger();
+    private Connection admin;
+
+    /** Creates the schema in a database of the server. */
+    public JdbcFixture(PostgresServer server, String database) {
+        this.server = server;
+        this.database = database;
+        this.admin = connect();
+        execute("CREATE SCHEMA " + schema + ";" + PostgresSchema.script() + ";"
+                + "CREATE TABLE clock AS SELECT " + System.currentTimeMillis() + "::bigint AS now;"
+                + "CREATE OR REPLACE FUNCTION sync_now() RETURNS bigint LANGUAGE sql AS 'SELECT now FROM clock'");
+    }
+
+    /** Returns the schema of the store. */
+    public String schema() {
+        return schema;
+    }
+
+    /** Returns a builder for a client whose connections pass through a port. */
+    public JdbcSyncBackend.Builder builder(int port) {
+        PGSimpleDataSource dataSource = new PGSimpleDataSource();
+        dataSource.setUrl(PostgresServer.url(port, database));
+        dataSource.setPrepareThreshold(0); // so that the proxy sees the text of every statement
+        return JdbcSyncBackend.builder(dataSource).schema(schema).heartbeat(HEARTBEAT).sweep(SWEEP);
+    }
+
+    @Override
+    public SyncBackend open() {
+        FaultProxy proxy = FaultProxy.to(server.port());
+        SyncBackend backend = builder(proxy.port()).build();
+        proxies.put(backend, proxy);
+        return backend;
+    }
+
+    @Override
+    public Map<Capability, String> lacking() {
+        return Map.of(
+                Capability.WALL_CLOCK, "PostgreSQL measures leases with the wall clock of its machine",
+                Capability.LOSE_STATE, "a database does not lose one table of a transaction",
+                Capability.FOREIGN_DATA, "the tables belong to distsync alone",
+                Capability.UNKNOWN_LAYOUT, "the layout belongs to the schema, not to a topic; see PostgresSchemaTest");
+    }
+
+    @Override
+    public Duration sweep() {
+        return SWEEP;
+    }
+
+    @Override
+    public Duration secondLook() {
+        return HEARTBEAT.multipliedBy(3);
+    }
+
+    @Override
+    public long forgottenAfter(long retained) {
+        return retained + 128 + Limits.MAX_MUTATIONS;
+    }
+
+    @Override
+    public void advance(Duration time) {
+        execute("UPDATE clock SET now = now + " + time.toMillis());
+        await().atMost(BOUND).pollDelay(Duration.ZERO).pollInterval(Duration.ofMillis(5)).until(() -> !holds("needs_sweep FROM sync_heartbeat('{}')"));
+    }
+
+    @Override
+    public void cut(SyncBackend client) {
+        proxy(client).refuse(true);
+        proxy(client).cut();
+    }
+
+    @Override
+    public void silence(SyncBackend client) {
+        proxy(client).hold();
+    }
+
+    @Override
+    public void heal(SyncBackend client) {
+        proxy(client).refuse(false);
+        proxy(client).release();
+        awaitReconnect(client);
+    }
+
+    @Override
+    public void loseNextReply(SyncBackend client) {
+        proxy(client).loseRepliesTo(".sync_commit(", 1);
+    }
+
+    /** A sequence counts the attempts, because a rollback does not reset it. */
+    @Override
+    public void refuseNext(SyncBackend client) {
+        execute("""
+                DROP SEQUENCE IF EXISTS attempts;
+                CREATE SEQUENCE attempts;
+                CREATE OR REPLACE FUNCTION refuse() RETURNS trigger LANGUAGE plpgsql AS $$
+                BEGIN
+                    IF nextval('attempts') = 1 THEN
+                        RAISE deadlock_detected;
+                    END IF;
+                    RETURN NEW;
+                END $$;
+                CREATE OR REPLACE TRIGGER refuse BEFORE INSERT ON sync_log FOR EACH ROW EXECUTE FUNCTION refuse()""");
+    }
+
+    @Override
+    public void restart() {
+        closeAdmin();
+        server.restart();
+        admin = connect();
+        proxies.keySet().forEach(JdbcFixture::awaitReconnect);
+    }
+
+    /** Restores the rows in place, which keeps the incarnation. The clients must detect the rewind by themselves. */
+    @Override
+    public Runnable remember() {
+        String saved = "saved_" + savedStates.incrementAndGet() + "_";
+        execute("BEGIN ISOLATION LEVEL REPEATABLE READ;" + forEachTable("CREATE TABLE " + saved + "%1$s AS TABLE %1$s;") + "COMMIT");
+        return () -> execute(forEachTable("DELETE FROM %1$s; INSERT INTO %1$s TABLE " + saved + "%1$s;"));
+    }
+
+    @Override
+    public void loseLog(String topic) {
+        execute("DELETE FROM sync_log WHERE topic = '" + Limits.checkTopic(topic) + "'");
+    }
+
+    @Override
+    public void loseTopic(String topic) {
+        execute(forEachTable("DELETE FROM %s WHERE topic = '" + Limits.checkTopic(topic) + "';") + "UPDATE clock SET now = now + 1");
+    }
+
+    /** Makes every session plan its statements again. */
+    @Override
+    public void flushCaches() {
+        execute("ANALYZE " + String.join(", ", TABLES));
+    }
+
+    @Override
+    public void close() {
+        proxies.keySet().forEach(SyncBackend::close);
+        proxies.values().forEach(FaultProxy::close);
+        closeAdmin();
+    }
+
+    /** Runs statements in the schema of the store. */
+    public void execute(String sql) {
+        try (Statement statement = admin.createStatement()) {
+            statement.setEscapeProcessing(false);
+            statement.execute(sql);
+        } catch (SQLException e) {
+            throw new IllegalStateException(e);
+        }
+    }
+
+    /** Selects a boolean in the schema of the store. */
+    public boolean holds(String condition) {
+        try (Statement statement = admin.createStatement();
+                ResultSet row = statement.executeQuery("SELECT " + condition)) {
+            return row.next() && row.getBoolean(1);
+        } catch (SQLException e) {
+            throw new IllegalStateException(e);
+        }
+    }
+
+    /** Opens a connection to the schema of the store. The caller closes it. */
+    public Connection connect() {
+        try {
+            return DriverManager.getConnection(server.url(database) + "&currentSchema=" + schema);
+        } catch (SQLException e) {
+            throw new IllegalStateException(e);
+        }
+    }
+
+    private void closeAdmin() {
+        try {
+            admin.close();
+        } catch (SQLException e) {
+            throw new IllegalStateException(e);
+        }
+    }
+
+    private static String forEachTable(String template) {
+        return TABLES.stream().map(table -> template.replace("%1$s", table).replace("%s", table)).collect(Collectors.joining());
+    }
+
+    private static void awaitReconnect(SyncBackend client) {
+        await().atMost(BOUND).pollDelay(Duration.ZERO).pollInterval(Duration.ofMillis(5)).ignoreExceptions()
+                .until(() -> client.read("probe", Selection.none()).toCompletableFuture().get() != null && client.info().unreachableSince() == null);
+    }
+
+    private FaultProxy proxy(SyncBackend client) {
+        return requireNonNull(proxies.get(client));
+    }
+}
