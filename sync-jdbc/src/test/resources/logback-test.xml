@@ -15,6 +15,4 @@
   <logger name="io.distsync.backend.support.Follower" level="ERROR"/>
   <!-- A failed fault case needs the output of its members. -->
   <logger name="io.distsync.backend.faults.Processes" level="DEBUG"/>
-  <!-- Ratis warns about every call to a stopped member. -->
-  <logger name="org.apache.ratis" level="${sync.test.ratis:-ERROR}"/>
 </configuration>

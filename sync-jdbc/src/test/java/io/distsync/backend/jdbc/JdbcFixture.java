@@ -1,6 +1,28 @@
 package io.distsync.backend.jdbc;
 
+import static java.util.Objects.requireNonNull;
+import static org.awaitility.Awaitility.await;
+
+import io.distsync.backend.BackendFixture;
+import io.distsync.backend.Capability;
+import io.distsync.backend.Selection;
+import io.distsync.backend.SyncBackend;
+import io.distsync.testsupport.net.FaultProxy;
+import io.distsync.testsupport.postgres.PostgresServer;
+import io.distsync.version.Limits;
+import java.sql.Connection;
 import java.sql.DriverManager;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.time.Duration;
+import java.util.IdentityHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Collectors;
+import org.postgresql.ds.PGSimpleDataSource;
+
 /**
  * A store in a schema of its own, with one fault proxy for each client. The functions read the time from a table, so tests
  * can skip long leases and reach exact deadlines.
@@ -40,7 +62,10 @@ public final class JdbcFixture implements BackendFixture {
         PGSimpleDataSource dataSource = new PGSimpleDataSource();
         dataSource.setUrl(PostgresServer.url(port, database));
         dataSource.setPrepareThreshold(0); // so that the proxy sees the text of every statement
-        return JdbcSyncBackend.builder(dataSource).schema(schema).heartbeat(HEARTBEAT).sweep(SWEEP);
+        return JdbcSyncBackend.builder(dataSource)
+                .schema(schema)
+                .heartbeat(HEARTBEAT)
+                .sweep(SWEEP);
     }
 
     @Override
@@ -78,7 +103,10 @@ public final class JdbcFixture implements BackendFixture {
     @Override
     public void advance(Duration time) {
         execute("UPDATE clock SET now = now + " + time.toMillis());
-        await().atMost(BOUND).pollDelay(Duration.ZERO).pollInterval(Duration.ofMillis(5)).until(() -> !holds("needs_sweep FROM sync_heartbeat('{}')"));
+        await().atMost(BOUND)
+                .pollDelay(Duration.ZERO)
+                .pollInterval(Duration.ofMillis(5))
+                .until(() -> !holds("needs_sweep FROM sync_heartbeat('{}')"));
     }
 
     @Override
@@ -132,7 +160,8 @@ public final class JdbcFixture implements BackendFixture {
     @Override
     public Runnable remember() {
         String saved = "saved_" + savedStates.incrementAndGet() + "_";
-        execute("BEGIN ISOLATION LEVEL REPEATABLE READ;" + forEachTable("CREATE TABLE " + saved + "%1$s AS TABLE %1$s;") + "COMMIT");
+        execute("BEGIN ISOLATION LEVEL REPEATABLE READ;" + forEachTable("CREATE TABLE " + saved + "%1$s AS TABLE %1$s;")
+                + "COMMIT");
         return () -> execute(forEachTable("DELETE FROM %1$s; INSERT INTO %1$s TABLE " + saved + "%1$s;"));
     }
 
@@ -143,7 +172,8 @@ public final class JdbcFixture implements BackendFixture {
 
     @Override
     public void loseTopic(String topic) {
-        execute(forEachTable("DELETE FROM %s WHERE topic = '" + Limits.checkTopic(topic) + "';") + "UPDATE clock SET now = now + 1");
+        execute(forEachTable("DELETE FROM %s WHERE topic = '" + Limits.checkTopic(topic) + "';")
+                + "UPDATE clock SET now = now + 1");
     }
 
     /** Makes every session plan its statements again. */
@@ -197,12 +227,21 @@ public final class JdbcFixture implements BackendFixture {
     }
 
     private static String forEachTable(String template) {
-        return TABLES.stream().map(table -> template.replace("%1$s", table).replace("%s", table)).collect(Collectors.joining());
+        return TABLES.stream()
+                .map(table -> template.replace("%1$s", table).replace("%s", table))
+                .collect(Collectors.joining());
     }
 
     private static void awaitReconnect(SyncBackend client) {
-        await().atMost(BOUND).pollDelay(Duration.ZERO).pollInterval(Duration.ofMillis(5)).ignoreExceptions()
-                .until(() -> client.read("probe", Selection.none()).toCompletableFuture().get() != null && client.info().unreachableSince() == null);
+        await().atMost(BOUND)
+                .pollDelay(Duration.ZERO)
+                .pollInterval(Duration.ofMillis(5))
+                .ignoreExceptions()
+                .until(() -> client.read("probe", Selection.none())
+                                        .toCompletableFuture()
+                                        .get()
+                                != null
+                        && client.info().unreachableSince() == null);
     }
 
     private FaultProxy proxy(SyncBackend client) {

@@ -1,5 +1,12 @@
 package io.distsync.backend.jdbc;
 
+import io.distsync.backend.BackendFixture;
+import io.distsync.testkit.SyncTestKit;
+import io.distsync.testsupport.postgres.PostgresServer;
+import io.distsync.testsupport.tier.ServerTest;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+
 /** Runs the test kit on the PostgreSQL of the build. */
 @ServerTest
 class PostgresConformanceTest extends SyncTestKit {
