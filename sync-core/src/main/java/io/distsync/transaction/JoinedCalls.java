@@ -9,12 +9,14 @@ import io.distsync.backend.Selection;
 import io.distsync.error.NotAppliedException;
 import io.distsync.error.StaleTokenException;
 import io.distsync.internal.concurrent.HeldTopics;
+import io.distsync.internal.concurrent.HeldTopics.Lock;
 import io.distsync.internal.message.Text;
 import io.distsync.internal.service.RecipeMap;
 import io.distsync.internal.text.TokenFormat;
 import io.distsync.version.Limits;
 import io.distsync.version.Version;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -22,6 +24,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** The calls of one transaction to the store, with the locks and the provisional changes that they leave. */
@@ -88,15 +91,17 @@ final class JoinedCalls {
     void lock(Collection<String> topics) {
         requireActive();
         if (!topics.isEmpty()) {
-            topics.forEach(topic -> hold(HeldTopics.Lock.head(topic)));
-            store.lock(topics);
+            acquiring(topics.stream().map(Lock::head).toList(), () -> {
+                store.lock(topics);
+                return topics;
+            });
         }
     }
 
     void fence(String topic, String name, Version token) {
         requireActive();
-        hold(new HeldTopics.Lock(topic, Limits.checkKey(name)));
-        Version newest = store.raiseFence(topic, name, token);
+        Lock fence = new Lock(topic, Limits.checkKey(name));
+        Version newest = acquiring(List.of(fence), () -> store.raiseFence(topic, name, token));
         if (newest != null) {
             throw new StaleTokenException(
                     "fence '" + Text.printable(name) + "' of topic '" + topic + "' has seen a newer token than "
@@ -105,9 +110,23 @@ final class JoinedCalls {
         }
     }
 
-    private void hold(HeldTopics.Lock lock) {
-        locks.add(lock);
-        lastTopic = lock.topic();
+    /** Sends a request that acquires the locks, unless it would wait for another transaction of this thread. */
+    private <R extends @Nullable Object> R acquiring(List<Lock> needed, Supplier<R> request) {
+        needed.forEach(locks::requireAvailable);
+        lastTopic = needed.get(0).topic();
+        R reply = request.get();
+        needed.forEach(locks::add);
+        return reply;
+    }
+
+    private static List<Lock> locksOf(Commit commit) {
+        List<Lock> needed = new ArrayList<>(List.of(Lock.head(commit.topic())));
+        for (Check check : commit.checks()) {
+            if (check instanceof Check.Fence fence) {
+                needed.add(new Lock(commit.topic(), fence.name()));
+            }
+        }
+        return needed;
     }
 
     Runnable savepoint() {
@@ -194,13 +213,7 @@ final class JoinedCalls {
         @Override
         CommitResult commitNow(Commit commit) {
             requireActive();
-            hold(HeldTopics.Lock.head(commit.topic()));
-            for (Check check : commit.checks()) {
-                if (check instanceof Check.Fence fence) {
-                    hold(new HeldTopics.Lock(commit.topic(), fence.name()));
-                }
-            }
-            CommitResult result = store.commit(commit);
+            CommitResult result = acquiring(locksOf(commit), () -> store.commit(commit));
             needsLock = false;
             if (result instanceof CommitResult.Committed committed) {
                 commitsByTopic

@@ -60,13 +60,18 @@ public final class HeldTopics {
 
         private Holder() {}
 
-        /** Records the lock, or throws {@link IllegalStateException} if another transaction of this thread holds it. */
+        /** Throws {@link IllegalStateException} if another transaction of this thread holds the lock. */
+        public void requireAvailable(Lock lock) {
+            if (holdersByThread.getOrDefault(Thread.currentThread(), Map.of()).get(lock) != this) {
+                requireFree(lock);
+            }
+        }
+
+        /** Records a lock that the transaction has acquired. */
         public void add(Lock lock) {
             Map<Lock, Holder> holders =
                     holdersByThread.computeIfAbsent(Thread.currentThread(), thread -> new HashMap<>());
-            if (holders.get(lock) != this) {
-                requireFree(lock);
-                holders.put(lock, this);
+            if (holders.putIfAbsent(lock, this) == null) {
                 locks.add(lock);
             }
         }
