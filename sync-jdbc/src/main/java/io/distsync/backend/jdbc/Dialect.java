@@ -140,6 +140,13 @@ interface Dialect {
     /** Returns the channel on which the nodes of this store announce new heads. */
     String channel();
 
+    /** Returns the driver's connection behind any pool or proxy, or {@code null} if it belongs to another product. */
+    @Nullable
+    Object physical(Connection connection) throws SQLException;
+
+    /** Returns a text that is equal only for connections to one database of one running server. Needs no tables. */
+    String identify(Connection connection) throws SQLException;
+
     /** Returns facts for operators. */
     Map<String, String> describe(Connection connection) throws SQLException;
 

@@ -60,6 +60,7 @@ public final class JdbcSyncBackend extends AbstractSyncBackend {
     private final Workers renewals;
     private final List<Workers> pools;
     private final HeadWriter writer;
+    private final JoinableConnections joinable;
     private final Feeds feeds = new Feeds();
     private final Announcer announcer;
     private final Monitor monitor;
@@ -76,6 +77,7 @@ public final class JdbcSyncBackend extends AbstractSyncBackend {
         Workers lockedTopics = new Workers("sync-jdbc-locked", 1, database, settings.timeout());
         this.pools = List.of(workers, renewals, lockedTopics);
         this.writer = new HeadWriter(database, workers, lockedTopics);
+        this.joinable = new JoinableConnections(workers);
         this.announcer = new Announcer(workers, feeds, scheduler);
         Sweeper sweeper = new Sweeper(workers, announcer, settings.heartbeat().multipliedBy(3), this::expireAndRead);
         this.monitor = new Monitor(database, settings, pools, feeds, announcer, sweeper);
@@ -103,11 +105,15 @@ public final class JdbcSyncBackend extends AbstractSyncBackend {
     }
 
     /**
-     * Returns the operations of this store in the transaction of a connection. The connection must lead to the same
-     * database, and must not be in auto-commit mode. The backend neither commits nor closes it.
+     * Returns the operations of this store in the transaction of a connection. The backend neither commits nor closes it.
+     * Applications use {@code JdbcTransactions} or {@code SyncTransactions} instead.
+     *
+     * @throws IllegalStateException if the connection is in auto-commit mode, is read-only or leads to another database
      */
     public BackendTransaction join(Connection connection) {
-        return new JoinedTransaction(requireNonNull(connection, "connection"), dialect(false), settings, announcer);
+        Dialect dialect = dialect(false);
+        joinable.check(requireNonNull(connection, "connection"), dialect);
+        return new JoinedTransaction(connection, dialect, settings, announcer);
     }
 
     private Dialect dialect(boolean connect) {

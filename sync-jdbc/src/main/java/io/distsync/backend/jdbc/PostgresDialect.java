@@ -49,6 +49,9 @@ final class PostgresDialect implements Dialect {
                     WHERE datname = current_database()) || ' transactions' AS "oldestSnapshotAge"
             """;
 
+    private static final String IDENTIFY =
+            "SELECT extract(epoch FROM pg_postmaster_start_time())::text || ' ' || current_database()";
+
     private interface Binder {
         void bind(PostgresArguments arguments) throws SQLException;
     }
@@ -271,6 +274,19 @@ final class PostgresDialect implements Dialect {
     @Override
     public String channel() {
         return "distsync_" + Integer.toHexString(schema.hashCode());
+    }
+
+    @Override
+    public @Nullable Object physical(Connection connection) throws SQLException {
+        return connection.isWrapperFor(PGConnection.class) ? connection.unwrap(PGConnection.class) : null;
+    }
+
+    @Override
+    public String identify(Connection connection) throws SQLException {
+        try (PreparedStatement statement = connection.prepareStatement(IDENTIFY);
+                ResultSet row = only(statement.executeQuery())) {
+            return row.getString(1);
+        }
     }
 
     @Override
