@@ -1,0 +1,93 @@
+package io.distsync.boot.jdbc;
+
+import io.distsync.SyncService;
+import io.distsync.backend.BackendTransaction;
+import io.distsync.backend.jdbc.JdbcSyncBackend;
+import io.distsync.backend.local.LocalSyncBackend;
+import io.distsync.backend.local.LocalTransaction;
+import io.distsync.transaction.SyncTransaction;
+import io.distsync.transaction.TransactionParticipant;
+import java.util.HashMap;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+import org.springframework.transaction.IllegalTransactionStateException;
+
+/** The part that one service takes in a Spring transaction. */
+final class Participation {
+
+    /** Joins the transactions for one service. */
+    @FunctionalInterface
+    interface Factory {
+        Participation join(ObservedTransaction transaction);
+    }
+
+    private final TransactionParticipant participant;
+
+    /** The store of a test. Unlike the database, it needs to be told about each rollback. */
+    private final @Nullable LocalTransaction memory;
+
+    private final Map<Object, Runnable> rollbacks = new HashMap<>();
+    private final Runnable rollbackOfAll;
+
+    private Participation(
+            SyncService service,
+            BackendTransaction store,
+            @Nullable LocalTransaction memory,
+            ObservedTransaction owner) {
+        this.participant = TransactionParticipant.join(service, new SpringBackendTransaction(store, owner));
+        this.memory = memory;
+        this.rollbackOfAll = newRollback();
+    }
+
+    static Participation inDatabase(SyncService service, JdbcSyncBackend backend, ObservedTransaction owner) {
+        BackendTransaction store;
+        try {
+            store = backend.join(owner.connection());
+        } catch (IllegalStateException e) {
+            throw new IllegalTransactionStateException("cannot join the current transaction: " + e.getMessage(), e);
+        }
+        return new Participation(service, store, null, owner);
+    }
+
+    static Participation inMemory(SyncService service, LocalSyncBackend backend, ObservedTransaction owner) {
+        LocalTransaction store = backend.begin();
+        return new Participation(service, store, store, owner);
+    }
+
+    SyncTransaction transaction() {
+        return participant.transaction();
+    }
+
+    void savepoint(Object savepoint) {
+        rollbacks.put(savepoint, newRollback());
+    }
+
+    /** An unknown savepoint is older than this participation. */
+    void rollBackTo(Object savepoint) {
+        rollbacks.getOrDefault(savepoint, rollbackOfAll).run();
+    }
+
+    private Runnable newRollback() {
+        Runnable ofParticipant = participant.savepoint();
+        Runnable ofMemory = memory == null ? () -> {} : memory.savepoint();
+        return () -> {
+            ofParticipant.run();
+            ofMemory.run();
+        };
+    }
+
+    void beforeCommit() {
+        participant.beforeCommit();
+    }
+
+    void afterCommit() {
+        participant.afterCommit();
+    }
+
+    void close() {
+        participant.close();
+        if (memory != null) {
+            memory.close();
+        }
+    }
+}

@@ -1,0 +1,83 @@
+package io.distsync.transaction.docs;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.distsync.SyncService;
+import io.distsync.boot.jdbc.SyncTransactions;
+import io.distsync.boot.test.AutoConfigureSync;
+import io.distsync.error.StaleTokenException;
+import io.distsync.lease.FencingToken;
+import io.distsync.testsupport.postgres.PostgresServer;
+import io.distsync.testsupport.tier.ServerTest;
+import io.distsync.transaction.docs.Shop.Orders;
+import io.distsync.transaction.docs.Shop.Stock;
+import org.junit.jupiter.api.Test;
+import org.springframework.beans.factory.annotation.Autowired;
+import org.springframework.boot.data.jpa.test.autoconfigure.DataJpaTest;
+import org.springframework.context.annotation.Import;
+import org.springframework.test.context.DynamicPropertyRegistry;
+import org.springframework.test.context.DynamicPropertySource;
+import org.springframework.test.context.TestPropertySource;
+import org.springframework.test.context.transaction.TestTransaction;
+
+@ServerTest
+@TestPropertySource(
+        properties = {
+            "sync.mode=jdbc",
+            "spring.test.database.replace=none",
+            "spring.flyway.enabled=false",
+            "spring.liquibase.enabled=false"
+        })
+@DataJpaTest
+@AutoConfigureSync
+@Import(Orders.class)
+class OrdersTest {
+
+    @Autowired
+    Orders orders;
+
+    @Autowired
+    SyncService sync;
+
+    @Autowired
+    SyncTransactions transactions;
+
+    @Test
+    void orderReducesTheStock() {
+        sync.send(Stock.class, new Stock(5));
+
+        orders.place("order-1", 2);
+
+        assertThat(transactions.current().get(Stock.class).orElseThrow().value())
+                .isEqualTo(new Stock(3));
+    }
+
+    @Test
+    void changesEndWithTheTransactionOfTheTest() {
+        sync.send(Stock.class, new Stock(5));
+        orders.place("order-2", 2);
+        TestTransaction.end();
+        assertThat(sync.fetchLatest(Stock.class).orElseThrow().value()).isEqualTo(new Stock(5));
+
+        orders.place("order-2", 1);
+
+        assertThat(sync.fetchLatest(Stock.class).orElseThrow().value()).isEqualTo(new Stock(4));
+        assertThat(sync.status().backend().name()).isEqualTo("local");
+    }
+
+    @Test
+    void staleHolderCannotPurge() {
+        orders.purge(new FencingToken(1, 2));
+
+        assertThatThrownBy(() -> orders.purge(new FencingToken(1, 1))).isInstanceOf(StaleTokenException.class);
+    }
+
+    @DynamicPropertySource
+    static void database(DynamicPropertyRegistry properties) {
+        PostgresServer server = PostgresServer.shared();
+        String database = server.createDatabase();
+        server.execute(database, Shop.SCHEMA);
+        properties.add("spring.datasource.url", () -> server.url(database));
+    }
+}

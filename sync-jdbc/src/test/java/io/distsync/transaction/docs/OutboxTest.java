@@ -1,0 +1,134 @@
+package io.distsync.transaction.docs;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
+import static org.awaitility.Awaitility.await;
+
+import io.distsync.SyncService;
+import io.distsync.backend.jdbc.JdbcSyncBackend;
+import io.distsync.boot.SqlReadModels;
+import io.distsync.event.EventStore;
+import io.distsync.event.Projection;
+import io.distsync.event.RecordedEvent;
+import io.distsync.event.SqlReadModel;
+import io.distsync.testsupport.kafka.EmbeddedKafka;
+import io.distsync.testsupport.postgres.PostgresServer;
+import io.distsync.testsupport.tier.FullBuildTest;
+import io.distsync.transaction.docs.Shop.OrderPlaced;
+import io.distsync.transaction.docs.Shop.Orders;
+import io.distsync.transaction.docs.Shop.Stock;
+import io.distsync.transaction.jdbc.JdbcTransactions;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import javax.sql.DataSource;
+import org.apache.kafka.clients.consumer.KafkaConsumer;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.serialization.StringDeserializer;
+import org.apache.kafka.common.serialization.StringSerializer;
+import org.junit.jupiter.api.Test;
+import org.springframework.boot.WebApplicationType;
+import org.springframework.boot.builder.SpringApplicationBuilder;
+import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.context.annotation.Bean;
+import org.springframework.core.env.Environment;
+import org.springframework.kafka.core.DefaultKafkaProducerFactory;
+import org.springframework.kafka.core.KafkaTemplate;
+import org.springframework.transaction.PlatformTransactionManager;
+
+@FullBuildTest
+class OutboxTest {
+
+    record Outbox(KafkaTemplate<String, String> kafka) implements SqlReadModel.Handler<OrderPlaced> {
+
+        @Override
+        public void apply(Connection connection, long generation, RecordedEvent<OrderPlaced> event) {
+            kafka.send("orders", event.stream(), event.id() + " " + event.data().quantity())
+                    .join();
+        }
+
+        @Override
+        public void deleteBefore(Connection connection, long generation) {}
+    }
+
+    static class OutboxConfiguration {
+
+        @Bean
+        Projection outbox(
+                EventStore<OrderPlaced> events,
+                DataSource source,
+                PlatformTransactionManager manager,
+                KafkaTemplate<String, String> kafka) {
+            return events.projection("outbox", SqlReadModels.of(source, manager, "outbox", new Outbox(kafka)));
+        }
+
+        @Bean
+        DefaultKafkaProducerFactory<String, String> producers(Environment environment) {
+            return new DefaultKafkaProducerFactory<>(
+                    Map.of("bootstrap.servers", environment.getRequiredProperty("brokers")),
+                    new StringSerializer(),
+                    new StringSerializer());
+        }
+
+        @Bean
+        KafkaTemplate<String, String> kafka(DefaultKafkaProducerFactory<String, String> producers) {
+            return new KafkaTemplate<>(producers);
+        }
+    }
+
+    @Test
+    void onlyCommittedOrdersReachKafkaEvenIfTheOutboxStartsLater() throws SQLException {
+        PostgresServer server = PostgresServer.shared();
+        String database = server.createDatabase();
+        server.execute(database, Shop.SCHEMA + ";" + SqlReadModel.SCHEMA);
+        try (EmbeddedKafka kafka = EmbeddedKafka.launch("auto.create.topics.enable=true", "num.partitions=1")) {
+            try (ConfigurableApplicationContext shop = start(server.url(database), kafka, Shop.class, Orders.class)) {
+                Orders orders = shop.getBean(Orders.class);
+                shop.getBean(SyncService.class).send(Stock.class, new Stock(5));
+                orders.place("order-1", 2);
+                assertThatIllegalStateException().isThrownBy(() -> orders.place("order-2", 4));
+                try (Connection connection = server.dataSource(database).getConnection()) {
+                    restock(shop.getBean(SyncService.class), shop.getBean(JdbcSyncBackend.class), connection);
+                }
+            }
+            try (ConfigurableApplicationContext shop =
+                    start(server.url(database), kafka, Shop.class, Orders.class, OutboxConfiguration.class)) {
+                shop.getBean(Orders.class).place("order-3", 4);
+
+                assertThat(keysThrough("order-3", kafka)).containsExactly("order-1", "order-3");
+            }
+        }
+        assertThat(server.query(database, "SELECT string_agg(id, ' ' ORDER BY id) FROM orders"))
+                .isEqualTo("order-1 order-3");
+    }
+
+    private static void restock(SyncService sync, JdbcSyncBackend backend, Connection connection) throws SQLException {
+        JdbcTransactions transactions = JdbcTransactions.of(sync, backend);
+        connection.setAutoCommit(false);
+        transactions.execute(connection, tx -> tx.update(Stock.class, stock -> new Stock(stock.available() + 10)));
+    }
+
+    private static ConfigurableApplicationContext start(String url, EmbeddedKafka kafka, Class<?>... sources) {
+        return new SpringApplicationBuilder(sources)
+                .web(WebApplicationType.NONE)
+                .run("--sync.mode=jdbc", "--spring.datasource.url=" + url, "--brokers=" + kafka.bootstrapServers());
+    }
+
+    private static List<String> keysThrough(String last, EmbeddedKafka kafka) {
+        List<String> keys = new ArrayList<>();
+        try (KafkaConsumer<String, String> consumer = new KafkaConsumer<>(
+                Map.of("bootstrap.servers", kafka.bootstrapServers(), "auto.offset.reset", "earliest"),
+                new StringDeserializer(),
+                new StringDeserializer())) {
+            consumer.assign(List.of(new TopicPartition("orders", 0)));
+            await().pollInSameThread().atMost(Duration.ofMinutes(1)).until(() -> {
+                consumer.poll(Duration.ofMillis(100)).forEach(record -> keys.add(record.key()));
+                return keys.contains(last);
+            });
+        }
+        return keys;
+    }
+}
