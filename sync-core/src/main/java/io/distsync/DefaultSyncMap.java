@@ -12,6 +12,7 @@ import io.distsync.internal.context.ServiceContext;
 import io.distsync.internal.service.RecipeMap;
 import io.distsync.internal.service.TopicRuntime;
 import io.distsync.internal.write.TopicCalls;
+import io.distsync.time.TimeSource;
 import io.distsync.version.Limits;
 import io.distsync.version.Version;
 import java.time.Duration;
@@ -57,9 +58,9 @@ final class DefaultSyncMap<V> implements RecipeMap<V> {
     }
 
     @Override
-    public RecipeMap<V> through(SyncBackend transaction) {
+    public RecipeMap<V> through(SyncBackend transaction, TimeSource clock) {
         requireOpen();
-        return new DefaultSyncMap<>(runtime.through(transaction));
+        return new DefaultSyncMap<>(runtime.through(transaction, clock));
     }
 
     @Override

@@ -16,7 +16,6 @@ import java.util.Collection;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -36,10 +35,10 @@ abstract class BlockingBackend implements SyncBackend {
     abstract CommitResult commitNow(Commit commit);
 
     /** Returns the result of the call, unless one of its requests has failed. */
-    final <R> R run(Function<SyncBackend, R> call) {
+    final <R> R run(Supplier<R> call) {
         R result;
         try {
-            result = call.apply(this);
+            result = call.get();
         } catch (RuntimeException e) {
             throw failure == null ? e : failure;
         }

@@ -13,6 +13,7 @@ import io.distsync.internal.concurrent.HeldTopics.Lock;
 import io.distsync.internal.message.Text;
 import io.distsync.internal.service.RecipeMap;
 import io.distsync.internal.text.TokenFormat;
+import io.distsync.time.TimeSource;
 import io.distsync.version.Limits;
 import io.distsync.version.Version;
 import java.time.Duration;
@@ -80,7 +81,8 @@ final class JoinedCalls {
                     + "' must not write its own topic: return the new state or the events instead");
         }
         try {
-            return new Call(map, access).run(backend -> call.apply(map.through(backend)));
+            Call requests = new Call(map, access);
+            return requests.run(() -> call.apply(map.through(requests, requests)));
         } finally {
             if (access == Access.WRITE) {
                 topicsInWrite.remove(topic);
@@ -187,24 +189,37 @@ final class JoinedCalls {
         }
     }
 
-    /** The requests of one call. */
-    private final class Call extends BlockingBackend {
+    /** The requests and the clock of one call. Only the database limits the wait for a lock, so the clock omits that wait. */
+    private final class Call extends BlockingBackend implements TimeSource {
 
         private final RecipeMap<?> map;
         private final long startedNanos;
         private boolean needsLock;
+        private long waitedNanos;
 
         Call(RecipeMap<?> map, Access access) {
             this.map = map;
-            this.startedNanos = map.nanos();
+            this.startedNanos = map.time().nanos();
             this.needsLock = access == Access.WRITE;
+        }
+
+        @Override
+        public long nanos() {
+            return map.time().nanos() - waitedNanos;
+        }
+
+        @Override
+        public long epochMillis() {
+            return map.time().epochMillis();
         }
 
         @Override
         Page readNow(String topic, Selection selection) {
             requireActive();
             if (needsLock) {
+                long before = nanos();
                 lock(List.of(topic));
+                waitedNanos = nanos() - before;
                 needsLock = false;
             }
             return store.read(topic, selection);
@@ -218,7 +233,7 @@ final class JoinedCalls {
             if (result instanceof CommitResult.Committed committed) {
                 commitsByTopic
                         .computeIfAbsent(commit.topic(), topic -> new ProvisionalCommits(map))
-                        .add(committed.outcomes(), Duration.ofNanos(map.nanos() - startedNanos));
+                        .add(committed.outcomes(), Duration.ofNanos(map.time().nanos() - startedNanos));
             }
             return result;
         }

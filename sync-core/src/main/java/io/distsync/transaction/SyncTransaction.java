@@ -26,7 +26,7 @@ import java.util.function.UnaryOperator;
  * change receives the same revision.
  *
  * <p><b>Locks.</b> A write locks its whole topic or event store until the transaction ends. Other writers wait, and readers do
- * not. A read locks nothing. Write rows first and topics last, and {@link #lock} several topics together.
+ * not. A read locks nothing, unless it must expire an overdue entry. Write rows first and topics last, and {@link #lock} several topics together.
  *
  * <p><b>Failures.</b> Each call is atomic, and nothing is retried. A refusal, such as a stale token, a wrong version or an
  * exception from an update function, writes nothing and leaves the transaction usable. After a failure of the database, such

@@ -81,14 +81,14 @@ public record ServiceContext(
     }
 
     /** Returns a context for calls inside a transaction. It reports no metrics, because the commits are provisional. */
-    public ServiceContext through(SyncBackend transaction) {
+    public ServiceContext through(SyncBackend transaction, TimeSource clock) {
         return new ServiceContext(
                 transaction,
                 limits,
                 formats,
                 SyncMetrics.NONE,
                 tracing,
-                time,
+                clock,
                 settings,
                 timer,
                 dispatcher,

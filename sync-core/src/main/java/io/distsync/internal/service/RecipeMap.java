@@ -11,6 +11,7 @@ import io.distsync.backend.SyncBackend;
 import io.distsync.internal.concurrent.AdaptiveYield;
 import io.distsync.internal.concurrent.HeldTopics;
 import io.distsync.internal.context.ServiceContext;
+import io.distsync.time.TimeSource;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
@@ -61,14 +62,14 @@ public interface RecipeMap<V> extends SyncMap<V> {
      * Returns a map of the same topic that sends its calls to a transaction. It has no cached entries and no view, so
      * nothing provisional reaches this map.
      */
-    RecipeMap<V> through(SyncBackend transaction);
+    RecipeMap<V> through(SyncBackend transaction, TimeSource clock);
 
     /** Shows one commit of a committed transaction in the local view, and reports it to the metrics. */
     void acknowledge(List<@Nullable Change> outcomes, Duration elapsed);
 
-    /** Returns the time of the service's clock. */
-    default long nanos() {
-        return context().time().nanos();
+    /** Returns the service's clock. */
+    default TimeSource time() {
+        return context().time();
     }
 
     /** Commits as {@link #commit} does, but starts no trace. */

@@ -9,6 +9,7 @@ import io.distsync.internal.context.ServiceContext;
 import io.distsync.internal.context.TopicFormat;
 import io.distsync.internal.read.TopicViews;
 import io.distsync.internal.write.TopicCalls;
+import io.distsync.time.TimeSource;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -39,9 +40,10 @@ public final class TopicRuntime<T> implements TopicViews.Owner {
     }
 
     /** Returns a runtime of the same topic that shares no state with this one, and sends its calls to a transaction. */
-    public TopicRuntime<T> through(SyncBackend transaction) {
+    public TopicRuntime<T> through(SyncBackend transaction, TimeSource clock) {
         calls.requireOpen();
-        return new TopicRuntime<>(format.topic(), format.givenName(), format.initial(), context.through(transaction));
+        return new TopicRuntime<>(
+                format.topic(), format.givenName(), format.initial(), context.through(transaction, clock));
     }
 
     /** Returns the topic, with the service's defaults applied. */

@@ -21,7 +21,8 @@ class JdbcModeConfiguration {
         JdbcSyncBackend.Builder builder = JdbcSyncBackend.builder(
                         pool == null
                                 ? dataSource
-                                : new DriverManagerDataSource(pool.getJdbcUrl(), pool.getUsername(), pool.getPassword()))
+                                : new DriverManagerDataSource(
+                                        pool.getJdbcUrl(), pool.getUsername(), pool.getPassword()))
                 .prefix(common.prefix())
                 .heartbeat(common.heartbeat())
                 .sweep(common.lease().sweep())

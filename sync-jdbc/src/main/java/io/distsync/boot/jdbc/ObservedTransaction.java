@@ -13,7 +13,7 @@ import org.springframework.jdbc.datasource.DataSourceTransactionManager;
 import org.springframework.orm.jpa.JpaTransactionManager;
 import org.springframework.transaction.IllegalTransactionStateException;
 import org.springframework.transaction.PlatformTransactionManager;
-import org.springframework.transaction.TransactionStatus;
+import org.springframework.transaction.support.DefaultTransactionStatus;
 import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 import org.springframework.util.ClassUtils;
@@ -26,13 +26,13 @@ final class ObservedTransaction implements TransactionSynchronization {
             && ClassUtils.isPresent("jakarta.persistence.EntityManager", ObservedTransaction.class.getClassLoader());
 
     private final PlatformTransactionManager manager;
-    private final TransactionStatus status;
+    private final DefaultTransactionStatus status;
     private final Map<Participation.Factory, Participation> participations = new HashMap<>(1);
     private boolean suspended;
     private boolean ending;
     private boolean flushed;
 
-    ObservedTransaction(PlatformTransactionManager manager, TransactionStatus status) {
+    ObservedTransaction(PlatformTransactionManager manager, DefaultTransactionStatus status) {
         this.manager = manager;
         this.status = status;
     }
@@ -107,7 +107,7 @@ final class ObservedTransaction implements TransactionSynchronization {
 
     void verify() {
         ending = true;
-        if (!status.isRollbackOnly()) { // JPA attempts the commit in order to report the rollback.
+        if (!status.isGlobalRollbackOnly()) { // JPA attempts the commit in order to report the rollback.
             participations.values().forEach(Participation::beforeCommit);
         }
     }

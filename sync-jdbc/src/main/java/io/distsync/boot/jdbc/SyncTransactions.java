@@ -19,7 +19,6 @@ import io.distsync.transaction.SyncTransaction;
  * timeout causes a {@link org.springframework.dao.ConcurrencyFailureException}, after which the application can repeat the
  * whole transaction.
  */
-@FunctionalInterface
 public interface SyncTransactions {
 
     /**

@@ -4,7 +4,6 @@ import io.distsync.SyncService;
 import io.distsync.backend.jdbc.JdbcSyncBackend;
 import io.distsync.backend.local.LocalSyncBackend;
 import io.distsync.boot.autoconfigure.SyncAutoConfiguration;
-import java.util.Optional;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
@@ -35,28 +34,16 @@ public final class SyncTransactionsAutoConfiguration {
             ObjectProvider<JdbcSyncBackend> jdbc,
             ObjectProvider<LocalSyncBackend> local,
             ApplicationContext context) {
-        Optional<Participation.Factory> factory = jdbc.stream()
-                .filter(service::uses)
-                .<Participation.Factory>map(
-                        backend -> transaction -> Participation.inDatabase(service, backend, transaction))
-                .findAny()
-                .or(() -> local.stream()
-                        .filter(backend -> context.containsBean(TEST_STORE) && service.uses(backend))
-                        .<Participation.Factory>map(
-                                backend -> transaction -> Participation.inMemory(service, backend, transaction))
-                        .findAny());
-        return () -> {
-            Participation.Factory found = factory.orElseThrow(() -> otherMode(service));
-            return ObservedTransaction.current().join(found);
-        };
-    }
-
-    private static IllegalStateException otherMode(SyncService service) {
-        String store = service.status().backend().name();
-        return new IllegalStateException(
-                store.equals("jdbc")
-                        ? "the SyncService does not use a JdbcSyncBackend bean; declare that bean, and forward unwrap() in any wrapper"
-                        : "joined commits need sync.mode=jdbc, but the SyncService uses the store '" + store
-                                + "'; set that mode, or annotate a test with @AutoConfigureSync");
+        for (JdbcSyncBackend backend : jdbc) {
+            if (service.uses(backend)) {
+                return new DefaultSyncTransactions(service, owner -> Participation.inDatabase(service, backend, owner));
+            }
+        }
+        for (LocalSyncBackend backend : local) {
+            if (service.uses(backend) && context.containsBean(TEST_STORE)) {
+                return new DefaultSyncTransactions(service, owner -> Participation.inMemory(service, backend, owner));
+            }
+        }
+        return new DefaultSyncTransactions(service, null);
     }
 }

@@ -23,7 +23,7 @@ record TransactionObserver(AbstractPlatformTransactionManager manager) implement
         }
     }
 
-    /** Runs after the {@code beforeCommit} callbacks of the application, which may still write. */
+    /** Runs after the {@code beforeCommit} callbacks of the application, because they may still write. */
     @Override
     public void beforeCommit(TransactionExecution transaction) {
         if (transaction instanceof DefaultTransactionStatus status && isOutermost(status)) {
