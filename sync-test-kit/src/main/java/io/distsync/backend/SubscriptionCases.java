@@ -215,7 +215,10 @@ abstract class SubscriptionCases {
                 new Version(head.epoch(), first.revision(), first.link() + 1),
                 new Version(head.epoch() - 1, head.revision() + 100, 5))) {
             try (RecordingSubscriber subscriber = topic.follow(foreign, Scope.entries())) {
-                subscriber.awaitAt(topic.put("a", "3")).assertMatches(topic);
+                Version written = topic.put("a", "3");
+                // A position ahead of the log would satisfy awaitAt before the reset.
+                subscriber.await("a reset", () -> !subscriber.resets().isEmpty());
+                subscriber.awaitAt(written).assertMatches(topic);
                 assertThat(subscriber.resets()).as("after %s", foreign).hasSize(1);
                 assertThat(subscriber.resets().get(0).from()).isEqualTo(foreign);
             }

@@ -28,14 +28,17 @@ final class Feeds {
     private volatile State state = State.CONNECTING;
 
     /** Starts a follower, and returns the action that removes it. */
-    Runnable attach(String topic, Scope scope, Follower follower, Follower.LogReader log) {
-        TopicFeed attached = feeds.compute(topic, (name, present) -> {
-            TopicFeed feed = present == null ? new TopicFeed(log) : present;
-            feed.add(follower, scope);
-            return feed;
+    Runnable attach(String topic, Scope scope, Follower follower, TopicFeed.Source source) {
+        TopicFeed feed = feeds.compute(topic, (name, present) -> {
+            TopicFeed retained = present == null ? new TopicFeed(source) : present;
+            retained.retain();
+            return retained;
         });
-        attached.start(follower, () -> state);
-        return () -> feeds.computeIfPresent(topic, (name, feed) -> feed.remove(follower, scope) ? null : feed);
+        feed.add(follower, scope, () -> state);
+        return () -> {
+            feed.remove(follower, scope);
+            feeds.computeIfPresent(topic, (name, present) -> present.release() ? null : present);
+        };
     }
 
     /** Reports a state to all followers. One thread calls this method. */

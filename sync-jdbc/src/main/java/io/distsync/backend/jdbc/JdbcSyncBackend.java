@@ -211,7 +211,10 @@ public final class JdbcSyncBackend extends AbstractSyncBackend {
     @Override
     protected Runnable attach(String topic, Scope scope, Follower follower) {
         monitor.start();
-        return feeds.attach(settings.stored(topic), scope, follower, (after, limit) -> history(topic, after, limit));
+        TopicFeed.Source source = new TopicFeed.Source(
+                () -> readForFollower(() -> read(topic, Selection.none())),
+                (after, limit) -> history(topic, after, limit));
+        return feeds.attach(settings.stored(topic), scope, follower, source);
     }
 
     /** Leaves half of the workers to other calls while thousands of subscriptions start. */

@@ -188,7 +188,11 @@ final class Monitor {
             feeds.ifFollowed(topic, feed -> feed.onPolled(pulse.heads().getOrDefault(topic, Version.ABSENT)));
         }
         if (pulse.needsSweep() && settings.sweeps()) {
-            sweeper.start();
+            if (withHeads || feeds.isEmpty()) {
+                sweeper.start();
+            } else {
+                beat(dialect, current, true); // the sweep must know which topics this node follows
+            }
         }
     }
 

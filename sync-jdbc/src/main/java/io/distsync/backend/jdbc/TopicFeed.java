@@ -1,13 +1,19 @@
 package io.distsync.backend.jdbc;
 
+import static org.awaitility.Awaitility.await;
+
 import io.distsync.backend.Change;
 import io.distsync.backend.History;
+import io.distsync.backend.Page;
 import io.distsync.backend.Scope;
 import io.distsync.backend.support.Follower;
 import io.distsync.backend.support.SubscriberIndex;
 import io.distsync.version.Version;
 import java.util.List;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -19,59 +25,99 @@ import org.jspecify.annotations.Nullable;
 final class TopicFeed {
 
     /*
-     * Threads. Any thread adds and removes followers. Only the tasks of the queue call followers and access the fields.
+     * Threads. Only the tasks of the queue call followers and access the fields, except for `size`.
      *
-     * Invariant. Every follower either receives each commit after `position`, or has been told to read the log.
+     * Invariant. Every follower either receives each commit after `position`, or has been told to read the log. Such a read
+     * shows as RESYNCING and empties near caches, so the feed finds its position before its followers connect.
      */
+
+    /** The read access to the topic. */
+    record Source(Supplier<CompletionStage<Page>> head, Follower.LogReader log) {}
 
     private static final int PAGE_SIZE = 1_000;
 
+    /** No follower has this position, so each follower that receives it reads the log. */
+    private static final Version UNKNOWN = new Version(0, Long.MAX_VALUE, 0);
+
     private final SubscriberIndex followers = new SubscriberIndex();
     private final Executor queue = new SerialQueue();
-    private final Follower.LogReader log;
+    private final AtomicInteger size = new AtomicInteger();
+    private final Source source;
 
+    private Feeds.State state = Feeds.State.CONNECTING;
     private @Nullable Version position;
+    private boolean attached;
     private boolean reading;
+
+    /** Counts the changes of state. The reply to a read from an earlier state is ignored. */
+    private int generation;
 
     /** The latest head that was announced during the pending read. */
     private @Nullable Version announced;
 
-    TopicFeed(Follower.LogReader log) {
-        this.log = log;
+    TopicFeed(Source source) {
+        this.source = source;
     }
 
-    void add(Follower follower, Scope scope) {
-        followers.add(follower, scope);
+    /** Counts a follower that is about to be added. */
+    void retain() {
+        size.incrementAndGet();
     }
 
-    /** Removes a follower, and returns whether it was the last one. */
-    boolean remove(Follower follower, Scope scope) {
-        followers.remove(follower, scope);
-        return followers.isEmpty();
+    /** Counts a removed follower, and returns whether it was the last one. */
+    boolean release() {
+        return size.decrementAndGet() == 0;
     }
 
-    /** Reports the state of the connection to an added follower, and starts it. */
-    void start(Follower follower, Supplier<Feeds.State> state) {
+    /** Adds a follower, and starts it as soon as the state of the connection is known. */
+    void add(Follower follower, Scope scope, Supplier<Feeds.State> current) {
         queue.execute(() -> {
-            report(state.get(), follower);
-            follower.start();
+            followers.add(follower, scope);
+            if (state == Feeds.State.CONNECTING) {
+                changeState(current.get());
+            } else if (attached || state == Feeds.State.DISCONNECTED) {
+                reportAndStart(follower);
+            }
         });
     }
 
-    /** Reports a new state of the connection. A follower that connects reads the changes that it has missed. */
-    void onState(Feeds.State state) {
-        queue.execute(() -> {
-            position = null;
-            followers.forEach(follower -> report(state, follower));
-        });
+    void remove(Follower follower, Scope scope) {
+        queue.execute(() -> followers.remove(follower, scope));
     }
 
-    private static void report(Feeds.State state, Follower follower) {
-        if (state == Feeds.State.CONNECTED) {
+    /** Accepts a new state of the connection. A follower that connects reads the changes that it has missed. */
+    void onState(Feeds.State next) {
+        queue.execute(() -> changeState(next));
+    }
+
+    private void changeState(Feeds.State next) {
+        if (next == state) {
+            return;
+        }
+        state = next;
+        generation++;
+        position = null;
+        announced = null;
+        attached = false;
+        reading = false;
+        if (next == Feeds.State.CONNECTED) {
+            await(source.head().get(), page -> {
+                position = page == null ? null : page.head();
+                attached = true;
+                followers.forEach(this::reportAndStart);
+            });
+        } else {
+            followers.forEach(this::reportAndStart);
+        }
+    }
+
+    private void reportAndStart(Follower follower) {
+        if (attached) {
             follower.connected();
-        } else if (state == Feeds.State.DISCONNECTED) {
+        } else {
             follower.disconnected();
         }
+        follower.start();
     }
 
     /** Accepts a commit of this node. */
@@ -102,38 +148,45 @@ final class TopicFeed {
     }
 
     private void announce(Version head) {
-        if (position == null) {
-            handOver(head);
-        } else if (reading) {
+        if (reading) {
             announced = announced == null || head.isNewerThan(announced) ? head : announced;
-        } else if (head.isNewerThan(position)) {
+        } else if (position != null && head.isNewerThan(position)) {
             read(position);
+        } else if (position == null && attached) {
+            handOver(head);
         }
     }
 
     private void read(Version after) {
-        reading = true;
-        log.history(after, PAGE_SIZE)
-                .whenComplete((history, failure) -> queue.execute(() -> onHistory(after, history)));
+        await(source.log().history(after, PAGE_SIZE), history -> {
+            if (history instanceof History.Changes page) {
+                deliverAll(page.changes());
+                announce(page.head());
+            } else if (history instanceof History.Gone gone) {
+                handOver(gone.head());
+            } else {
+                // The followers repeat the read with a back-off, and are not current until it succeeds.
+                handOver(UNKNOWN);
+                position = null;
+            }
+        });
     }
 
-    private void onHistory(Version after, @Nullable History history) {
-        Version next = announced;
-        reading = false;
-        announced = null;
-        if (history instanceof History.Changes page) {
-            deliverAll(page.changes());
-            announce(page.head());
-        } else if (history instanceof History.Gone gone) {
-            handOver(gone.head());
-        } else {
-            // The followers repeat the read with a back-off, and report that they are not current until it succeeds.
-            position = null;
-            followers.forEach(follower -> follower.head(new Version(after.epoch(), Long.MAX_VALUE, 0)));
-        }
-        if (next != null) {
-            announce(next);
-        }
+    /** Passes the result of a read to the handler, or {@code null} if the read fails. */
+    private <R> void await(CompletionStage<R> read, Consumer<@Nullable R> handler) {
+        int started = generation;
+        reading = true;
+        read.whenComplete((result, failure) -> queue.execute(() -> {
+            if (generation == started) {
+                Version next = announced;
+                reading = false;
+                announced = null;
+                handler.accept(result);
+                if (next != null) {
+                    announce(next);
+                }
+            }
+        }));
     }
 
     /** Delivers the commits that continue the position. Commits of this node may have moved it during the read. */
