@@ -31,11 +31,26 @@ public record BackendInfo(
      */
     public static final String CLOCK_PAUSES = "clockPauses";
 
+    /**
+     * The key of the {@linkplain #details detail} by which a backend declares how much an event store may hold, unless
+     * the application sets a limit. The value is a positive number of bytes, or {@link #UNLIMITED}. Without this detail,
+     * the limit is a quarter of the maximum heap, and at most 256 MiB.
+     */
+    public static final String EVENT_CAPACITY = "eventCapacity";
+
+    /** The {@link #EVENT_CAPACITY} of a store that only its disk limits. */
+    public static final String UNLIMITED = "unlimited";
+
     public BackendInfo {
         if (maxPayloadBytes < 1) {
             throw new IllegalArgumentException("maxPayloadBytes must be positive, but is " + maxPayloadBytes);
         }
         details = Map.copyOf(details);
+        String capacity = details.get(EVENT_CAPACITY);
+        if (capacity != null && !capacity.equals(UNLIMITED) && !capacity.matches("[1-9][0-9]{0,17}")) {
+            throw new IllegalArgumentException(EVENT_CAPACITY + " must be '" + UNLIMITED
+                    + "' or a positive number of at most 18 digits, but is '" + capacity + "'");
+        }
     }
 
     /** Creates the information for a store that delivers its changes itself. */

@@ -6,6 +6,7 @@ import io.distsync.SyncService;
 import io.distsync.SyncTracing;
 import io.distsync.TopicOwner;
 import io.distsync.TopicOwner.Trait;
+import io.distsync.backend.BackendInfo;
 import io.distsync.backend.TopicOptions;
 import io.distsync.error.ServiceClosedException;
 import io.distsync.internal.message.Text;
@@ -37,8 +38,7 @@ final class EventLog<E> {
     /** The topic's log only wakes readers and recognises resent commits. The events do not depend on it. */
     private static final TopicOptions.Retention RETENTION = TopicOptions.Retention.changes(20_000);
 
-    private static final long REDIS_MAX_BYTES = 1L << 30;
-    private static final long OTHER_MAX_BYTES = 256L << 20;
+    private static final long DEFAULT_CAPACITY = Math.min(Runtime.getRuntime().maxMemory() / 4, 256L << 20);
 
     /** The subscriptions share these threads for their reads, so the number of threads does not grow with theirs. */
     private static final int READ_THREADS = 8;
@@ -72,7 +72,7 @@ final class EventLog<E> {
         this.types = types;
         this.callerMetadata = callerMetadata;
         this.topic = new RawTopic(service, OWNER.topicName(name), RETENTION);
-        this.maxBytes = maxBytes == null ? defaultMaxBytes(topic.limits().name()) : maxBytes;
+        this.maxBytes = maxBytes == null ? capacityOf(topic.limits()) : maxBytes;
         this.runtime = RecipeRuntime.builder(service, "events")
                 .time(topic.time())
                 .scheduler(topic.timer())
@@ -113,13 +113,12 @@ final class EventLog<E> {
         this.generatedIds = shared.generatedIds;
     }
 
-    private static long defaultMaxBytes(String mode) {
-        long heapShare = Runtime.getRuntime().maxMemory() / 4;
-        return switch (mode) {
-            case "redis", "kafka" -> REDIS_MAX_BYTES;
-            case "local" -> heapShare;
-            default -> Math.min(heapShare, OTHER_MAX_BYTES);
-        };
+    private static long capacityOf(BackendInfo backend) {
+        String capacity = backend.details().get(BackendInfo.EVENT_CAPACITY);
+        if (capacity == null) {
+            return DEFAULT_CAPACITY;
+        }
+        return capacity.equals(BackendInfo.UNLIMITED) ? Long.MAX_VALUE : Long.parseLong(capacity);
     }
 
     /** Counts up from a random UUID, because a secure random number per event would serialise the callers. */

@@ -2,6 +2,7 @@ package io.distsync.event;
 
 import io.distsync.MapEntry;
 import io.distsync.SyncService;
+import io.distsync.backend.BackendInfo;
 import io.distsync.backend.Selection;
 import io.distsync.backend.Subscription;
 import io.distsync.error.RejectedException;
@@ -420,12 +421,12 @@ public final class EventStore<E> implements AutoCloseable {
         return new Trimmer(log.topic(), Objects.requireNonNull(through, "through"), projections, null).run();
     }
 
-    /** Returns the last known estimate of the memory for the events and the remains of trimmed streams. Does not block: the first call subscribes to the size and returns 0. */
+    /** Returns the last known estimate of the size of the events and the remains of trimmed streams. Does not block: the first call subscribes to the size and returns 0. */
     public long bytes() {
         return log.watch().totals().bytes();
     }
 
-    /** Returns the size at which appends are refused. */
+    /** Returns the size at which appends are refused, or {@link Long#MAX_VALUE} if there is no limit. */
     public long maxBytes() {
         return log.maxBytes();
     }
@@ -473,8 +474,9 @@ public final class EventStore<E> implements AutoCloseable {
         }
 
         /**
-         * Sets the estimated memory at which appends are refused. Each node can exceed it by one commit. The default is 1
-         * GiB on Redis, and otherwise a quarter of the maximum heap, which is capped at 256 MiB except in local mode.
+         * Sets the estimated size at which appends are refused. Each node can exceed it by one commit. The default is the
+         * backend's {@link BackendInfo#EVENT_CAPACITY}: no limit on PostgreSQL, 1 GiB on Redis, and otherwise a quarter of
+         * the maximum heap, which is capped at 256 MiB except in local mode.
          */
         public Builder<E> maxBytes(long value) {
             maxBytes = ArgumentChecks.atLeast("maxBytes", value, 1);

@@ -68,7 +68,11 @@ public final class LocalSyncBackend extends AbstractSyncBackend {
                         false,
                         builder.maxPayloadBytes,
                         null,
-                        Map.of("durability", "none: memory of this process")),
+                        Map.of(
+                                "durability",
+                                "none: memory of this process",
+                                BackendInfo.EVENT_CAPACITY,
+                                Long.toString(Runtime.getRuntime().maxMemory() / 4))),
                 scheduler);
         this.time = builder.time;
         this.scheduler = scheduler;

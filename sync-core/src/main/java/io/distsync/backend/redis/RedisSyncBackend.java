@@ -21,6 +21,7 @@ import io.lettuce.core.RedisClient;
 import io.lettuce.core.RedisURI;
 import io.lettuce.core.cluster.RedisClusterClient;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -66,6 +67,8 @@ public final class RedisSyncBackend extends AbstractSyncBackend {
      */
 
     private static final Logger log = LoggerFactory.getLogger(RedisSyncBackend.class);
+
+    private static final long EVENT_CAPACITY = 1L << 30;
 
     /**
      * This many reads take a server a few milliseconds. Without a limit, ten thousand subscriptions that start together
@@ -283,7 +286,9 @@ public final class RedisSyncBackend extends AbstractSyncBackend {
 
     @Override
     public BackendInfo info() {
-        return new BackendInfo("redis", true, maxPayloadBytes, topology.unreachableSince(), topology.details());
+        Map<String, String> details = new HashMap<>(topology.details());
+        details.put(BackendInfo.EVENT_CAPACITY, Long.toString(EVENT_CAPACITY));
+        return new BackendInfo("redis", true, maxPayloadBytes, topology.unreachableSince(), details);
     }
 
     @Override

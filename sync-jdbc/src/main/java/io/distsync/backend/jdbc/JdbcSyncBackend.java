@@ -23,6 +23,7 @@ import java.nio.charset.StandardCharsets;
 import java.sql.Connection;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -128,7 +129,9 @@ public final class JdbcSyncBackend extends AbstractSyncBackend {
 
     @Override
     public BackendInfo info() {
-        return new BackendInfo("jdbc", true, settings.maxPayloadBytes(), monitor.unreachableSince(), monitor.details());
+        Map<String, String> details = new HashMap<>(monitor.details());
+        details.put(BackendInfo.EVENT_CAPACITY, BackendInfo.UNLIMITED);
+        return new BackendInfo("jdbc", true, settings.maxPayloadBytes(), monitor.unreachableSince(), details);
     }
 
     @Override

@@ -8,8 +8,12 @@ import org.jspecify.annotations.Nullable;
 
 /** The gauges of event stores and projections. */
 enum EventMeter implements DocumentedMeter {
-    SIZE("sync.events.size", "bytes", "Estimated memory of the events of an event store", EventMeters.STORE),
-    LIMIT("sync.events.limit", "bytes", "Size at which an event store refuses appends", EventMeters.STORE),
+    SIZE("sync.events.size", "bytes", "Estimated size of the events of an event store", EventMeters.STORE),
+    LIMIT(
+            "sync.events.limit",
+            "bytes",
+            "Size at which an event store refuses appends; NaN without a limit",
+            EventMeters.STORE),
     LAG(
             "sync.projection.lag",
             "revisions",

@@ -37,7 +37,10 @@ final class EventMeters implements MeterBinder {
     private static void bind(EventStore<?> store, MeterRegistry registry) {
         Tags tags = Tags.of(STORE.of(store.name()));
         EventMeter.SIZE.gauge(store, EventStore::bytes).tags(tags).register(registry);
-        EventMeter.LIMIT.gauge(store, EventStore::maxBytes).tags(tags).register(registry);
+        EventMeter.LIMIT
+                .gauge(store, each -> each.maxBytes() == Long.MAX_VALUE ? Double.NaN : each.maxBytes())
+                .tags(tags)
+                .register(registry);
     }
 
     private static void bind(Projection projection, MeterRegistry registry) {
