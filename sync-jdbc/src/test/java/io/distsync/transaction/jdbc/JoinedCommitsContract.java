@@ -223,6 +223,17 @@ abstract class JoinedCommitsContract {
     }
 
     @Test
+    @DisplayName("T4: an update locks its topic before its function runs")
+    void updateLocksBeforeItsFunctionRuns() {
+        commit(tx -> tx.update(stock, n -> {
+            assertThatIllegalStateException().isThrownBy(() -> sync.send(stock, 5));
+            return n + 1;
+        }));
+
+        assertThat(stored(stock)).isEqualTo(1);
+    }
+
+    @Test
     void joinedAppendEndsTheSharedChunksOfItsStream() {
         Runnable round = () -> IntStream.range(0, 12)
                 .mapToObj(log -> events.appendAsync("log-" + log, Expected.any(), List.of(new Booked(1))))

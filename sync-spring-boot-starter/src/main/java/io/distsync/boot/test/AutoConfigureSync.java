@@ -17,6 +17,9 @@ import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
  * enables {@code @SyncListener}, {@code @SyncLocked}, {@code @LeaderOnly} and {@code @EachShard}. In a
  * {@code @SpringBootTest}, it replaces Redis, Kafka and Raft. See {@link SyncTestStore} for the data that is cleared.
  *
+ * <p>With {@code sync-jdbc} on the class path, it also adds {@code SyncTransactions}. Joined commits then commit or roll back
+ * with the Spring transaction, on any database.
+ *
  * <pre>{@code
  * @WebMvcTest(VisitsController.class)
  * @AutoConfigureSync
