@@ -33,23 +33,37 @@ public final class JdbcFixture implements BackendFixture {
     private static final Duration SWEEP = Duration.ofMillis(50);
     private static final Duration BOUND = Duration.ofSeconds(20);
     private static final List<String> TABLES = List.of("sync_topic", "sync_entry", "sync_log", "sync_fence");
-    private static final AtomicInteger SCHEMAS = new AtomicInteger();
+    private static final AtomicInteger NAMES = new AtomicInteger();
 
     private final PostgresServer server;
     private final String database;
-    private final String schema = "store_" + SCHEMAS.incrementAndGet();
+    private final String schema;
     private final Map<SyncBackend, FaultProxy> proxies = new IdentityHashMap<>();
-    private final AtomicInteger savedStates = new AtomicInteger();
     private Connection admin;
 
-    /** Creates the schema in a database of the server. */
+    /** Creates a new schema in a database of the server. */
     public JdbcFixture(PostgresServer server, String database) {
+        this(server, database, "store_" + NAMES.incrementAndGet());
+    }
+
+    private JdbcFixture(PostgresServer server, String database, String schema) {
         this.server = server;
         this.database = database;
+        this.schema = schema;
         this.admin = connect();
-        execute("CREATE SCHEMA " + schema + ";" + PostgresSchema.script() + ";"
-                + "CREATE TABLE clock AS SELECT " + System.currentTimeMillis() + "::bigint AS now;"
-                + "CREATE OR REPLACE FUNCTION sync_now() RETURNS bigint LANGUAGE sql AS 'SELECT now FROM clock'");
+        if (holds("to_regclass('clock') IS NULL")) {
+            execute("CREATE SCHEMA " + schema + ";" + PostgresSchema.script() + ";"
+                    + "CREATE TABLE clock AS SELECT " + System.currentTimeMillis() + "::bigint AS now;"
+                    + "CREATE OR REPLACE FUNCTION sync_now() RETURNS bigint LANGUAGE sql AS 'SELECT now FROM clock'");
+        } else {
+            execute(forEachTable("DELETE FROM %s;") + "DROP FUNCTION IF EXISTS refuse CASCADE;"
+                    + "UPDATE sync_store SET dropped_epoch = 0, incarnation = sync_incarnation()");
+        }
+    }
+
+    /** Empties the schema of the previous call, which is faster than creating one. The previous fixture must be closed. */
+    public static JdbcFixture reusing(PostgresServer server, String database) {
+        return new JdbcFixture(server, database, "reused");
     }
 
     /** Returns the schema of the store. */
@@ -159,7 +173,7 @@ public final class JdbcFixture implements BackendFixture {
     /** Restores the rows in place, which keeps the incarnation. The clients must detect the rewind by themselves. */
     @Override
     public Runnable remember() {
-        String saved = "saved_" + savedStates.incrementAndGet() + "_";
+        String saved = "saved_" + NAMES.incrementAndGet() + "_";
         execute("BEGIN ISOLATION LEVEL REPEATABLE READ;" + forEachTable("CREATE TABLE " + saved + "%1$s AS TABLE %1$s;")
                 + "COMMIT");
         return () -> execute(forEachTable("DELETE FROM %1$s; INSERT INTO %1$s TABLE " + saved + "%1$s;"));
