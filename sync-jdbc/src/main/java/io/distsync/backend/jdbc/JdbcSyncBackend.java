@@ -73,9 +73,9 @@ public final class JdbcSyncBackend extends AbstractSyncBackend {
         this.settings = settings;
         this.scheduler = scheduler;
         this.database = new Database(dataSource, settings);
-        this.workers = new Workers("sync-jdbc", settings.connections(), database, settings.timeout());
-        this.renewals = new Workers("sync-jdbc-renewals", 1, database, settings.timeout());
-        Workers lockedTopics = new Workers("sync-jdbc-locked", 1, database, settings.timeout());
+        this.workers = new Workers("distsync-jdbc", settings.connections(), database, settings.timeout());
+        this.renewals = new Workers("distsync-jdbc-renewals", 1, database, settings.timeout());
+        Workers lockedTopics = new Workers("distsync-jdbc-locked", 1, database, settings.timeout());
         this.pools = List.of(workers, renewals, lockedTopics);
         this.writer = new HeadWriter(database, workers, lockedTopics);
         this.joinable = new JoinableConnections(workers);
@@ -377,7 +377,7 @@ public final class JdbcSyncBackend extends AbstractSyncBackend {
                     sweeps,
                     transactionIdleTimeout,
                     maxPayloadBytes);
-            JdbcSyncBackend backend = new JdbcSyncBackend(dataSource, settings, Scheduler.threaded("sync-jdbc-timer"));
+            JdbcSyncBackend backend = new JdbcSyncBackend(dataSource, settings, Scheduler.threaded("distsync-jdbc-timer"));
             if (sweeps) {
                 backend.monitor.start();
             }

@@ -40,7 +40,7 @@ final class Monitor {
     private final Feeds feeds;
     private final Announcer announcer;
     private final Sweeper sweeper;
-    private final Thread thread = new Thread(this::run, "sync-jdbc-monitor");
+    private final Thread thread = new Thread(this::run, "distsync-jdbc-monitor");
     private final CountDownLatch closed = new CountDownLatch(1);
     private final String probeChannel = "distsync_probe_" + UUID.randomUUID();
 
