@@ -131,8 +131,13 @@ final class Database {
     /** Returns the exception for a call that had no effect. */
     static NotAppliedException notApplied(String action, Dialect dialect, SQLException error) {
         Dialect.ErrorKind kind = dialect.classify(error);
-        String message = action + " failed: "
-                + (kind == Dialect.ErrorKind.LOCKED ? "another transaction holds its lock" : reason(error));
+        if (kind == Dialect.ErrorKind.LOCKED) {
+            NotAppliedException busy =
+                    BackendUnavailableException.busy(action + " failed: another transaction holds its lock");
+            busy.initCause(error);
+            return busy;
+        }
+        String message = action + " failed: " + reason(error);
         return kind == Dialect.ErrorKind.PERMANENT
                 ? new RejectedException(message, error)
                 : new BackendUnavailableException(message, error);

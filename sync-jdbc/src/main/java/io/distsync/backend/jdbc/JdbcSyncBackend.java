@@ -102,7 +102,13 @@ public final class JdbcSyncBackend extends AbstractSyncBackend {
      * @throws BackendUnavailableException if the server is unreachable or is a standby
      */
     public void connect() {
-        dialect(true);
+        try {
+            dialect(true);
+        } finally {
+            if (settings.sweeps()) {
+                monitor.start();
+            }
+        }
     }
 
     /**
@@ -262,6 +268,7 @@ public final class JdbcSyncBackend extends AbstractSyncBackend {
         private Duration heartbeat = Duration.ofSeconds(1);
         private Duration sweep = Duration.ofMillis(500);
         private boolean sweeps = true;
+        private boolean deferred;
         private Duration transactionIdleTimeout = Duration.ofSeconds(10);
         private int maxPayloadBytes = Limits.DEFAULT_MAX_PAYLOAD_BYTES;
 
@@ -345,6 +352,15 @@ public final class JdbcSyncBackend extends AbstractSyncBackend {
         }
 
         /**
+         * Prevents the backend from connecting before its first use, so that migrations can run first. Call {@link
+         * JdbcSyncBackend#connect()} after them, which starts the heartbeats and sweeps.
+         */
+        public Builder deferConnection() {
+            deferred = true;
+            return this;
+        }
+
+        /**
          * Sets how long a {@linkplain JdbcSyncBackend#join joined} transaction may stay idle once it has locked a topic or a
          * fence. The server then ends its session, so that a paused process cannot block other writers. The range is 100 ms
          * to 1 hour, and the default is 10 s. The server's {@code idle_in_transaction_session_timeout} takes precedence.
@@ -378,7 +394,7 @@ public final class JdbcSyncBackend extends AbstractSyncBackend {
                     transactionIdleTimeout,
                     maxPayloadBytes);
             JdbcSyncBackend backend = new JdbcSyncBackend(dataSource, settings, Scheduler.threaded("distsync-jdbc-timer"));
-            if (sweeps) {
+            if (sweeps && !deferred) {
                 backend.monitor.start();
             }
             return backend;

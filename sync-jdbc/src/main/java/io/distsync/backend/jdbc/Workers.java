@@ -82,7 +82,7 @@ final class Workers {
                         throw closed();
                     }
                     if (System.nanoTime() - deadline > 0) {
-                        throw new BackendUnavailableException(action + " has waited for more than " + timeout.toMillis()
+                        throw BackendUnavailableException.busy(action + " has waited for more than " + timeout.toMillis()
                                 + " ms behind other calls to the database");
                     }
                     result.complete(run(action, effect, call));

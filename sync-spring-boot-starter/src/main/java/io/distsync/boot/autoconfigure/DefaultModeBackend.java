@@ -54,7 +54,7 @@ final class DefaultModeBackend implements SyncBackend {
                     .log(
                             "'{}' exists only in this process, because sync.mode is not set. Each instance of the"
                                     + " application has its own locks, permits, leaders, shards, registry and"
-                                    + " configuration. Set sync.mode to redis, kafka or raft, or to local if only one"
+                                    + " configuration. Set sync.mode to jdbc, redis, kafka or raft, or to local if only one"
                                     + " instance runs",
                             topic);
         }

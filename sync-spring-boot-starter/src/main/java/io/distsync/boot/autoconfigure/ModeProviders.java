@@ -66,6 +66,11 @@ final class ModeProviders {
 
     SyncModeProvider named(String name) {
         SyncModeProvider provider = byName.get(canonical(name));
+        if (provider == null && canonical(name).equals("jdbc")) {
+            throw new SyncConfigurationException(
+                    "sync.mode is 'jdbc', but the module of this mode is not on the class path.",
+                    "Add the dependency io.distsync:sync-jdbc.");
+        }
         if (provider == null) {
             throw new InvalidSyncPropertyException(
                     PROPERTY, name, "must name a mode on the class path (" + String.join(", ", names()) + ")");

@@ -13,7 +13,7 @@ import org.springframework.util.unit.DataSize;
  * Configuration properties for the synchronisation service.
  *
  * @param enabled Whether to enable the synchronisation service. When disabled, no service or threads are created.
- * @param mode Backend that stores and distributes the state: local, redis, kafka, raft or a mode of another module.
+ * @param mode Backend that stores and distributes the state: local, jdbc, redis, kafka, raft or a mode of another module.
  * @param prefix Prefix for every key, channel and Kafka topic, to separate applications that share a store. At most 100
  *     characters of A-Z a-z 0-9 . _ - : and /. Not used in local mode and Raft mode.
  * @param timeout Timeout of an operation, including retries. From 1ms to 1d.
@@ -21,7 +21,8 @@ import org.springframework.util.unit.DataSize;
  *     detected within three intervals. From 10ms to 1m. Not used in local mode.
  * @param retention Default number of changes that the log of a topic keeps, so that disconnected subscribers can catch
  *     up. At least 256.
- * @param maxPayloadSize Maximum payload size of a commit. From 1KB to 512MB, and at most 8MB in Raft mode.
+ * @param maxPayloadSize Maximum payload size of a commit. From 1KB to 512MB, at most 64MB in JDBC mode, and
+ *     at most 8MB in Raft mode.
  * @param maxConflicts Maximum number of conflicts with other writers before an operation fails. At least 1.
  * @param shutdownGrace Maximum time to wait at shutdown for operations in flight and running listeners. From 0s to 1h.
  */

@@ -7,6 +7,7 @@ import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
@@ -156,7 +157,8 @@ class ConfigurationMetadataTest {
 
     @Test
     void everyValueOfAnEnumHasAHint() {
-        assertThat(hints("sync.mode")).containsOnlyKeys(new ModeProviders(null).names());
+        assertThat(hints("sync.mode"))
+                .containsOnlyKeys(Stream.concat(new ModeProviders(null).names().stream(), Stream.of("jdbc")).toList());
         assertThat(hints("management.endpoint.sync.show-values"))
                 .containsOnlyKeys("never", "when-authorized", "always");
     }

@@ -207,6 +207,13 @@ class FailureAnalysisTest {
     }
 
     @Test
+    void jdbcModeWithoutItsModuleNamesTheArtifact(CapturedOutput output) {
+        startAndExpectFailure(App.class, null, "--sync.mode=jdbc");
+
+        assertThat(output).contains("APPLICATION FAILED TO START").contains("io.distsync:sync-jdbc");
+    }
+
+    @Test
     void unknownModeListsValidModes(CapturedOutput output) {
         startAndExpectFailure(App.class, null, "--sync.mode=redsi");
 

@@ -112,6 +112,16 @@ class CircuitBreakerBackendTest {
     }
 
     @Test
+    void busyTopicIsNoOutage() {
+        store.refuse(() -> BackendUnavailableException.busy("another transaction holds its lock"));
+        for (int i = 0; i < 100; i++) {
+            assertFails(commit(), BackendUnavailableException.class);
+            advanceTime(PROBE);
+        }
+        assertThat(breaker.getState()).isEqualTo(State.CLOSED);
+    }
+
+    @Test
     void oneResponseEndsTheOutage() {
         store.refuse(CircuitBreakerBackendTest::unavailable);
         assertFails(read(), BackendUnavailableException.class);

@@ -1,0 +1,159 @@
+package io.distsync.backend.jdbc;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
+import static org.awaitility.Awaitility.await;
+
+import io.distsync.SyncService;
+import io.distsync.Topic;
+import io.distsync.backend.jdbc.JdbcSetupException.Problem;
+import io.distsync.error.NotAppliedException;
+import io.distsync.testsupport.postgres.PostgresServer;
+import io.distsync.testsupport.tier.ServerTest;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Phaser;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Test;
+import org.postgresql.ds.PGSimpleDataSource;
+
+@ServerTest
+class PostgresSchemaTest {
+
+    private static final Topic<Long> COUNT = Topic.of("count", Long.class).withInitial(() -> 0L);
+    private static final String NEWER_LAYOUT = "UPDATE sync_store SET layout = 3, oldest_layout = 2";
+
+    private final PostgresServer server = PostgresServer.shared();
+    private final String database = server.createDatabase();
+
+    @Test
+    void twentyNodesCreateTheSchemaOnce() {
+        Phaser start = new Phaser(20);
+        List<CompletableFuture<Void>> nodes = Stream.generate(() -> CompletableFuture.runAsync(
+                        () -> {
+                            try (JdbcSyncBackend backend =
+                                    builder().schema("fresh").withoutSweeps().build()) {
+                                start.arriveAndAwaitAdvance();
+                                backend.connect();
+                            }
+                        },
+                        task -> new Thread(task).start()))
+                .limit(20)
+                .toList();
+        nodes.forEach(CompletableFuture::join);
+
+        assertThat(server.query(database, "SELECT count(*) FROM fresh.sync_store"))
+                .isEqualTo("1");
+    }
+
+    @Test
+    @DisplayName("S18: a node refuses a layout that it does not know, and accepts a compatible one")
+    void unknownLayoutIsRefusedAtTheStart() {
+        increment(builder());
+        server.execute(database, "UPDATE sync_store SET layout = 2");
+        assertThat(increment(builder())).isEqualTo(2);
+
+        server.execute(database, NEWER_LAYOUT);
+        assertRefused(builder(), Problem.UNKNOWN_LAYOUT, "layout 3");
+    }
+
+    @Test
+    @DisplayName("S18: a running node stops reading and writing if the layout changes")
+    void unknownLayoutIsRefusedWhileRunning() {
+        try (JdbcSyncBackend backend = builder().heartbeat(Duration.ofMillis(200)).build();
+                SyncService sync = SyncService.using(backend)) {
+            sync.send(COUNT, 1L);
+            server.execute(database, NEWER_LAYOUT);
+
+            assertThatExceptionOfType(NotAppliedException.class).isThrownBy(() -> sync.send(COUNT, 2L));
+            await().untilAsserted(
+                            () -> assertThat(backend.info().details().get("problem")).contains("layout 3"));
+            assertThatExceptionOfType(NotAppliedException.class).isThrownBy(() -> sync.fetchLatest(COUNT));
+            assertThat(server.query(database, "SELECT revision FROM sync_topic"))
+                    .isEqualTo("1");
+        }
+    }
+
+    @Test
+    void schemaNameStaysText() {
+        server.execute(database, "CREATE TABLE orders (id int)");
+        for (String name : List.of("a\"; DROP TABLE orders; --", "It's $$ 100%s ? {fn x} \\", "a, public", "订单", "$user")) {
+            assertThat(increment(builder().schema(name))).as(name).isOne();
+            assertThat(increment(builder().schema(name))).as(name).isEqualTo(2);
+        }
+        assertThat(server.query(database, "SELECT count(*) FROM orders")).isEqualTo("0");
+    }
+
+    @Test
+    void schemaNameThatTheServerWouldChangeIsRejected() {
+        for (String name : List.of("", "a".repeat(64), "订".repeat(22), "a\0b")) {
+            assertThatIllegalArgumentException().isThrownBy(() -> builder().schema(name));
+        }
+    }
+
+    @Test
+    void renamedSchemaIsRefusedUntilItsFunctionsAreRebound() {
+        increment(builder().schema("before"));
+        server.execute(database, "ALTER SCHEMA before RENAME TO renamed");
+        assertRefused(builder().schema("renamed"), Problem.UNKNOWN_LAYOUT, "last DO block");
+
+        String script = PostgresSchema.script();
+        int block = script.lastIndexOf("DO $$");
+        server.execute(database, "SET search_path = renamed; " + script.substring(block, script.indexOf("$$;", block) + 3));
+        assertThat(increment(builder().schema("renamed"))).isEqualTo(2);
+    }
+
+    @Test
+    void onlyTheCreationNeedsDdlRights() {
+        String user = database + "_user";
+        server.execute(database, "CREATE USER " + user + "; CREATE SCHEMA shop");
+        PGSimpleDataSource source = new PGSimpleDataSource();
+        source.setUrl(server.url(database));
+        source.setUser(user);
+        JdbcSyncBackend.Builder limited = JdbcSyncBackend.builder(source).schema("shop");
+        assertRefused(limited, Problem.MISSING_SCHEMA, "V1__distsync.sql");
+
+        increment(builder().schema("shop"));
+        assertRefused(limited, Problem.MISSING_PRIVILEGE, "SELECT on sync_");
+
+        server.execute(database, "GRANT SELECT, INSERT, UPDATE, DELETE ON ALL TABLES IN SCHEMA shop TO " + user);
+        assertRefused(limited, Problem.MISSING_PRIVILEGE, "USAGE");
+
+        server.execute(database, "GRANT USAGE ON SCHEMA shop TO " + user);
+        assertThat(increment(limited)).isEqualTo(2);
+    }
+
+    @Test
+    void schemasAndPrefixesAreSeparate() {
+        List<JdbcSyncBackend.Builder> stores =
+                List.of(builder(), builder().prefix("a"), builder().prefix("b"), builder().schema("other"));
+
+        assertThat(stores.stream().map(PostgresSchemaTest::increment)).containsOnly(1L);
+        assertThat(stores.stream().map(PostgresSchemaTest::increment)).containsOnly(2L);
+    }
+
+    private JdbcSyncBackend.Builder builder() {
+        return JdbcSyncBackend.builder(server.dataSource(database));
+    }
+
+    private static long increment(JdbcSyncBackend.Builder builder) {
+        try (JdbcSyncBackend backend = builder.build();
+                SyncService sync = SyncService.using(backend)) {
+            backend.connect();
+            return sync.optimisticUpdate(COUNT, count -> count + 1).value();
+        }
+    }
+
+    private static void assertRefused(JdbcSyncBackend.Builder builder, Problem problem, String message) {
+        try (JdbcSyncBackend backend = builder.build()) {
+            assertThatExceptionOfType(JdbcSetupException.class)
+                    .isThrownBy(backend::connect)
+                    .withMessageContaining(message)
+                    .extracting(JdbcSetupException::problem)
+                    .isEqualTo(problem);
+        }
+    }
+}

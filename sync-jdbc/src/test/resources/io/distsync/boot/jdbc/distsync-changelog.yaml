@@ -1,0 +1,8 @@
+databaseChangeLog:
+  - changeSet:
+      id: distsync-1
+      author: shop
+      changes:
+        - sqlFile:
+            path: io/distsync/backend/jdbc/postgresql/V1__distsync.sql
+            splitStatements: false
