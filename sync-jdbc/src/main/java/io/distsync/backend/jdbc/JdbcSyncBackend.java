@@ -48,6 +48,8 @@ import org.jspecify.annotations.Nullable;
  * reads and commits, and one each for renewals, for topics that a transaction has locked, and for notifications.
  *
  * <p>{@link #join} runs operations in a transaction of the application.
+ *
+ * <p>The class is long because it contains its builder, which documents and validates each setting.
  */
 public final class JdbcSyncBackend extends AbstractSyncBackend {
 
@@ -295,6 +297,9 @@ public final class JdbcSyncBackend extends AbstractSyncBackend {
             if (bytes < 1 || bytes > 63 || value.chars().anyMatch(Character::isISOControl)) {
                 throw new IllegalArgumentException("schema must have 1 to 63 bytes and no control characters, but is '"
                         + value.replaceAll("\\p{Cc}", "?") + "'");
+            }
+            if (value.equals("$user")) { // A search path replaces this name even if it is quoted.
+                throw new IllegalArgumentException("schema must be a name and not a placeholder, but is '$user'");
             }
             schema = value;
             return this;

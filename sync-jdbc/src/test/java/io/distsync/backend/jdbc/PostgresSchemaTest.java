@@ -80,7 +80,7 @@ class PostgresSchemaTest {
     @Test
     void schemaNameStaysText() {
         server.execute(database, "CREATE TABLE orders (id int)");
-        for (String name : List.of("a\"; DROP TABLE orders; --", "It's $$ 100%s ? {fn x} \\", "a, public", "订单", "$user")) {
+        for (String name : List.of("a\"; DROP TABLE orders; --", "It's $$ 100%s ? {fn x} \\", "a, public", "订单")) {
             assertThat(increment(builder().schema(name))).as(name).isOne();
             assertThat(increment(builder().schema(name))).as(name).isEqualTo(2);
         }
@@ -89,7 +89,7 @@ class PostgresSchemaTest {
 
     @Test
     void schemaNameThatTheServerWouldChangeIsRejected() {
-        for (String name : List.of("", "a".repeat(64), "订".repeat(22), "a\0b")) {
+        for (String name : List.of("", "a".repeat(64), "订".repeat(22), "a\0b", "$user")) {
             assertThatIllegalArgumentException().isThrownBy(() -> builder().schema(name));
         }
     }

@@ -191,6 +191,8 @@ class JdbcConnectionsTest {
 
         public void setUrl(String url) {}
 
+        public void setUsername(String username) {}
+
         @Override
         public Connection getConnection() throws SQLException {
             throw new SQLException("exhausted");
