@@ -32,7 +32,7 @@ final class BackendDataSource extends AbstractDataSource {
     public Connection getConnection() throws SQLException {
         long millis = properties.timeout().toMillis();
         CompletableFuture<Connection> attempt = new CompletableFuture<>();
-        Thread thread = new Thread(() -> open(attempt), "sync-jdbc-connect");
+        Thread thread = new Thread(() -> open(attempt), "distsync-jdbc-connect");
         thread.setDaemon(true);
         thread.start();
         try {

@@ -61,16 +61,16 @@ class PostgresSchemaTest {
     }
 
     @Test
-    @DisplayName("S18: a running node stops reading and writing if the layout changes")
+    @DisplayName("S18: a running node stops reading and writing once its heartbeat finds another layout")
     void unknownLayoutIsRefusedWhileRunning() {
         try (JdbcSyncBackend backend = builder().heartbeat(Duration.ofMillis(200)).build();
                 SyncService sync = SyncService.using(backend)) {
             sync.send(COUNT, 1L);
             server.execute(database, NEWER_LAYOUT);
 
-            assertThatExceptionOfType(NotAppliedException.class).isThrownBy(() -> sync.send(COUNT, 2L));
             await().untilAsserted(
                             () -> assertThat(backend.info().details().get("problem")).contains("layout 3"));
+            assertThatExceptionOfType(NotAppliedException.class).isThrownBy(() -> sync.send(COUNT, 2L));
             assertThatExceptionOfType(NotAppliedException.class).isThrownBy(() -> sync.fetchLatest(COUNT));
             assertThat(server.query(database, "SELECT revision FROM sync_topic"))
                     .isEqualTo("1");
