@@ -38,6 +38,10 @@
     </dependency>
     <dependency>
       <groupId>io.distsync</groupId>
+      <artifactId>sync-jdbc</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.distsync</groupId>
       <artifactId>sync-spring-boot-starter</artifactId>
     </dependency>
     <dependency>
@@ -48,7 +52,7 @@
       <groupId>org.jspecify</groupId>
       <artifactId>jspecify</artifactId>
     </dependency>
-    <!-- Starts the Redis server in a separate process. -->
+    <!-- Starts Redis and PostgreSQL in separate processes. -->
     <dependency>
       <groupId>io.distsync</groupId>
       <artifactId>sync-test-support</artifactId>
@@ -131,6 +135,24 @@
     <dependency>
       <groupId>org.springframework.boot</groupId>
       <artifactId>spring-boot-data-redis</artifactId>
+    </dependency>
+    <!-- The peers of PostgreSQL mode. -->
+    <dependency>
+      <groupId>org.postgresql</groupId>
+      <artifactId>postgresql</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>com.zaxxer</groupId>
+      <artifactId>HikariCP</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>org.springframework</groupId>
+      <artifactId>spring-jdbc</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>net.javacrumbs.shedlock</groupId>
+      <artifactId>shedlock-provider-jdbc-template</artifactId>
+      <version>${shedlock.version}</version>
     </dependency>
 
     <dependency>

@@ -4,6 +4,7 @@ import io.distsync.benchmarks.cache.CacheComparisons;
 import io.distsync.benchmarks.config.ConfigComparisons;
 import io.distsync.benchmarks.event.EventComparisons;
 import io.distsync.benchmarks.lock.LockComparisons;
+import io.distsync.benchmarks.postgres.PostgresComparisons;
 import io.distsync.benchmarks.raft.RaftComparisons;
 import io.distsync.benchmarks.runner.Comparison;
 import io.distsync.benchmarks.runner.Figures;
@@ -34,7 +35,8 @@ public final class Benchmarks {
                         EventComparisons.all(),
                         ConfigComparisons.all(),
                         ShardComparisons.all(),
-                        RaftComparisons.all())
+                        RaftComparisons.all(),
+                        PostgresComparisons.all())
                 .flatMap(List::stream)
                 .toList();
     }

@@ -6,6 +6,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
+import org.springframework.util.PatternMatchUtils;
 
 /** The comparisons and the rounds that the arguments select. */
 record CommandLine(List<Comparison> comparisons, Rounds rounds) {
@@ -13,6 +14,7 @@ record CommandLine(List<Comparison> comparisons, Rounds rounds) {
     static final String USAGE = """
             Usage: list                 prints the comparisons and their contenders
                    [NAME...] [OPTION...]  runs the named comparisons, or all of them
+              NAME         may contain * for any text, as in 'postgres-*'
               --warm-up N  rounds that are not measured (default: 8)
               --rounds N   measured rounds (default: 7)
               --millis N   duration of one contender's turn in a round (default: 400)
@@ -31,7 +33,7 @@ record CommandLine(List<Comparison> comparisons, Rounds rounds) {
                 case "--rounds" -> measured = number(word, words, 1);
                 case "--millis" -> millis = number(word, words, 1);
                 case "--peers" -> peers = number(word, words, 0);
-                default -> named.add(find(available, word));
+                default -> named.addAll(find(available, word));
             }
         }
         int limit = peers;
@@ -52,10 +54,13 @@ record CommandLine(List<Comparison> comparisons, Rounds rounds) {
         return Integer.parseInt(value);
     }
 
-    private static Comparison find(List<Comparison> available, String name) {
-        return available.stream()
-                .filter(comparison -> comparison.name().equals(name))
-                .findFirst()
-                .orElseThrow(() -> new IllegalArgumentException("Unknown comparison or option: " + name));
+    private static List<Comparison> find(List<Comparison> available, String pattern) {
+        List<Comparison> found = available.stream()
+                .filter(comparison -> PatternMatchUtils.simpleMatch(pattern, comparison.name()))
+                .toList();
+        if (found.isEmpty()) {
+            throw new IllegalArgumentException("Unknown comparison or option: " + pattern);
+        }
+        return found;
     }
 }

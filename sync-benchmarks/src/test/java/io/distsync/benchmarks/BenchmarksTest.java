@@ -14,6 +14,7 @@ import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class BenchmarksTest {
@@ -55,6 +56,13 @@ class BenchmarksTest {
         assertThat(printed()).last().asString().contains("near").doesNotContain("far");
     }
 
+    @ParameterizedTest
+    @CsvSource({"postgres-*, 14", "postgres-0ms-*, 7", "postgres-*-lock, 2", "postgres-0ms-lock, 1", "lock, 1"})
+    void asteriskInANameMatchesAnyText(String name, int matches) {
+        assertThat(CommandLine.parse(Benchmarks.all(), List.of(name)).comparisons())
+                .hasSize(matches);
+    }
+
     @Test
     void listNamesComparisonsAndContenders() {
         assertThat(run("list")).isZero();
@@ -62,7 +70,7 @@ class BenchmarksTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"unknown", "--rounds", "--rounds 0", "--millis fast", "--warm-up -1"})
+    @ValueSource(strings = {"unknown", "unknown*", "sou", "--rounds", "--rounds 0", "--millis fast", "--warm-up -1"})
     void invalidArgumentsAreRejected(String arguments) {
         assertThat(run(arguments.split(" ", -1))).isEqualTo(2);
         assertThat(err.toString(StandardCharsets.UTF_8)).contains("Usage:");

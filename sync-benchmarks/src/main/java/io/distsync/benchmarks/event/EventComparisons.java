@@ -1,14 +1,11 @@
 package io.distsync.benchmarks.event;
 
-import io.distsync.SyncService;
 import io.distsync.benchmarks.runner.Checks;
 import io.distsync.benchmarks.runner.Comparison;
 import io.distsync.benchmarks.runner.Contender;
 import io.distsync.benchmarks.runner.Fixture;
 import io.distsync.benchmarks.runner.Metric;
 import io.distsync.benchmarks.runner.Trial;
-import io.distsync.event.EventStore;
-import io.distsync.event.Expected;
 import io.lettuce.core.ScriptOutputType;
 import io.lettuce.core.api.sync.RedisCommands;
 import java.util.List;
@@ -32,7 +29,7 @@ public final class EventComparisons {
                         "50 threads append to 50 streams",
                         Metric.RATE,
                         List.of(
-                                contender("distsync", ServiceJournal::start, 50),
+                                contender("distsync", ServiceJournal::onRedis, 50),
                                 contender("script", ScriptJournal::start, 50),
                                 contender("Axon on H2", fixture -> fixture.own(new AxonJournal(THREADS)), 50))),
                 new Comparison(
@@ -40,7 +37,7 @@ public final class EventComparisons {
                         "50 threads, 1,000 streams",
                         Metric.RATE,
                         List.of(
-                                contender("distsync", ServiceJournal::start, 1_000),
+                                contender("distsync", ServiceJournal::onRedis, 1_000),
                                 contender("script", ScriptJournal::start, 1_000))));
     }
 
@@ -49,7 +46,7 @@ public final class EventComparisons {
     }
 
     /** Each thread rotates through its own share of the streams. */
-    private static Trial appends(Journal journal, int streams) {
+    public static Trial appends(Journal journal, int streams) {
         List<String> names =
                 IntStream.range(0, streams).mapToObj(i -> "order-" + i).toList();
         List<Runnable> threads = IntStream.range(0, THREADS)
@@ -63,26 +60,6 @@ public final class EventComparisons {
                         "number of events",
                         names.stream().mapToLong(journal::length).sum(),
                         appends));
-    }
-
-    private record ServiceJournal(EventStore<ItemAdded> store) implements Journal {
-
-        static Journal start(Fixture fixture) {
-            SyncService service = fixture.service(fixture.backend(fixture.startRedis()));
-            return new ServiceJournal(fixture.own(EventStore.builder(service, "orders", ItemAdded.TYPES)
-                    .maxBytes(Long.MAX_VALUE)
-                    .build()));
-        }
-
-        @Override
-        public void append(String stream, ItemAdded event) {
-            store.append(stream, Expected.any(), List.of(event));
-        }
-
-        @Override
-        public long length(String stream) {
-            return store.version(stream);
-        }
     }
 
     /** Runs {@code INCR} and {@code XADD} in one script. It has no expectations, global order or safe retries. */

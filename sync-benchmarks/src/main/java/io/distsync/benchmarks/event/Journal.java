@@ -1,7 +1,7 @@
 package io.distsync.benchmarks.event;
 
 /** One way to append numbered events to streams. Thread-safe. */
-interface Journal {
+public interface Journal {
 
     /** Appends one event and waits for the acknowledgement. */
     void append(String stream, ItemAdded event);

@@ -1,16 +1,11 @@
 package io.distsync.benchmarks.lock;
 
-import io.distsync.backend.Selection;
-import io.distsync.backend.SyncBackend;
 import io.distsync.benchmarks.runner.Checks;
 import io.distsync.benchmarks.runner.Comparison;
 import io.distsync.benchmarks.runner.Contender;
 import io.distsync.benchmarks.runner.Fixture;
 import io.distsync.benchmarks.runner.Metric;
 import io.distsync.benchmarks.runner.Trial;
-import io.distsync.lease.Release;
-import io.distsync.lock.LockGrant;
-import io.distsync.lock.SyncLocks;
 import io.distsync.testsupport.redis.RedisServer;
 import io.lettuce.core.ScriptOutputType;
 import io.lettuce.core.SetArgs;
@@ -27,13 +22,11 @@ import org.redisson.api.RedissonClient;
 /** The comparisons of locks. One operation is an acquisition and its release. */
 public final class LockComparisons {
 
-    private static final String NAME = "orders";
-
     private LockComparisons() {}
 
     /** Returns the comparisons in the order of the table. */
     public static List<Comparison> all() {
-        Product distsync = new Product("distsync", ServiceLock::connect);
+        Product distsync = new Product("distsync", (fixture, redis) -> ServiceLock.on(fixture, fixture.backend(redis)));
         Product redisson = new Product(
                 "RLock", (fixture, redis) -> RedissonLock.of(fixture.redisson(redis), RedissonClient::getLock));
         Product fair = new Product(
@@ -64,7 +57,7 @@ public final class LockComparisons {
     }
 
     /** Each holder increments a counter in two steps, so a second holder eventually causes a lost increment. */
-    static Trial trial(List<SharedLock> nodes, int threadsPerNode) {
+    public static Trial trial(List<SharedLock> nodes, int threadsPerNode) {
         AtomicLong counter = new AtomicLong();
         Runnable increment = () -> {
             long before = counter.get();
@@ -82,36 +75,6 @@ public final class LockComparisons {
     }
 
     private record Product(String name, BiFunction<Fixture, RedisServer, SharedLock> connect) {}
-
-    private record ServiceLock(SyncBackend backend, SyncLocks locks) implements SharedLock {
-
-        private static final String PREFIX = "lock:";
-
-        static SharedLock connect(Fixture fixture, RedisServer redis) {
-            SyncBackend backend = fixture.backend(redis);
-            return new ServiceLock(
-                    backend,
-                    fixture.own(SyncLocks.builder(fixture.service(backend))
-                            .prefix(PREFIX)
-                            .build()));
-        }
-
-        @Override
-        public void runLocked(Runnable action) {
-            LockGrant grant = locks.tryLock(NAME, Checks.TIMEOUT).orElseThrow();
-            action.run();
-            Checks.require("the lock is held until its release", grant.release() == Release.RELEASED);
-        }
-
-        @Override
-        public boolean isFree() {
-            return backend.read(PREFIX + NAME, Selection.first("", 1))
-                    .toCompletableFuture()
-                    .join()
-                    .entries()
-                    .isEmpty();
-        }
-    }
 
     private record RedissonLock(RedissonClient client, RLock lock) implements SharedLock {
 

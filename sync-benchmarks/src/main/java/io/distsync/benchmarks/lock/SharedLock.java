@@ -1,7 +1,10 @@
 package io.distsync.benchmarks.lock;
 
 /** One node's access to a distributed lock. */
-interface SharedLock {
+public interface SharedLock {
+
+    /** The name of the lock that all contenders acquire. */
+    String NAME = "orders";
 
     /** Waits for the lock, runs the action and releases the lock. Fails if the lock was lost meanwhile. */
     void runLocked(Runnable action);

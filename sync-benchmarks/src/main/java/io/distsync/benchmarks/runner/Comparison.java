@@ -21,7 +21,7 @@ public record Comparison(String name, String workload, Metric metric, List<Conte
 
     @Override
     public String toString() {
-        return "%-20s %s: %s"
+        return "%-27s %s: %s"
                 .formatted(
                         name, workload, contenders.stream().map(Contender::name).collect(Collectors.joining(", ")));
     }

@@ -19,7 +19,7 @@ public record AppState(long counter, String note) {
     }
 
     /** Decodes a state. {@code null} and the empty string stand for the initial state. */
-    static AppState parse(@Nullable String json) {
+    public static AppState parse(@Nullable String json) {
         return json == null || json.isEmpty()
                 ? new AppState()
                 : JsonMapper.shared().readValue(json, AppState.class);
@@ -30,7 +30,8 @@ public record AppState(long counter, String note) {
         return new AppState(counter + 1, note);
     }
 
-    String toJson() {
+    /** Encodes the state. */
+    public String toJson() {
         return JsonMapper.shared().writeValueAsString(this);
     }
 }

@@ -15,7 +15,7 @@ import java.util.function.LongConsumer;
 import java.util.function.Supplier;
 
 /** The distsync contender. Each node is a service. */
-record ServiceStore(Supplier<SyncService> services) implements Store {
+public record ServiceStore(Supplier<SyncService> services) implements Store {
 
     static Store local(Fixture fixture) {
         SyncService service = fixture.own(SyncService.local());

@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.function.LongConsumer;
 
 /** One node's access to the state of one topic. */
-interface SharedState {
+public interface SharedState {
 
     /** Increments the counter and waits until the store has the new state. */
     void increment();

@@ -7,17 +7,19 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /** The workloads that run on any {@link Store}. */
-final class StateWorkloads {
+public final class StateWorkloads {
 
     private static final String TOPIC = "app_state";
 
     private StateWorkloads() {}
 
     /** All threads of all nodes increment one state. */
-    static Trial updates(Store store, int nodes, int threadsPerNode) {
+    public static Trial updates(Store store, int nodes, int threadsPerNode) {
         List<SharedState> states =
                 Stream.generate(() -> store.connect().state(TOPIC)).limit(nodes).toList();
         List<Runnable> threads = states.stream()
@@ -26,8 +28,19 @@ final class StateWorkloads {
         return Trial.ofRate(threads, states.get(0)::verify);
     }
 
+    /** Each thread of one node increments a state of its own. */
+    public static Trial separateUpdates(Store store, int topics) {
+        Store.Node node = store.connect();
+        List<CountedState> states = IntStream.range(0, topics)
+                .mapToObj(topic -> new CountedState(node.state("topic-" + topic), new AtomicLong()))
+                .toList();
+        return Trial.ofRate(
+                states.stream().<Runnable>map(state -> state::increment).toList(),
+                updates -> states.forEach(CountedState::verify));
+    }
+
     /** One node increments a state. The time ends when the last listener of the other nodes has the new state. */
-    static Trial propagation(Store store, int nodes, int listenersPerNode) {
+    public static Trial propagation(Store store, int nodes, int listenersPerNode) {
         SharedState writer = store.connect().state(TOPIC);
         Arrivals arrivals = new Arrivals();
         for (int node = 0; node < nodes; node++) {
@@ -69,5 +82,17 @@ final class StateWorkloads {
         SharedState reader = store.connect().state(TOPIC);
         return Trial.ofRate(
                 List.of(() -> Checks.requireEqual("counter", reader.fetch(), 1)), reads -> writer.verify(1));
+    }
+
+    private record CountedState(SharedState state, AtomicLong updates) {
+
+        void increment() {
+            state.increment();
+            updates.incrementAndGet();
+        }
+
+        void verify() {
+            state.verify(updates.get());
+        }
     }
 }

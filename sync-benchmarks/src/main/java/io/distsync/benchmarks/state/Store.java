@@ -1,7 +1,7 @@
 package io.distsync.benchmarks.state;
 
 /** A running system that keeps an {@link AppState} for each topic. */
-interface Store {
+public interface Store {
 
     /** Connects a new node. */
     Node connect();

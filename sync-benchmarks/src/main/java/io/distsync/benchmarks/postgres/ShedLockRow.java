@@ -1,0 +1,44 @@
+package io.distsync.benchmarks.postgres;
+
+import io.distsync.benchmarks.lock.SharedLock;
+import io.distsync.benchmarks.runner.Checks;
+import java.time.Duration;
+import java.time.Instant;
+import net.javacrumbs.shedlock.core.LockConfiguration;
+import net.javacrumbs.shedlock.core.LockProvider;
+import net.javacrumbs.shedlock.core.SimpleLock;
+import net.javacrumbs.shedlock.provider.jdbctemplate.JdbcTemplateLockProvider;
+import org.springframework.jdbc.core.JdbcTemplate;
+
+/** ShedLock's JDBC provider on the database's clock. It neither renews its lease nor waits, and has no fencing token. */
+record ShedLockRow(Pool pool, LockProvider provider) implements SharedLock {
+
+    private static final String TABLE = """
+            CREATE TABLE shedlock (
+                name varchar(64) PRIMARY KEY, lock_until timestamp NOT NULL,
+                locked_at timestamp NOT NULL, locked_by varchar(255) NOT NULL)""";
+
+    static SharedLock open(Database database) {
+        Pool pool = database.pool(TABLE);
+        return new ShedLockRow(
+                pool,
+                new JdbcTemplateLockProvider(JdbcTemplateLockProvider.Configuration.builder()
+                        .withJdbcTemplate(new JdbcTemplate(pool.dataSource()))
+                        .usingDbTime()
+                        .build()));
+    }
+
+    @Override
+    public void runLocked(Runnable action) {
+        SimpleLock lock = provider.lock(new LockConfiguration(Instant.now(), NAME, Checks.TIMEOUT, Duration.ZERO))
+                .orElseThrow(() -> new IllegalStateException("Check failed: the lock is uncontended"));
+        action.run();
+        lock.unlock();
+    }
+
+    @Override
+    public boolean isFree() {
+        return pool.query("SELECT lock_until <= timezone('utc', now()) FROM shedlock WHERE name = ?", NAME)
+                .equals("t");
+    }
+}
