@@ -48,7 +48,7 @@ final class PostgresArguments {
         return this;
     }
 
-    PostgresArguments byteArrays(byte[] @Nullable [] values) throws SQLException {
+    PostgresArguments byteArrays(byte @Nullable [][] values) throws SQLException {
         if (values == null) {
             statement.setNull(++bound, Types.ARRAY, "_bytea");
         } else {

@@ -38,7 +38,7 @@ public final class JdbcFixture implements BackendFixture {
     private final PostgresServer server;
     private final String database;
     private final String schema;
-    private final Map<SyncBackend, FaultProxy> proxies = new IdentityHashMap<>();
+    private final IdentityHashMap<SyncBackend, FaultProxy> proxies = new IdentityHashMap<>();
     private Connection admin;
 
     /** Creates a new schema in a database of the server. */
