@@ -40,6 +40,7 @@ public final class JdbcFixture implements BackendFixture {
     private final String schema;
     private final IdentityHashMap<SyncBackend, FaultProxy> proxies = new IdentityHashMap<>();
     private Connection admin;
+    private int clientPort;
 
     /** Creates a new schema in a database of the server. */
     public JdbcFixture(PostgresServer server, String database) {
@@ -48,6 +49,7 @@ public final class JdbcFixture implements BackendFixture {
 
     private JdbcFixture(PostgresServer server, String database, String schema) {
         this.server = server;
+        this.clientPort = server.port();
         this.database = database;
         this.schema = schema;
         this.admin = connect();
@@ -56,7 +58,7 @@ public final class JdbcFixture implements BackendFixture {
                     + "CREATE TABLE clock AS SELECT " + System.currentTimeMillis() + "::bigint AS now;"
                     + "CREATE OR REPLACE FUNCTION sync_now() RETURNS bigint LANGUAGE sql AS 'SELECT now FROM clock'");
         } else {
-            execute(forEachTable("DELETE FROM %s;") + "DROP FUNCTION IF EXISTS refuse CASCADE;"
+            execute(forEachTable("DELETE FROM %s WHERE topic <> '';") + "DROP FUNCTION IF EXISTS refuse CASCADE;"
                     + "UPDATE sync_store SET dropped_epoch = 0, incarnation = sync_incarnation()");
         }
     }
@@ -64,6 +66,12 @@ public final class JdbcFixture implements BackendFixture {
     /** Empties the schema of the previous call, which is faster than creating one. The previous fixture must be closed. */
     public static JdbcFixture reusing(PostgresServer server, String database) {
         return new JdbcFixture(server, database, "reused");
+    }
+
+    /** Makes later clients reach the server through a port, such as that of a pooler. */
+    public JdbcFixture through(int port) {
+        clientPort = port;
+        return this;
     }
 
     /** Returns the schema of the store. */
@@ -84,7 +92,7 @@ public final class JdbcFixture implements BackendFixture {
 
     @Override
     public SyncBackend open() {
-        FaultProxy proxy = FaultProxy.to(server.port());
+        FaultProxy proxy = FaultProxy.to(clientPort);
         SyncBackend backend = builder(proxy.port()).build();
         proxies.put(backend, proxy);
         return backend;

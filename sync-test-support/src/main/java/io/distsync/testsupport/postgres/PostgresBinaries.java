@@ -65,9 +65,14 @@ record PostgresBinaries(Path bin, String version) {
         return major.find() ? Integer.parseInt(major.group(1)) : 0;
     }
 
-    /** Returns a client program, or skips the test. The bundled build has only the server's programs. */
+    /** Returns a client program, or skips the test. The bundled build has none, so it borrows an installed one. */
     Path client(String name) {
-        Path program = bin.resolve(name);
+        Path program = Files.isExecutable(bin.resolve(name))
+                ? bin.resolve(name)
+                : installed(major -> major >= major() || !name.equals("pg_dump")) // it refuses a newer server
+                        .orElse(this)
+                        .bin
+                        .resolve(name);
         Assumptions.assumeTrue(Files.isExecutable(program), () -> bin + " has no " + name + "; install PostgreSQL");
         return program;
     }

@@ -8,6 +8,7 @@ import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -239,6 +240,18 @@ public final class PostgresServer implements AutoCloseable {
         Path script = process.directory().resolve(UUID.randomUUID() + ".sql");
         Programs.write(script, dump);
         runClient("psql", database, script, "--no-psqlrc", "--set=ON_ERROR_STOP=1");
+    }
+
+    /**
+     * Runs a client program against this server as the user {@code postgres}. Skips the test if the program is missing.
+     *
+     * @param command the name of the program, such as {@code pg_restore}, and its arguments with absolute paths
+     */
+    public void run(List<String> command) {
+        List<String> line = new ArrayList<>(List.of(
+                binaries.client(command.get(0)).toString(), "--host=127.0.0.1", "--port=" + port, "--username=postgres"));
+        line.addAll(command.subList(1, command.size()));
+        Programs.run(line);
     }
 
     private void runClient(String name, String database, Path script, String... options) {
