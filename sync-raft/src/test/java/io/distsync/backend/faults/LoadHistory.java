@@ -42,6 +42,7 @@ final class LoadHistory {
     private final List<StateRecorder> listeners = new ArrayList<>();
     private final List<String> problems = new ArrayList<>();
     private @Nullable Loss loss;
+    private boolean failuresExpected;
 
     /** Records a call, or replaces an open call with its outcome. */
     synchronized void add(Attempt attempt) {
@@ -54,7 +55,20 @@ final class LoadHistory {
 
     /** Records a failed call, a lost lock or a listener's error. No procedure may cause any of them. */
     synchronized void addProblem(String problem) {
-        problems.add(problem);
+        if (!failuresExpected) {
+            problems.add(problem);
+        }
+    }
+
+    /** Permits failed calls and lost locks during steps that the manual advises against. */
+    void permitFailuresDuring(Runnable steps) {
+        setFailuresExpected(true);
+        steps.run();
+        setFailuresExpected(false);
+    }
+
+    private synchronized void setFailuresExpected(boolean value) {
+        failuresExpected = value;
     }
 
     synchronized StateRecorder addListener(String node) {
@@ -63,7 +77,7 @@ final class LoadHistory {
         return recorder;
     }
 
-    /** Permits the loss of the commits between two times. No node may run at the time of this call. */
+    /** Permits the loss of the commits between two times. The nodes that have started so far may be reset. */
     synchronized void permitLoss(long fromNanos, long untilNanos) {
         loss = new Loss(fromNanos, untilNanos, List.copyOf(listeners));
     }
@@ -104,6 +118,11 @@ final class LoadHistory {
             Set<String> logged = log.stream()
                     .map(change -> Objects.requireNonNull(change.ledger()).writeId())
                     .collect(Collectors.toSet());
+            kept.stream()
+                    .filter(attempt -> attempt.called() > permitted.from() && permitted.covers(attempt))
+                    .filter(attempt ->
+                            attempt.state() != null && !attempt.state().present())
+                    .forEach(attempt -> violation.accept("BACKUP_IS_KEPT", attempt.toString()));
             kept.removeIf(attempt -> permitted.covers(attempt) && !logged.contains(attempt.id()));
             keptListeners.removeAll(permitted.earlierListeners());
         }
@@ -116,13 +135,21 @@ final class LoadHistory {
         for (int i = 1; i < holds.size(); i++) {
             Hold earlier = holds.get(i - 1);
             Hold later = holds.get(i);
-            if (later.from() < earlier.until()) {
+            if (later.from() < earlier.until() && !isRestoredBetween(earlier, later)) {
                 violation.accept("ONE_HOLDER", earlier + " overlaps " + later);
             }
             if (later.token().compareTo(earlier.token()) <= 0) {
                 violation.accept("TOKENS_GROW", later + " follows " + earlier);
             }
         }
+    }
+
+    /** A running holder learns about a restore only at its next renewal. Its token is then the lower one. */
+    private boolean isRestoredBetween(Hold earlier, Hold later) {
+        return loss != null
+                && later.from() > loss.from()
+                && later.from() < loss.until()
+                && later.token().epoch() > earlier.token().epoch();
     }
 
     private static List<Call> calls(List<Attempt> attempts) {

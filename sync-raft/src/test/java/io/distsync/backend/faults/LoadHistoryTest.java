@@ -65,6 +65,16 @@ class LoadHistoryTest {
     }
 
     @Test
+    void readDuringARestoreMustNotFindTheTopicAbsent() {
+        write(FIRST, 10);
+        history.add(new Attempt(
+                "read", "b", false, 30, 31, Outcome.ANSWERED, new Versioned<>(Ledger.EMPTY, Version.ABSENT, false)));
+        history.permitLoss(15, 40);
+
+        assertThat(violations(FIRST)).containsExactly("BACKUP_IS_KEPT");
+    }
+
+    @Test
     void restoreMayLoseTheWritesSinceTheBackup() {
         write(FIRST, 10);
         write(SECOND, 20);

@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.distsync.backend.faults.LedgerChecker.LoggedChange;
 import io.distsync.backend.faults.Processes.Report;
 import io.distsync.backend.faults.StateRecorder.Event;
-import io.distsync.backend.raft.RaftStatus;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -63,11 +62,7 @@ final class LoadedNode {
         call(Boolean.class, "store " + topic + " " + bytes);
     }
 
-    RaftStatus status() {
-        return call(RaftStatus.class, "status");
-    }
-
-    /** Sends a command that changes the Raft members. Returns the failure, or an empty text. */
+    /** Sends a command that may fail. Returns the failure, or an empty text. */
     String change(String command) {
         Report report = exchange(command);
         return report.event().equals("RESULT") ? "" : report.detail();
@@ -87,7 +82,8 @@ final class LoadedNode {
         Deployment.eventually(id + " has ended").until(() -> !process.isAlive());
     }
 
-    private <T> T call(Class<T> type, String command) {
+    /** Sends a command that must succeed, and returns its result. */
+    <T> T call(Class<T> type, String command) {
         Report report = exchange(command);
         assertThat(report.event())
                 .withFailMessage(() -> command + " failed on " + id + ": " + report.detail())

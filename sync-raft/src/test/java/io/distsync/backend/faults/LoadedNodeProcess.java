@@ -8,7 +8,6 @@ import io.distsync.Topic;
 import io.distsync.backend.SyncBackend;
 import io.distsync.backend.TopicOptions.Retention;
 import io.distsync.backend.faults.LedgerChecker.LoggedChange;
-import io.distsync.backend.raft.RaftSyncBackend;
 import io.distsync.codec.Codec;
 import java.io.BufferedReader;
 import java.io.InputStreamReader;
@@ -18,12 +17,11 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
-import java.util.concurrent.CompletionStage;
 import org.slf4j.LoggerFactory;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
- * A node of the operations suite, in Redis mode or Raft mode. It starts its {@link Load} as soon as it is ready, and runs
+ * A node of the operations suite. It starts its {@link Load} as soon as it is ready, and runs
  * the commands of a {@link LoadedNode} until its input closes. It also runs on the released jars.
  */
 public final class LoadedNodeProcess {
@@ -35,13 +33,15 @@ public final class LoadedNodeProcess {
     /** Longer than any procedure takes on a slow machine, so that no call has a reason to fail. */
     private static final Duration CALL_TIMEOUT = Duration.ofSeconds(30);
 
+    private final NodeStore store;
     private final SyncBackend backend;
     private final Codec codec;
     private final SyncService service;
     private final CompletableFuture<Load> load;
 
     private LoadedNodeProcess(String name, NodeSettings settings) {
-        backend = settings.openBackend();
+        store = settings.store();
+        backend = store.open(settings);
         codec = settings.codec();
         service = SyncService.builder(backend)
                 .codec(codec)
@@ -49,8 +49,7 @@ public final class LoadedNodeProcess {
                 .defaultRetention(Retention.everything())
                 .listenerBuffer(1 << 16)
                 .build();
-        load = CompletableFuture.supplyAsync(
-                () -> startLoad(name, settings), task -> new Thread(task, "readiness").start());
+        load = CompletableFuture.supplyAsync(() -> startLoad(name), task -> new Thread(task, "readiness").start());
     }
 
     /** Arguments: a name that no other process has had, and the {@link NodeSettings} as JSON. */
@@ -69,15 +68,13 @@ public final class LoadedNodeProcess {
         Processes.report(event, "-", JSON.writeValueAsString(content));
     }
 
-    private Load startLoad(String name, NodeSettings settings) {
+    private Load startLoad(String name) {
         try {
             DistributedSync<Ledger> view = service.sync(Load.TOPIC);
             await().forever()
                     .pollInterval(Duration.ofMillis(20))
                     .dontCatchUncaughtExceptions()
-                    .until(() -> settings.usesRaft()
-                            ? raft().status().ready()
-                            : view.status().isCurrent());
+                    .until(() -> store.isReady(backend, view));
             Load started = new Load(name, service);
             started.start();
             return started;
@@ -109,11 +106,8 @@ public final class LoadedNodeProcess {
         return switch (command.get(0)) {
             case "drain" -> drain();
             case "log" -> log();
-            case "status" -> raft().status();
-            case "add" -> join(raft().addMember(command.get(1), command.get(2)));
-            case "remove" -> join(raft().removeMember(command.get(1)));
             case "store" -> store(command.get(1), Integer.parseInt(command.get(2)));
-            default -> throw new IllegalArgumentException("unknown command " + command);
+            default -> store.run(backend, command);
         };
     }
 
@@ -132,14 +126,5 @@ public final class LoadedNodeProcess {
 
     private boolean store(String topic, int bytes) {
         return service.send(Topic.of(topic, String.class), "x".repeat(bytes)).present();
-    }
-
-    private RaftSyncBackend raft() {
-        return (RaftSyncBackend) backend;
-    }
-
-    private static boolean join(CompletionStage<Void> change) {
-        change.toCompletableFuture().join();
-        return true;
     }
 }

@@ -15,7 +15,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The {@code redis-cli} commands of some procedures, in the order of the manual. A row of the operations suite must take
+ * The commands of some procedures, in the order of the manual. A row of the operations suite must take
  * all of them in that order, so the manual and the suite cannot differ.
  */
 final class ManualCommands {

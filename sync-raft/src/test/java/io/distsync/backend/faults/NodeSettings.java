@@ -1,28 +1,24 @@
 package io.distsync.backend.faults;
 
 import io.distsync.backend.SyncBackend;
-import io.distsync.backend.raft.RaftSyncBackend;
-import io.distsync.backend.redis.RedisSyncBackend;
 import io.distsync.codec.Codec;
 import io.distsync.codec.JacksonCodec;
-import io.lettuce.core.RedisURI;
-import io.lettuce.core.cluster.RedisClusterClient;
-import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
 import tools.jackson.databind.PropertyNamingStrategies;
 import tools.jackson.databind.json.JsonMapper;
 
-/** The configuration of a {@link LoadedNodeProcess}. A node with a directory runs in Raft mode. */
+/** The configuration of a {@link LoadedNodeProcess}. */
 record NodeSettings(Map<Setting, String> values) {
 
-    static final NodeSettings NONE = new NodeSettings(Map.of());
-
-    /** Low enough that members which join or return receive snapshots. */
-    static final int SNAPSHOT_THRESHOLD_BYTES = 256 << 10;
+    private static final NodeSettings NONE = new NodeSettings(Map.of());
 
     enum Setting {
+        /** The class name of the {@link NodeStore}. */
+        STORE,
+        JDBC_URL,
+        SCHEMA,
         REDIS_URI,
         /** Set if the URI is the seed of a Redis Cluster. */
         REDIS_CLUSTER,
@@ -38,8 +34,12 @@ record NodeSettings(Map<Setting, String> values) {
         LISTENER_ADDRESS,
         QUOTA_BYTES,
         DISCARD_LOG_FROM,
-        /** The directory of the member's {@link PemBundle}. */
+        /** The directory of the member's certificates. */
         TLS
+    }
+
+    static NodeSettings of(Class<? extends NodeStore> store) {
+        return NONE.with(Setting.STORE, store.getName());
     }
 
     NodeSettings with(Setting key, Object value) {
@@ -58,12 +58,23 @@ record NodeSettings(Map<Setting, String> values) {
         return Objects.requireNonNull(values.get(key), key.name());
     }
 
-    boolean usesRaft() {
-        return values.containsKey(Setting.DIRECTORY);
+    boolean has(Setting key) {
+        return values.containsKey(key);
+    }
+
+    NodeStore store() {
+        try {
+            return Class.forName(get(Setting.STORE))
+                    .asSubclass(NodeStore.class)
+                    .getDeclaredConstructor()
+                    .newInstance();
+        } catch (ReflectiveOperationException e) {
+            throw new IllegalStateException(e);
+        }
     }
 
     SyncBackend openBackend() {
-        return usesRaft() ? openRaft() : openRedis();
+        return store().open(this);
     }
 
     Codec codec() {
@@ -74,35 +85,5 @@ record NodeSettings(Map<Setting, String> values) {
                 .propertyNamingStrategy(PropertyNamingStrategies.SNAKE_CASE)
                 .build());
         return values.containsKey(Setting.MAPPER_SETTINGS) ? codec.writingMapperSettings() : codec;
-    }
-
-    private SyncBackend openRedis() {
-        RedisURI uri = RedisURI.create(get(Setting.REDIS_URI));
-        RedisSyncBackend.Builder builder = values.containsKey(Setting.REDIS_CLUSTER)
-                ? RedisSyncBackend.builder(RedisClusterClient.create(uri), uri)
-                : RedisSyncBackend.builder(uri);
-        return builder.prefix(get(Setting.PREFIX)).build();
-    }
-
-    /** No signature in this record may name a Raft class, because release 0.1.0 has none. */
-    private SyncBackend openRaft() {
-        RaftSyncBackend.Builder builder = RaftSyncBackend.builder(Path.of(get(Setting.DIRECTORY)))
-                .name(get(Setting.NAME))
-                .members(JsonMapper.shared().readerForMapOf(String.class).readValue(get(Setting.MEMBERS)))
-                .snapshotThresholdBytes(SNAPSHOT_THRESHOLD_BYTES);
-        if (values.containsKey(Setting.LISTENER_ADDRESS)) {
-            builder.listener(get(Setting.LISTENER_ADDRESS));
-        }
-        if (values.containsKey(Setting.QUOTA_BYTES)) {
-            builder.quotaBytes(Long.parseLong(get(Setting.QUOTA_BYTES)));
-        }
-        if (values.containsKey(Setting.DISCARD_LOG_FROM)) {
-            builder.discardLogFrom(Long.parseLong(get(Setting.DISCARD_LOG_FROM)));
-        }
-        if (values.containsKey(Setting.TLS)) {
-            PemBundle bundle = new PemBundle(Path.of(get(Setting.TLS)));
-            builder.tls(bundle::keys, bundle::trust);
-        }
-        return builder.build();
     }
 }

@@ -9,30 +9,38 @@ import java.util.stream.Stream;
  * A procedure of the manual. Every section with numbered steps is a procedure.
  *
  * @param title the heading of the section
- * @param commands the {@code redis-cli} lines in the code blocks of the section, without the program's name
+ * @param commands the SQL statements and command lines in the code blocks of the section; {@code redis-cli} lines lack
+ *     the name of the program
  */
 record Procedure(String title, List<String> commands) {
 
-    private static final List<String> PAGES = List.of(
+    static final List<String> GENERAL_PAGES = List.of(
             "docs/operations/runbook.md",
             "docs/operations/runbook-recipes.md",
             "docs/operations/runbook-stores.md",
             "docs/operations/redis-procedures.md",
             "docs/operations/upgrading.md",
             "docs/modes/raft.md");
+    static final List<String> POSTGRES_PAGES = List.of("docs/operations/postgresql-procedures.md");
+
     private static final Pattern BEFORE_HEADING = Pattern.compile("^(?=#{2,} )", Pattern.MULTILINE);
     private static final Pattern FIRST_STEP = Pattern.compile("^ *1\\. ", Pattern.MULTILINE);
-    private static final String PROGRAM = "redis-cli ";
+    private static final Pattern BLOCK = Pattern.compile("```(sql|bash)\\R(.*?)```", Pattern.DOTALL);
+    private static final Pattern PROGRAM = Pattern.compile("(redis-cli|pg_dump|pg_restore|createdb) ");
 
     static List<Procedure> all() {
-        return PAGES.stream().map(Repository::read).flatMap(Procedure::parse).toList();
+        return on(Stream.concat(GENERAL_PAGES.stream(), POSTGRES_PAGES.stream()).toList());
+    }
+
+    static List<Procedure> on(List<String> pages) {
+        return pages.stream().map(Repository::read).flatMap(Procedure::parse).toList();
     }
 
     static Procedure titled(String title) {
         return all().stream()
                 .filter(procedure -> procedure.title().equals(title))
                 .findAny()
-                .orElseThrow(() -> new IllegalArgumentException(PAGES + " have no procedure '" + title + "'"));
+                .orElseThrow(() -> new IllegalArgumentException("the manual has no procedure '" + title + "'"));
     }
 
     static Stream<Procedure> parse(String page) {
@@ -42,13 +50,26 @@ record Procedure(String title, List<String> commands) {
                 .map(Procedure::of);
     }
 
+    /** Returns the commands in the code blocks of a text. */
+    static List<String> commandsIn(String text) {
+        return BLOCK.matcher(text)
+                .results()
+                .flatMap(block -> block.group(1).equals("sql") ? statements(block.group(2)) : lines(block.group(2)))
+                .toList();
+    }
+
     private static Procedure of(String section) {
-        List<String> lines = section.lines().map(String::strip).toList();
-        return new Procedure(
-                lines.get(0).replaceFirst("^#+ ", ""),
-                lines.stream()
-                        .filter(line -> line.startsWith(PROGRAM))
-                        .map(line -> line.substring(PROGRAM.length()))
-                        .toList());
+        return new Procedure(section.lines().findFirst().orElseThrow().replaceFirst("^#+ ", ""), commandsIn(section));
+    }
+
+    private static Stream<String> statements(String block) {
+        return Stream.of(block.strip().split(";")).map(sql -> sql.strip().replaceAll("\\s+", " "));
+    }
+
+    private static Stream<String> lines(String block) {
+        return block.lines()
+                .map(String::strip)
+                .filter(line -> PROGRAM.matcher(line).lookingAt())
+                .map(line -> line.replaceFirst("^redis-cli ", ""));
     }
 }

@@ -21,6 +21,8 @@ final class RaftDeployment extends Deployment {
 
     static final List<String> FOUNDERS = List.of("a", "b", "c");
 
+    private static final NodeSettings DEFAULTS = NodeSettings.of(RaftNodeStore.class);
+
     private final Map<String, String> voters = new TreeMap<>();
     private final Map<String, NodeSettings> extras = new HashMap<>();
 
@@ -49,7 +51,7 @@ final class RaftDeployment extends Deployment {
 
     /** Adds a setting for all later starts of one node. */
     void configure(String name, Setting key, Object value) {
-        extras.put(name, extras.getOrDefault(name, NodeSettings.NONE).with(key, value));
+        extras.put(name, extras.getOrDefault(name, DEFAULTS).with(key, value));
     }
 
     Path directory(String name) {
@@ -58,17 +60,25 @@ final class RaftDeployment extends Deployment {
 
     @Override
     NodeSettings settings(String name) {
-        return extras.getOrDefault(name, NodeSettings.NONE)
+        return extras.getOrDefault(name, DEFAULTS)
                 .with(Setting.NAME, name)
                 .with(Setting.DIRECTORY, directory(name))
                 .with(Setting.MEMBERS, LoadedNodeProcess.JSON.writeValueAsString(voters));
+    }
+
+    RaftStatus status(String name) {
+        return status(node(name));
+    }
+
+    static RaftStatus status(LoadedNode node) {
+        return node.call(RaftStatus.class, "status");
     }
 
     String leader() {
         return eventually("a member leads")
                 .until(
                         () -> names().stream()
-                                .filter(name -> node(name).status().role() == RaftStatus.Role.LEADER)
+                                .filter(name -> status(name).role() == RaftStatus.Role.LEADER)
                                 .findAny(),
                         Optional::isPresent)
                 .orElseThrow();
@@ -105,12 +115,12 @@ final class RaftDeployment extends Deployment {
     }
 
     private static boolean knows(LoadedNode node, String name) {
-        return node.status().members().stream().anyMatch(member -> member.name().equals(name));
+        return status(node).members().stream().anyMatch(member -> member.name().equals(name));
     }
 
     @Override
     String describe() {
-        return names().stream().map(name -> node(name).status().toString()).collect(Collectors.joining("\n"));
+        return names().stream().map(name -> status(name).toString()).collect(Collectors.joining("\n"));
     }
 
     @Override
@@ -129,7 +139,7 @@ final class RaftDeployment extends Deployment {
         for (String name : names()) {
             eventually(name + " knows the members " + expected)
                     .until(
-                            () -> node(name).status().members().stream()
+                            () -> status(name).members().stream()
                                     .map(member -> describe(member.name(), member.address(), member.voter()))
                                     .toList(),
                             expected::equals);

@@ -139,13 +139,12 @@ final class RaftProcedures {
         cluster.form();
         IntStream.range(0, 20).forEach(i -> cluster.node("a").store("first:" + i, valueBytes));
         eventually("a warns")
-                .until(() ->
-                        String.valueOf(cluster.node("a").status().problem()).contains("quota"));
+                .until(() -> String.valueOf(cluster.status("a").problem()).contains("quota"));
 
         FOUNDERS.forEach(name -> cluster.configure(name, Setting.QUOTA_BYTES, 48 * valueBytes));
         restartLeaderFirst(cluster);
         IntStream.range(0, 5).forEach(i -> cluster.node("a").store("second:" + i, valueBytes));
-        eventually("a has no problem").until(() -> cluster.node("a").status().problem() == null);
+        eventually("a has no problem").until(() -> cluster.status("a").problem() == null);
     }
 
     static void changeAddress(RaftDeployment cluster) {
@@ -211,15 +210,15 @@ final class RaftProcedures {
     private static void compact(RaftDeployment cluster) {
         LoadedNode writer = cluster.node(cluster.leader());
         for (int i = 0; i < LARGE_VALUES / 2; i++) {
-            writer.store("large:" + i, NodeSettings.SNAPSHOT_THRESHOLD_BYTES);
+            writer.store("large:" + i, RaftNodeStore.SNAPSHOT_THRESHOLD_BYTES);
         }
-        long index = writer.status().appliedIndex();
+        long index = RaftDeployment.status(writer).appliedIndex();
         for (int i = LARGE_VALUES / 2; i < LARGE_VALUES; i++) {
-            writer.store("large:" + i, NodeSettings.SNAPSHOT_THRESHOLD_BYTES);
+            writer.store("large:" + i, RaftNodeStore.SNAPSHOT_THRESHOLD_BYTES);
         }
         for (String name : cluster.names()) {
             eventually(name + " has a snapshot")
-                    .until(() -> cluster.node(name).status().snapshotIndex() > index);
+                    .until(() -> cluster.status(name).snapshotIndex() > index);
         }
     }
 }

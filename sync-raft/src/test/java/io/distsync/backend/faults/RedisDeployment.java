@@ -36,7 +36,7 @@ final class RedisDeployment extends Deployment {
     private final List<RedisServer> sentinels = new ArrayList<>();
     private final List<Runnable> closing = new ArrayList<>();
     private @Nullable RedisCluster cluster;
-    private NodeSettings settings = NodeSettings.NONE.with(Setting.PREFIX, "shop:");
+    private NodeSettings settings = NodeSettings.of(RedisNodeStore.class).with(Setting.PREFIX, "shop:");
 
     /** Starts the servers, but no node. */
     RedisDeployment(Path directory, Topology topology) {
