@@ -10,6 +10,8 @@
 -- Tables -------------------------------------------------------------------------------------------------------------
 --
 -- No index covers a column that a plain update changes, so PostgreSQL can update rows within their page.
+--
+-- Each table with a topic column has a marker: a row whose topic is empty. It shows that a restore has loaded the table.
 
 CREATE TABLE sync_store (
     singleton     boolean PRIMARY KEY DEFAULT true CHECK (singleton),
@@ -111,9 +113,11 @@ CREATE FUNCTION sync_now() RETURNS bigint LANGUAGE sql AS $$
 $$;
 
 -- Changes with each event that can lose commits: a restart, the promotion of a standby and the restore of a dump.
+-- A restored or truncated table has a new file, and a copy of the database has a new directory.
 CREATE FUNCTION sync_incarnation() RETURNS bigint LANGUAGE sql STABLE AS $$
     SELECT (date_part('epoch', pg_postmaster_start_time()) * 1000000)::bigint
-        # pg_relation_filenode('sync_topic')::bigint
+        # hashtextextended(pg_relation_filepath('sync_topic'), pg_relation_filenode('sync_entry')::bigint
+            + pg_relation_filenode('sync_log')::bigint + pg_relation_filenode('sync_fence')::bigint)
 $$;
 
 -- A positive number that leaves room for the links of a commit. It does not depend on the seed of the session.
@@ -142,6 +146,44 @@ BEGIN
         RAISE read_only_sql_transaction USING MESSAGE = 'the server is a standby, but distsync needs the primary';
     END IF;
     RETURN true;
+END $$;
+
+-- Restores -----------------------------------------------------------------------------------------------------------
+
+-- Fails while a dump is being restored. A node would otherwise find keys absent, and its rows would clash with those of
+-- the dump. A head of the current incarnation proves that the tables are complete, so most calls skip this function.
+CREATE FUNCTION sync_require_complete() RETURNS boolean LANGUAGE plpgsql STABLE AS $$
+BEGIN
+    IF EXISTS (SELECT FROM sync_store WHERE singleton AND incarnation = sync_incarnation())
+            AND EXISTS (SELECT FROM sync_topic WHERE topic = '') THEN
+        RETURN true;
+    END IF;
+    IF (SELECT count(*) FROM pg_catalog.pg_index WHERE indisprimary AND indrelid = ANY (
+                ARRAY['sync_store', 'sync_topic', 'sync_entry', 'sync_log', 'sync_fence']::regclass[])) = 5
+            AND EXISTS (SELECT FROM sync_store WHERE singleton) AND EXISTS (SELECT FROM sync_topic WHERE topic = '')
+            AND EXISTS (SELECT FROM sync_entry WHERE topic = '') AND EXISTS (SELECT FROM sync_log WHERE topic = '')
+            AND EXISTS (SELECT FROM sync_fence WHERE topic = '') THEN
+        RETURN true;
+    END IF;
+    RAISE object_not_in_prerequisite_state USING MESSAGE = 'the distsync tables are incomplete, as they are while a dump'
+        || ' is being restored; if they were emptied on purpose, call sync_initialize()';
+END $$;
+
+-- Makes empty tables usable. A store can continue without its log, but not without a part of its state.
+CREATE FUNCTION sync_initialize() RETURNS void LANGUAGE plpgsql AS $$
+BEGIN
+    IF EXISTS (SELECT FROM sync_topic) <> EXISTS (SELECT FROM sync_entry WHERE topic = '')
+            OR EXISTS (SELECT FROM sync_topic) <> EXISTS (SELECT FROM sync_fence WHERE topic = '') THEN
+        RAISE object_not_in_prerequisite_state
+            USING MESSAGE = 'only some distsync tables are empty; restore a backup, or truncate all of them';
+    END IF;
+    INSERT INTO sync_topic (topic, epoch, next_epoch, base_epoch, incarnation, used_at) VALUES ('', 0, 0, 0, 0, 0)
+        ON CONFLICT DO NOTHING;
+    INSERT INTO sync_entry (topic, key, epoch, revision, link, payload) VALUES ('', '', 0, 0, 0, '') ON CONFLICT DO NOTHING;
+    INSERT INTO sync_log VALUES ('', 0, 0, 0, 0, 0, NULL, NULL, NULL, 0, 0, '', '{}', '{}', '{}') ON CONFLICT DO NOTHING;
+    INSERT INTO sync_fence VALUES ('', '', 0, 0, 0) ON CONFLICT DO NOTHING;
+    INSERT INTO sync_store (layout, oldest_layout, incarnation, dropped_epoch) VALUES (1, 1, sync_incarnation(), 0)
+        ON CONFLICT DO NOTHING;
 END $$;
 
 -- Locks --------------------------------------------------------------------------------------------------------------
@@ -175,8 +217,9 @@ BEGIN
     LOOP
         SELECT * INTO head FROM sync_topic WHERE topic = p_topic FOR NO KEY UPDATE;
         EXIT WHEN FOUND;
+        PERFORM sync_require_complete();
         INSERT INTO sync_topic (topic, epoch, next_epoch, base_epoch, incarnation, used_at)
-            VALUES (p_topic, 0, 0, 0, sync_incarnation(), sync_now()) ON CONFLICT DO NOTHING;
+            VALUES (p_topic, 0, 0, 0, sync_incarnation(), sync_now()) ON CONFLICT (topic) DO NOTHING;
         CONTINUE WHEN NOT FOUND;
         IF EXISTS (SELECT FROM sync_entry WHERE topic = p_topic)
                 OR EXISTS (SELECT FROM sync_log WHERE topic = p_topic) THEN
@@ -192,6 +235,7 @@ BEGIN
     END LOOP;
     IF head.incarnation <> sync_incarnation()
             OR p_epoch > head.epoch OR p_epoch = head.epoch AND p_revision > head.revision THEN
+        PERFORM sync_require_complete();
         UPDATE sync_topic SET next_epoch = greatest(sync_now(), next_epoch + 1, p_epoch + 1),
                 incarnation = sync_incarnation()
             WHERE topic = p_topic RETURNING * INTO head;
@@ -229,7 +273,7 @@ CREATE FUNCTION sync_raise_fence(
     p_topic text, p_name bytea, p_epoch bigint, p_revision bigint, p_link bigint, p_timeout integer)
 RETURNS SETOF sync_fence LANGUAGE plpgsql AS $$
 BEGIN
-    PERFORM sync_begin(true, p_timeout);
+    PERFORM sync_begin(true, p_timeout), sync_require_complete();
     PERFORM sync_lock_fence(p_topic, p_name);
     PERFORM sync_store_fence(p_topic, p_name, p_epoch, p_revision, p_link);
     RETURN QUERY SELECT * FROM sync_fence WHERE topic = p_topic AND name = p_name;
@@ -338,11 +382,15 @@ END $$;
 CREATE FUNCTION sync_read(p_topic text, p_keys bytea[], p_low bytea, p_high bytea, p_limit integer)
 RETURNS SETOF sync_reply LANGUAGE plpgsql STABLE AS $$
 DECLARE
-    v_primary boolean := sync_require_primary();
-    v_now     bigint := sync_now();
-    head      sync_topic;
+    v_primary  boolean := sync_require_primary();
+    v_now      bigint := sync_now();
+    v_complete boolean;
+    head       sync_topic;
 BEGIN
     SELECT * INTO head FROM sync_topic WHERE topic = p_topic;
+    IF head.incarnation IS DISTINCT FROM sync_incarnation() THEN
+        v_complete := sync_require_complete();
+    END IF;
     IF FOUND THEN
         RETURN NEXT sync_head_reply('page', sync_needs_use(head, v_now)::integer, head.epoch, head.revision, head.link);
         RETURN QUERY SELECT * FROM sync_select(p_topic, p_keys, p_low, p_high, p_limit, v_now);
@@ -395,11 +443,15 @@ RETURNS TABLE (
     payloads bytea[])
 LANGUAGE plpgsql STABLE AS $$
 DECLARE
-    v_primary boolean := sync_require_primary();
-    head      sync_topic;
-    v_bounds  bigint[];
+    v_primary  boolean := sync_require_primary();
+    v_complete boolean;
+    v_bounds   bigint[];
+    head       sync_topic;
 BEGIN
     SELECT * INTO head FROM sync_topic WHERE topic = p_topic;
+    IF head.incarnation IS DISTINCT FROM sync_incarnation() THEN
+        v_complete := sync_require_complete();
+    END IF;
     IF NOT FOUND THEN
         RETURN;
     END IF;
@@ -638,7 +690,7 @@ END $$;
 CREATE FUNCTION sync_renew(p_topics text[], p_keys bytea[], p_leases bytea[], p_timeout integer) RETURNS text
 LANGUAGE plpgsql AS $$
 DECLARE
-    v_begun    boolean := sync_require_primary() AND sync_begin(false, p_timeout);
+    v_begun    boolean := sync_require_primary() AND sync_begin(false, p_timeout) AND sync_require_complete();
     v_outcomes text[] := '{}';
 BEGIN
     FOR i IN 1 .. cardinality(p_topics) LOOP
@@ -666,7 +718,7 @@ CREATE FUNCTION sync_heartbeat(p_topics text[],
     OUT topics text[], OUT heads bigint[])
 LANGUAGE plpgsql AS $$
 DECLARE
-    v_primary boolean := sync_require_primary();
+    v_usable  boolean := sync_require_primary() AND sync_require_complete();
     v_now     bigint := sync_now();
     v_unused  text[];
 BEGIN
@@ -709,17 +761,19 @@ END $$;
 CREATE FUNCTION sync_sweep(p_limit integer, p_second_look integer, p_timeout integer)
 RETURNS TABLE (visited text, new_head bigint[], busy_keys bytea[]) LANGUAGE plpgsql AS $$
 DECLARE
-    v_begun boolean := sync_begin(false, p_timeout);
+    v_begun boolean := sync_begin(false, p_timeout) AND sync_require_complete();
     v_now   bigint := sync_now();
     v_busy  text[] := '{}';
     v_done  boolean := false;
     head    sync_topic;
     due     record;
 BEGIN
-    -- Holders could not renew while the store was away, so each renewable lease starts again.
+    -- Holders could not renew while the store was away, so each renewable lease starts again. So does a fixed
+    -- lease that would last too long, because the clock of this server is behind.
     PERFORM FROM sync_store WHERE singleton AND incarnation <> sync_incarnation() FOR NO KEY UPDATE SKIP LOCKED;
     IF FOUND THEN
-        UPDATE sync_entry SET deadline = greatest(deadline, v_now + ttl) WHERE deadline IS NOT NULL AND renewable;
+        UPDATE sync_entry SET deadline = sync_now() + ttl
+            WHERE deadline IS NOT NULL AND (renewable OR deadline > sync_now() + ttl);
         UPDATE sync_store SET incarnation = sync_incarnation() WHERE singleton;
     END IF;
 
@@ -766,11 +820,15 @@ DECLARE
 BEGIN
     FOREACH v_name IN ARRAY ARRAY[
         'sync_read', 'sync_expire_and_read', 'sync_history', 'sync_commit', 'sync_lock', 'sync_raise_fence', 'sync_renew',
-        'sync_heartbeat', 'sync_sweep']
+        'sync_heartbeat', 'sync_sweep', 'sync_initialize']
     LOOP
         EXECUTE format('ALTER FUNCTION %1$I.%2$I SET search_path = %1$I, pg_temp SET plan_cache_mode = force_generic_plan'
             || ' SET enable_seqscan = off SET enable_bitmapscan = off SET jit = off', current_schema(), v_name);
     END LOOP;
+    -- A reader that waits for a table gives up before PostgreSQL looks for a deadlock, which could end a restore.
+    FOREACH v_name IN ARRAY ARRAY['sync_read', 'sync_history', 'sync_heartbeat'] LOOP
+        EXECUTE format('ALTER FUNCTION %I.%I SET lock_timeout = 500', current_schema(), v_name);
+    END LOOP;
 END $$;
 
-INSERT INTO sync_store (layout, oldest_layout, incarnation, dropped_epoch) VALUES (1, 1, sync_incarnation(), 0);
+SELECT sync_initialize();
