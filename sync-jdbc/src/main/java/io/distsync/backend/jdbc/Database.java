@@ -146,7 +146,9 @@ final class Database {
     /** Returns the first line of the message. Further lines may quote stored values. */
     static String reason(SQLException error) {
         String message = String.valueOf(error.getMessage()).lines().findFirst().orElse("");
-        return error.getCause() instanceof IOException cause ? message + " (" + cause + ")" : message;
+        return error.getCause() instanceof IOException cause
+                ? message + " (" + cause + ")"
+                : message + PostgresPooler.advice(error);
     }
 
     private static void setTimeout(Connection connection, Duration timeout) throws SQLException {

@@ -131,6 +131,9 @@ interface Dialect {
     /** Sends a message to the connections that listen to a channel. */
     void send(Connection connection, String channel, List<String> lines) throws SQLException;
 
+    /** Returns whether a pooler moves these connections between sessions of the server. It may miss that under load. */
+    boolean sharesSessions(Connection first, Connection second) throws SQLException;
+
     /** Makes the connection receive the messages of this channel, and of no other. */
     void listen(Connection connection, String channel) throws SQLException;
 

@@ -154,6 +154,9 @@ final class Monitor {
      * notifications reach other clients. The probe therefore uses a channel that is otherwise silent.
      */
     private boolean listen(Dialect dialect, Connection current) throws SQLException {
+        if (pools.get(0).run("the probe", Workers.Effect.NONE, (same, other) -> same.sharesSessions(current, other))) {
+            return false; // LISTEN would stay in a session of the application
+        }
         dialect.listen(current, probeChannel);
         pools.get(0).run("the probe", Workers.Effect.NONE, (sender, other) -> {
             sender.send(other, probeChannel, List.of("probe"));

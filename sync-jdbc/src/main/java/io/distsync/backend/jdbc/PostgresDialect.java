@@ -62,6 +62,7 @@ final class PostgresDialect implements Dialect {
 
     private final String schema;
     private final boolean readsCommitted;
+    private final boolean pooled;
     private final String read;
     private final String expireAndRead;
     private final String commit;
@@ -76,8 +77,10 @@ final class PostgresDialect implements Dialect {
      * Creates the dialect for the tables in a schema.
      *
      * @param readsCommitted whether {@code READ COMMITTED} is the default isolation level
+     * @param pooled whether the connections lead to a {@linkplain PostgresPooler pooler}
      */
-    PostgresDialect(String schema, boolean readsCommitted) {
+    PostgresDialect(String schema, boolean readsCommitted, boolean pooled) {
+        this.pooled = pooled;
         this.schema = schema;
         this.readsCommitted = readsCommitted;
         this.read = callOf("sync_read", 5);
@@ -254,6 +257,11 @@ final class PostgresDialect implements Dialect {
     }
 
     @Override
+    public boolean sharesSessions(Connection first, Connection second) throws SQLException {
+        return pooled && PostgresPooler.sharesSessions(first, second);
+    }
+
+    @Override
     public void listen(Connection connection, String channel) throws SQLException {
         try (Statement statement = connection.createStatement()) {
             statement.execute("UNLISTEN *; LISTEN " + PostgresSchema.quote(channel));
@@ -283,8 +291,8 @@ final class PostgresDialect implements Dialect {
 
     @Override
     public String identify(Connection connection) throws SQLException {
-        try (PreparedStatement statement = connection.prepareStatement(IDENTIFY);
-                ResultSet row = only(statement.executeQuery())) {
+        try (Statement statement = connection.createStatement(); // the driver never names it
+                ResultSet row = only(statement.executeQuery(IDENTIFY))) {
             return row.getString(1);
         }
     }
@@ -330,6 +338,9 @@ final class PostgresDialect implements Dialect {
         boolean begins = !joined && !readsCommitted;
         String sql = begins ? "BEGIN ISOLATION LEVEL READ COMMITTED; " + call + "; COMMIT" : call;
         try (PreparedStatement statement = connection.prepareStatement(sql)) {
+            if (pooled && joined) {
+                PostgresPooler.keepUnnamed(statement);
+            }
             binder.bind(new PostgresArguments(statement));
             if (!statement.execute()) {
                 statement.getMoreResults();

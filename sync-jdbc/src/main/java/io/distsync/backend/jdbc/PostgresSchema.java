@@ -53,6 +53,7 @@ final class PostgresSchema {
 
     /** Implements {@link Dialect#open}. */
     static Dialect open(Connection connection, JdbcSettings settings) throws SQLException {
+        boolean pooled = PostgresPooler.detect(connection);
         if ("true".equals(queryText(connection, "SELECT pg_is_in_recovery()::text"))) {
             throw new SQLException("the server is a standby, but distsync needs the primary", "25006");
         }
@@ -61,10 +62,11 @@ final class PostgresSchema {
             schema = create(connection, settings);
         }
         check(connection, schema);
-        // A client that stops reading a large reply would hold its locks for ever.
-        queryText(connection, "SELECT set_config('tcp_user_timeout', '10s', false)");
+        if (!pooled) { // a client that stops reading a large reply would hold its locks for ever
+            queryText(connection, "SELECT set_config('tcp_user_timeout', '10s', false)");
+        }
         return new PostgresDialect(
-                schema, "read committed".equals(queryText(connection, "SHOW default_transaction_isolation")));
+                schema, "read committed".equals(queryText(connection, "SHOW default_transaction_isolation")), pooled);
     }
 
     /** Throws if this release cannot use a store with these layouts. */
@@ -138,7 +140,10 @@ final class PostgresSchema {
                 ResultSet row =
                         statement.executeQuery("SELECT layout, oldest_layout FROM " + quote(schema) + ".sync_store")) {
             if (!row.next()) {
-                throw new SQLException("sync_store is empty, as it is while a dump is being restored", "55000");
+                throw new SQLException(
+                        "the distsync tables are incomplete, as they are while a dump is being restored; if they were "
+                                + "emptied on purpose, call sync_initialize()",
+                        "55000");
             }
             checkLayout(schema, row.getInt(1), row.getInt(2));
         } catch (SQLException e) {
