@@ -249,7 +249,10 @@ public final class PostgresServer implements AutoCloseable {
      */
     public void run(List<String> command) {
         List<String> line = new ArrayList<>(List.of(
-                binaries.client(command.get(0)).toString(), "--host=127.0.0.1", "--port=" + port, "--username=postgres"));
+                binaries.client(command.get(0)).toString(),
+                "--host=127.0.0.1",
+                "--port=" + port,
+                "--username=postgres"));
         line.addAll(command.subList(1, command.size()));
         Programs.run(line);
     }
