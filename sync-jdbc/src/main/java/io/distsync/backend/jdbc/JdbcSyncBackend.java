@@ -398,7 +398,8 @@ public final class JdbcSyncBackend extends AbstractSyncBackend {
                     sweeps,
                     transactionIdleTimeout,
                     maxPayloadBytes);
-            JdbcSyncBackend backend = new JdbcSyncBackend(dataSource, settings, Scheduler.threaded("distsync-jdbc-timer"));
+            JdbcSyncBackend backend =
+                    new JdbcSyncBackend(dataSource, settings, Scheduler.threaded("distsync-jdbc-timer"));
             if (sweeps && !deferred) {
                 backend.monitor.start();
             }

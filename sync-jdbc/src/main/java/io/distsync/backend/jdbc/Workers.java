@@ -82,8 +82,8 @@ final class Workers {
                         throw closed();
                     }
                     if (System.nanoTime() - deadline > 0) {
-                        throw BackendUnavailableException.busy(action + " has waited for more than " + timeout.toMillis()
-                                + " ms behind other calls to the database");
+                        throw BackendUnavailableException.busy(action + " has waited for more than "
+                                + timeout.toMillis() + " ms behind other calls to the database");
                     }
                     result.complete(run(action, effect, call));
                 } catch (JdbcSetupException e) {

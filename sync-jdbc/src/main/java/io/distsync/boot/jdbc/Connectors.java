@@ -103,9 +103,8 @@ final class Connectors {
                 || unwrap(source, SingleConnectionDataSource.class) != null) {
             return null;
         }
-        Connector pool = ClassUtils.isPresent(HIKARI, beans.getBeanClassLoader())
-                ? HikariConnector.of(source, timeout)
-                : null;
+        Connector pool =
+                ClassUtils.isPresent(HIKARI, beans.getBeanClassLoader()) ? HikariConnector.of(source, timeout) : null;
         if (pool != null) {
             return pool;
         }

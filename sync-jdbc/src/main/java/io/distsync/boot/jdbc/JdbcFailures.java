@@ -13,13 +13,16 @@ final class JdbcFailures {
     private static final String SELECT_DATABASE = "Set sync.jdbc.url, sync.jdbc.username and sync.jdbc.password, or"
             + " annotate a DataSource bean for the primary server with @SyncDataSource.";
 
-    private static final String USE_POSTGRESQL = "Point spring.datasource.url or sync.jdbc.url to PostgreSQL 14 or later,"
-            + " or choose another sync.mode. In a test with an embedded database, use @AutoConfigureSync.";
+    private static final String USE_POSTGRESQL =
+            "Point spring.datasource.url or sync.jdbc.url to PostgreSQL 14 or later,"
+                    + " or choose another sync.mode. In a test with an embedded database, use @AutoConfigureSync.";
 
     private JdbcFailures() {}
 
     static SyncConfigurationException noDataSource() {
-        return failure("the application has no DataSource bean", "Set spring.datasource.url. Alternatively: " + SELECT_DATABASE);
+        return failure(
+                "the application has no DataSource bean",
+                "Set spring.datasource.url. Alternatively: " + SELECT_DATABASE);
     }
 
     static SyncConfigurationException ambiguous(@Nullable Collection<String> names) {
@@ -29,7 +32,8 @@ final class JdbcFailures {
     }
 
     static SyncConfigurationException routing() {
-        return failure("the data source routes its connections, so they may lead to several databases", SELECT_DATABASE);
+        return failure(
+                "the data source routes its connections, so they may lead to several databases", SELECT_DATABASE);
     }
 
     static SyncConfigurationException cannotCopy(DataSource source) {

@@ -27,8 +27,9 @@ final class JdbcModeProvider implements SyncModeProvider {
     @Override
     public String describeStore(ApplicationContext context) {
         JdbcSyncProperties jdbc = context.getBean(JdbcSyncProperties.class);
-        return "in the PostgreSQL database of " + (jdbc.url() == null ? "the application's data source" : "sync.jdbc.url")
-                + " and the prefix '" + context.getBean(SyncProperties.class).prefix() + "'";
+        return "in the PostgreSQL database of "
+                + (jdbc.url() == null ? "the application's data source" : "sync.jdbc.url") + " and the prefix '"
+                + context.getBean(SyncProperties.class).prefix() + "'";
     }
 
     @Override

@@ -32,7 +32,8 @@ final class JdbcStartup implements SmartInitializingSingleton {
 
     JdbcStartup(BeanFactory beans, Environment environment) {
         this.beans = beans;
-        this.jpaInitializes = environment.getProperty("spring.jpa.defer-datasource-initialization", Boolean.class, false);
+        this.jpaInitializes =
+                environment.getProperty("spring.jpa.defer-datasource-initialization", Boolean.class, false);
     }
 
     /** Runs the migrations and connects the backend, unless that would form a cycle. Closes the backend on a failure. */

@@ -56,7 +56,9 @@ final class JdbcStartupRead {
     /** Returns whether the backend bean takes its connections from the properties that {@link #read} uses. */
     static boolean readsStoreOf(ConfigurableListableBeanFactory beans) {
         Binder binder = Binder.get(beans.getBean(Environment.class));
-        if (binder.bindOrCreate(JdbcSyncProperties.PREFIX, JdbcSyncProperties.class).url() != null) {
+        if (binder.bindOrCreate(JdbcSyncProperties.PREFIX, JdbcSyncProperties.class)
+                        .url()
+                != null) {
             return true;
         }
         String[] details = beans.getBeanNamesForType(JdbcConnectionDetails.class, true, false);

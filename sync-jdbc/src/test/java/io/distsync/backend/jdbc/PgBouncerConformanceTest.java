@@ -33,6 +33,6 @@ class PgBouncerConformanceTest extends SyncTestKit {
 
     @Override
     protected BackendFixture backendFixture() {
-        return new JdbcFixture(server, database, bouncer.port());
+        return JdbcFixture.reusing(server, database).through(bouncer.port());
     }
 }

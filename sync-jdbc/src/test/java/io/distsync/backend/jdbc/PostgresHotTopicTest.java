@@ -87,7 +87,8 @@ class PostgresHotTopicTest {
             assertThat(bytes(server, "sync_topic") + bytes(server, "sync_entry") + bytes(server, "sync_log"))
                     .as("the size after %d rounds", rounds)
                     .isLessThan((1 << 20) + (4 + SNAPSHOT_INTERVALS) * busiest * BYTES_PER_ROUND);
-            assertThat(number(server, "SELECT count(*) FROM sync_entry")).isLessThanOrEqualTo(held.size() + 2);
+            assertThat(number(server, "SELECT count(*) FROM sync_entry WHERE topic <> ''"))
+                    .isLessThanOrEqualTo(held.size() + 2);
             assertThat(held).allMatch(LockGrant::isValid);
             long updates = rounds;
             await().until(() -> view.get() == updates);

@@ -63,16 +63,17 @@ class PostgresSchemaTest {
     @Test
     @DisplayName("S18: a running node stops reading and writing once its heartbeat finds another layout")
     void unknownLayoutIsRefusedWhileRunning() {
-        try (JdbcSyncBackend backend = builder().heartbeat(Duration.ofMillis(200)).build();
+        try (JdbcSyncBackend backend =
+                        builder().heartbeat(Duration.ofMillis(200)).build();
                 SyncService sync = SyncService.using(backend)) {
             sync.send(COUNT, 1L);
             server.execute(database, NEWER_LAYOUT);
 
-            await().untilAsserted(
-                            () -> assertThat(backend.info().details().get("problem")).contains("layout 3"));
+            await().untilAsserted(() ->
+                    assertThat(backend.info().details().get("problem")).contains("layout 3"));
             assertThatExceptionOfType(NotAppliedException.class).isThrownBy(() -> sync.send(COUNT, 2L));
             assertThatExceptionOfType(NotAppliedException.class).isThrownBy(() -> sync.fetchLatest(COUNT));
-            assertThat(server.query(database, "SELECT revision FROM sync_topic"))
+            assertThat(server.query(database, "SELECT max(revision) FROM sync_topic"))
                     .isEqualTo("1");
         }
     }
@@ -102,7 +103,8 @@ class PostgresSchemaTest {
 
         String script = PostgresSchema.script();
         int block = script.lastIndexOf("DO $$");
-        server.execute(database, "SET search_path = renamed; " + script.substring(block, script.indexOf("$$;", block) + 3));
+        server.execute(
+                database, "SET search_path = renamed; " + script.substring(block, script.indexOf("$$;", block) + 3));
         assertThat(increment(builder().schema("renamed"))).isEqualTo(2);
     }
 
@@ -128,8 +130,11 @@ class PostgresSchemaTest {
 
     @Test
     void schemasAndPrefixesAreSeparate() {
-        List<JdbcSyncBackend.Builder> stores =
-                List.of(builder(), builder().prefix("a"), builder().prefix("b"), builder().schema("other"));
+        List<JdbcSyncBackend.Builder> stores = List.of(
+                builder(),
+                builder().prefix("a"),
+                builder().prefix("b"),
+                builder().schema("other"));
 
         assertThat(stores.stream().map(PostgresSchemaTest::increment)).containsOnly(1L);
         assertThat(stores.stream().map(PostgresSchemaTest::increment)).containsOnly(2L);

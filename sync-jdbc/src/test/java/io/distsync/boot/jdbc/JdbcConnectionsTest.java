@@ -93,9 +93,9 @@ class JdbcConnectionsTest {
     @Test
     void proxiesAreUnwrapped() {
         try (HikariDataSource pool = pool(it -> it.setJdbcUrl(database.server.url(database.name)))) {
-            DataSource observed = (DataSource) new ProxyFactory(
-                            new TransactionAwareDataSourceProxy(new LazyConnectionDataSourceProxy(pool)))
-                    .getProxy();
+            DataSource observed = (DataSource)
+                    new ProxyFactory(new TransactionAwareDataSourceProxy(new LazyConnectionDataSourceProxy(pool)))
+                            .getProxy();
             assertWorks(withoutDataSource().withBean(DataSource.class, () -> observed), 1);
             assertThat(pool.isRunning()).isFalse();
         }
@@ -132,7 +132,8 @@ class JdbcConnectionsTest {
 
     @Test
     void ownUrlAndQualifiedBeanTakePrecedence() {
-        ApplicationContextRunner runner = database.runner().withPropertyValues("spring.datasource.url=jdbc:h2:mem:unused");
+        ApplicationContextRunner runner =
+                database.runner().withPropertyValues("spring.datasource.url=jdbc:h2:mem:unused");
         assertWorks(runner.withPropertyValues("sync.jdbc.url=" + database.url(), "sync.jdbc.username=postgres"), 1);
         assertWorks(
                 runner.withPropertyValues("dedicated=" + database.server.url(database.name))

@@ -163,7 +163,8 @@ class JdbcFailuresTest {
         void rejectedUserIsNamed() {
             assertFails(
                     database.runner()
-                            .withPropertyValues("spring.datasource.username=nobody", "spring.datasource.password=secret"),
+                            .withPropertyValues(
+                                    "spring.datasource.username=nobody", "spring.datasource.password=secret"),
                     "nobody",
                     "password");
         }

@@ -135,7 +135,8 @@ class JdbcMigrationsTest {
         return database.runner()
                 .withConfiguration(AutoConfigurations.of(LiquibaseAutoConfiguration.class))
                 .withPropertyValues(
-                        "spring.liquibase.change-log=" + RESOURCES + changeLog, "spring.liquibase.analytics-enabled=false");
+                        "spring.liquibase.change-log=" + RESOURCES + changeLog,
+                        "spring.liquibase.analytics-enabled=false");
     }
 
     private ApplicationContextRunner asLimitedUser(ApplicationContextRunner runner) {

@@ -158,7 +158,8 @@ class ConfigurationMetadataTest {
     @Test
     void everyValueOfAnEnumHasAHint() {
         assertThat(hints("sync.mode"))
-                .containsOnlyKeys(Stream.concat(new ModeProviders(null).names().stream(), Stream.of("jdbc")).toList());
+                .containsOnlyKeys(Stream.concat(new ModeProviders(null).names().stream(), Stream.of("jdbc"))
+                        .toList());
         assertThat(hints("management.endpoint.sync.show-values"))
                 .containsOnlyKeys("never", "when-authorized", "always");
     }
