@@ -66,7 +66,7 @@ class ArchitecturePageTest {
     private static Set<String> types() {
         return Stream.concat(
                         Repository.publishedSources().stream(),
-                        Stream.of("sync-core", "sync-raft", "sync-spring-boot-starter")
+                        Stream.of("sync-core", "sync-jdbc", "sync-raft", "sync-spring-boot-starter")
                                 .flatMap(module ->
                                         Repository.files(module + "/src/test/java", "ArchitectureTest.java").stream()))
                 .map(source -> source.getFileName().toString().replace(".java", ""))

@@ -50,7 +50,8 @@ final class CircuitBreakerBackend implements SyncBackend {
 
     /*
      * Outcomes. Any result, including a conflict, counts as a response. BackendUnavailableException and
-     * OutcomeUnknownException count as no response. Other failures, such as rejections, are ignored.
+     * OutcomeUnknownException count as no response. Other failures, such as rejections and waits for a busy
+     * topic, are ignored.
      *
      * Opening. The service retries every few milliseconds, so the number of consecutive failures measures the call
      * rate, not the length of an outage. An outage begins with the first request without a response and ends with the
@@ -244,7 +245,7 @@ final class CircuitBreakerBackend implements SyncBackend {
             Throwable cause =
                     failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure;
             boolean noResponse =
-                    cause instanceof BackendUnavailableException || cause instanceof OutcomeUnknownException;
+                    (cause instanceof BackendUnavailableException unavailable && !unavailable.isBusy()) || cause instanceof OutcomeUnknownException;
             return noResponse && recordNoResponse(topic, elapsedNanos, cause);
         } catch (RuntimeException e) {
             LogEvent.CIRCUIT_FAILED

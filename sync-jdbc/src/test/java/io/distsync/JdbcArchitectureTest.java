@@ -1,0 +1,55 @@
+package io.distsync;
+
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPackage;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideOutsideOfPackage;
+import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
+import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
+
+import com.tngtech.archunit.core.importer.ImportOption;
+import com.tngtech.archunit.junit.AnalyzeClasses;
+import com.tngtech.archunit.junit.ArchTest;
+import com.tngtech.archunit.lang.ArchRule;
+
+/** Keeps this module to the public API, as an outside module would be. */
+@AnalyzeClasses(
+        packages = {"io.distsync.backend.jdbc", "io.distsync.boot.jdbc", "io.distsync.transaction.jdbc"},
+        importOptions = ImportOption.DoNotIncludeTests.class)
+class JdbcArchitectureTest {
+
+    @ArchTest
+    static final ArchRule backendDependsOnTheSpiAndTheDriverOnly = classes()
+            .that()
+            .resideInAPackage("io.distsync.backend.jdbc")
+            .should()
+            .onlyDependOnClassesThat()
+            .resideInAnyPackage(
+                    "java..",
+                    "javax.sql..",
+                    "org.slf4j..",
+                    "org.jspecify..",
+                    "org.postgresql..",
+                    "io.distsync.backend",
+                    "io.distsync.backend.jdbc",
+                    "io.distsync.backend.support",
+                    "io.distsync.error",
+                    "io.distsync.logging",
+                    "io.distsync.time",
+                    "io.distsync.version")
+            .because("a backend knows neither Spring, the service, the recipes nor another backend");
+
+    @ArchTest
+    static final ArchRule internalsOfOtherModulesStayOut = noClasses()
+            .should()
+            .dependOnClassesThat(
+                    resideInAPackage("io.distsync..internal..").and(resideOutsideOfPackage("io.distsync..jdbc..")))
+            .because("they may change in any release");
+
+    @ArchTest
+    static final ArchRule springStaysInTheMode = noClasses()
+            .that()
+            .resideOutsideOfPackage("io.distsync.boot..")
+            .should()
+            .dependOnClassesThat()
+            .resideInAnyPackage("org.springframework..", "io.distsync.boot..", "com.zaxxer..")
+            .because("these dependencies are optional");
+}
