@@ -19,7 +19,7 @@ import org.springframework.util.unit.DataSize;
  * @param url JDBC URL of the primary server. By default, the connections use the settings of the application's data
  *     source.
  * @param username Database user. Defaults to the user of the application's data source, unless sync.jdbc.url is set.
- * @param password Password of that user.
+ * @param password Password of the database user.
  * @param schema Case-sensitive schema of the tables. By default, the tables are looked up in the search path and
  *     created in the current schema.
  * @param createSchema Whether to create missing tables and functions at startup, after Flyway, Liquibase and SQL scripts
