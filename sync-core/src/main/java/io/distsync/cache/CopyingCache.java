@@ -1,5 +1,6 @@
 package io.distsync.cache;
 
+import io.distsync.backend.Payload;
 import io.distsync.cache.CacheLookup.Hit;
 import io.distsync.cache.CacheLookup.Miss;
 import io.distsync.internal.cache.DeferrableCache;
@@ -9,6 +10,7 @@ import java.util.Collections;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -35,6 +37,16 @@ final class CopyingCache<K, V> implements SyncCache<K, V>, DeferrableCache<V> {
     @Override
     public PinnedKey pin(Object key) {
         return cache.pin(key);
+    }
+
+    @Override
+    public List<Payload> invalidationsOf(List<String> ids) {
+        return cache.invalidationsOf(ids);
+    }
+
+    @Override
+    public boolean hasUndelivered() {
+        return cache.hasUndelivered();
     }
 
     @Override

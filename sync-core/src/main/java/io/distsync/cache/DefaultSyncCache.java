@@ -1,6 +1,7 @@
 package io.distsync.cache;
 
 import io.distsync.backend.CacheStore;
+import io.distsync.backend.Payload;
 import io.distsync.cache.CacheLookup.Hit;
 import io.distsync.cache.Levels.Answer;
 import io.distsync.cache.Levels.Intent;
@@ -29,7 +30,10 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Answers memory hits, validates all other calls, and passes them to {@link Levels} and {@link LoadRunner}. */
+/**
+ * Answers memory hits, validates all other calls, and passes them to {@link Levels} and {@link LoadRunner}. The class
+ * exceeds 400 lines because it implements each method of two interfaces.
+ */
 final class DefaultSyncCache<K, V> implements SyncCache<K, V>, DeferrableCache<V> {
 
     /*
@@ -248,6 +252,16 @@ final class DefaultSyncCache<K, V> implements SyncCache<K, V>, DeferrableCache<V
     @Override
     public Optional<Copy<V>> copy(V value) {
         return Optional.of(new Copy<>(value, () -> true));
+    }
+
+    @Override
+    public List<Payload> invalidationsOf(List<String> ids) {
+        return levels.invalidations.messages(ids);
+    }
+
+    @Override
+    public boolean hasUndelivered() {
+        return levels.invalidations.hasPending();
     }
 
     CompletableFuture<Void> evictEncoded(CacheKey key) {

@@ -3,6 +3,8 @@ package io.distsync.cache;
 import io.distsync.backend.CacheStore;
 import io.distsync.backend.CacheStore.Address;
 import io.distsync.backend.CacheStore.Reply;
+import io.distsync.backend.Payload;
+import io.distsync.internal.cache.InvalidationMessages;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -100,6 +102,17 @@ final class Invalidations {
                     memory.discardAll(stripe);
                     return null;
                 }));
+    }
+
+    /** Implements {@link io.distsync.internal.cache.DeferrableCache#invalidationsOf}. */
+    List<Payload> messages(List<String> ids) {
+        if (!(store instanceof InvalidationMessages topic)) {
+            return List.of();
+        }
+        return IntStream.iterate(0, from -> from == 0 || from < ids.size(), from -> from + KEYS_PER_MESSAGE)
+                .mapToObj(from -> ids.subList(from, Math.min(ids.size(), from + KEYS_PER_MESSAGE)))
+                .map(batch -> topic.messageToAll(cache, batch, settlingTime))
+                .toList();
     }
 
     void evictLater(Address key) {

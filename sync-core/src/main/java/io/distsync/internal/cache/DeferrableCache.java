@@ -1,5 +1,7 @@
 package io.distsync.internal.cache;
 
+import io.distsync.backend.Payload;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
 
@@ -21,6 +23,17 @@ public interface DeferrableCache<V> {
      * returns the value itself.
      */
     Optional<Copy<V>> copy(V value);
+
+    /**
+     * Returns the values for the topic of {@code TopicCacheStore} that evict the keys on every node, including this one.
+     * The list is empty if the cache has another store.
+     *
+     * @param ids the {@linkplain PinnedKey#id ids} of the keys, or none to clear the cache
+     */
+    List<Payload> invalidationsOf(List<String> ids);
+
+    /** Returns whether a completed write still waits for the delivery of its invalidation. */
+    boolean hasUndelivered();
 
     /**
      * A copy of a value.

@@ -12,9 +12,11 @@ import io.distsync.backend.ChangeListener;
 import io.distsync.backend.FeedState;
 import io.distsync.backend.LeaseRule;
 import io.distsync.backend.Page;
+import io.distsync.backend.Payload;
 import io.distsync.backend.Scope;
 import io.distsync.backend.Subscription;
 import io.distsync.error.BackendUnavailableException;
+import io.distsync.internal.cache.InvalidationMessages;
 import io.distsync.version.Version;
 import java.time.Duration;
 import java.util.List;
@@ -35,7 +37,7 @@ import org.slf4j.LoggerFactory;
  * <p>This class follows the backend directly. A {@link MapListener} would overflow during a burst of this node's own
  * writes, and its reset would empty all caches.
  */
-public final class TopicCacheStore implements CacheStore {
+public final class TopicCacheStore implements CacheStore, InvalidationMessages {
 
     /* Threads. Any thread may write. The backend calls the feed one event at a time. LoadTokens is thread-safe. */
 
@@ -44,6 +46,7 @@ public final class TopicCacheStore implements CacheStore {
     private static final Logger log = LoggerFactory.getLogger(TopicCacheStore.class);
     private static final int STRIPE = 0;
     private static final int HEADER_LINES = 3;
+    private static final String NO_SENDER = "-";
 
     private final String sender = UUID.randomUUID().toString();
     private final TopicRuntime<String> topic;
@@ -108,18 +111,26 @@ public final class TopicCacheStore implements CacheStore {
         if (!reachable) {
             return unreachable();
         }
+        String message = message(sender, cache, keys.stream().map(Address::id).toList(), settlingTime);
+        try {
+            return topic.calls().putAsync("", message, LeaseRule.none()).thenApply(sent -> new Reply(position, true));
+        } catch (RuntimeException e) {
+            return CompletableFuture.failedFuture(e);
+        }
+    }
+
+    @Override
+    public Payload messageToAll(String cache, List<String> ids, Duration settlingTime) {
+        return Payload.of(message(NO_SENDER, cache, ids, settlingTime), topic.format());
+    }
+
+    private static String message(String sender, String cache, List<String> ids, Duration settlingTime) {
         StringJoiner message = new StringJoiner("\n")
                 .add(sender)
                 .add(Long.toString(settlingTime.toMillis()))
                 .add(cache);
-        keys.forEach(key -> message.add(key.id()));
-        try {
-            return topic.calls()
-                    .putAsync("", message.toString(), LeaseRule.none())
-                    .thenApply(sent -> new Reply(position, true));
-        } catch (RuntimeException e) {
-            return CompletableFuture.failedFuture(e);
-        }
+        ids.forEach(message::add);
+        return message.toString();
     }
 
     private static CompletionStage<Reply> unreachable() {

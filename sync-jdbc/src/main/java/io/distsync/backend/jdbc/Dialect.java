@@ -128,6 +128,9 @@ interface Dialect {
      */
     Sweep sweep(Connection connection, Duration secondLook, Locking locking) throws SQLException;
 
+    /** Returns the operations on the table of cache invalidations. */
+    EvictionTable evictions();
+
     /** Sends a message to the connections that listen to a channel. */
     void send(Connection connection, String channel, List<String> lines) throws SQLException;
 

@@ -16,6 +16,10 @@ enum JdbcLogEvent implements DocumentedLogEvent {
             "sync.jdbc.polling",
             Level.INFO,
             "notifications do not arrive, as behind PgBouncer, so the node polls for changes"),
+    EVICTION_NOT_STORED(
+            "sync.jdbc.eviction_not_stored",
+            Level.WARN,
+            "a transaction may not insert into sync_eviction, so a crash can lose its cache evictions; logged once"),
     SWEEP_FAILED("sync.jdbc.sweep_failed", Level.WARN, "expiry is delayed; logged once until a sweep succeeds");
 
     @SuppressWarnings("ImmutableEnumChecker") // The definition is immutable.

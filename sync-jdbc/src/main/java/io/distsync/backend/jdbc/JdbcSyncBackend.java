@@ -9,6 +9,7 @@ import io.distsync.backend.CommitResult;
 import io.distsync.backend.History;
 import io.distsync.backend.Lease;
 import io.distsync.backend.Page;
+import io.distsync.backend.Payload;
 import io.distsync.backend.Scope;
 import io.distsync.backend.Selection;
 import io.distsync.backend.support.AbstractSyncBackend;
@@ -66,6 +67,7 @@ public final class JdbcSyncBackend extends AbstractSyncBackend {
     private final JoinableConnections joinable;
     private final Feeds feeds = new Feeds();
     private final Announcer announcer;
+    private final Outbox outbox;
     private final Monitor monitor;
     private final Lanes followerReads = new Lanes();
     private final AtomicInteger followerReadCount = new AtomicInteger();
@@ -82,7 +84,9 @@ public final class JdbcSyncBackend extends AbstractSyncBackend {
         this.writer = new HeadWriter(database, workers, lockedTopics);
         this.joinable = new JoinableConnections(workers);
         this.announcer = new Announcer(workers, feeds, scheduler);
-        Sweeper sweeper = new Sweeper(workers, announcer, settings.heartbeat().multipliedBy(3), this::expireAndRead);
+        this.outbox = new Outbox(workers, joinable, scheduler, this::commitTo);
+        Sweeper sweeper =
+                new Sweeper(workers, announcer, outbox, settings.heartbeat().multipliedBy(3), this::expireAndRead);
         this.monitor = new Monitor(database, settings, pools, feeds, announcer, sweeper);
     }
 
@@ -123,6 +127,23 @@ public final class JdbcSyncBackend extends AbstractSyncBackend {
         Dialect dialect = dialect(false);
         joinable.check(requireNonNull(connection, "connection"), dialect);
         return new JoinedTransaction(connection, dialect, settings, announcer);
+    }
+
+    /**
+     * Stores messages in the transaction of a connection, without locking their topic. About two seconds after this call, if
+     * the transaction has committed, any node puts them under the empty key of the topic, at least once and in any order.
+     * Near caches use this method for their invalidations. It has no effect if the connection is in auto-commit mode, leads to
+     * another database or lacks the privileges, if its transaction is read-only or aborted, or if the backend has never
+     * connected.
+     *
+     * @return an action that withdraws the messages after the commit, unless a node is already sending them. It does not block
+     * @throws io.distsync.error.NotAppliedException if the insert has failed; the caller must roll back
+     */
+    public Runnable putLater(Connection connection, String topic, List<Payload> messages) {
+        String stored = settings.stored(Limits.checkTopic(topic));
+        requireNonNull(connection, "connection");
+        Dialect dialect = database.dialect();
+        return dialect == null ? () -> {} : outbox.store(connection, dialect, stored, List.copyOf(messages));
     }
 
     private Dialect dialect(boolean connect) {
@@ -174,7 +195,10 @@ public final class JdbcSyncBackend extends AbstractSyncBackend {
 
     @Override
     protected CompletionStage<CommitResult> doCommit(Commit commit) {
-        String stored = settings.stored(commit.topic());
+        return commitTo(settings.stored(commit.topic()), commit);
+    }
+
+    private CompletableFuture<CommitResult> commitTo(String stored, Commit commit) {
         String action = "the commit to topic '" + commit.topic() + "'";
         return writer.submit(
                         stored,
@@ -240,6 +264,7 @@ public final class JdbcSyncBackend extends AbstractSyncBackend {
         monitor.close();
         long deadline = System.nanoTime() + CLOSE_TIMEOUT.toNanos();
         try {
+            outbox.close(CLOSE_TIMEOUT.dividedBy(4));
             // Other nodes should learn at once that this node has released its locks.
             announcer.awaitSent(CLOSE_TIMEOUT.dividedBy(2));
             pools.forEach(Workers::shutDown);

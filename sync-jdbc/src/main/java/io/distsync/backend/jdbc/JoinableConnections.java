@@ -42,7 +42,7 @@ final class JoinableConnections {
     }
 
     /** Asks the store again after a mismatch, because a restart or a failover changes its identity. */
-    private boolean isStore(String identity) {
+    boolean isStore(String identity) {
         if (identity.equals(storeIdentity)) {
             return true;
         }

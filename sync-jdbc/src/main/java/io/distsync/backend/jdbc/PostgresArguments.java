@@ -183,7 +183,7 @@ final class PostgresArguments {
         text(rules.toString()).byteArrays(ids).bigints(timesToLive);
     }
 
-    private void bigints(long[] values) throws SQLException {
+    void bigints(long[] values) throws SQLException {
         statement.setObject(++bound, values);
     }
 

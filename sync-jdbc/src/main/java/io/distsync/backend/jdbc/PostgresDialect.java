@@ -52,11 +52,11 @@ final class PostgresDialect implements Dialect {
     private static final String IDENTIFY =
             "SELECT extract(epoch FROM pg_postmaster_start_time())::text || ' ' || current_database()";
 
-    private interface Binder {
+    interface Binder {
         void bind(PostgresArguments arguments) throws SQLException;
     }
 
-    private interface Reader<R> {
+    interface Reader<R> {
         R read(ResultSet rows) throws SQLException;
     }
 
@@ -94,7 +94,7 @@ final class PostgresDialect implements Dialect {
         this.sweep = callOf("sync_sweep", 3);
     }
 
-    private String callOf(String function, int arguments) {
+    String callOf(String function, int arguments) {
         return "SELECT * FROM " + PostgresSchema.quote(schema) + "." + function + "(?" + ", ?".repeat(arguments - 1)
                 + ")";
     }
@@ -238,6 +238,11 @@ final class PostgresDialect implements Dialect {
     }
 
     @Override
+    public EvictionTable evictions() {
+        return new PostgresEvictions(this, schema);
+    }
+
+    @Override
     public void send(Connection connection, String channel, List<String> lines) throws SQLException {
         List<String> messages = new ArrayList<>();
         StringBuilder message = new StringBuilder();
@@ -333,7 +338,7 @@ final class PostgresDialect implements Dialect {
      * Calls a function. At a higher isolation level than {@code READ COMMITTED}, a call that waits for a head would fail.
      * The level is set for each transaction, because behind a pooler a setting of the session would reach the application.
      */
-    private <R> R call(Connection connection, String call, boolean joined, Binder binder, Reader<R> reader)
+    <R> R call(Connection connection, String call, boolean joined, Binder binder, Reader<R> reader)
             throws SQLException {
         boolean begins = !joined && !readsCommitted;
         String sql = begins ? "BEGIN ISOLATION LEVEL READ COMMITTED; " + call + "; COMMIT" : call;

@@ -23,6 +23,7 @@ final class Sweeper {
 
     private final Workers workers;
     private final Announcer announcer;
+    private final Outbox outbox;
     private final Duration secondLook;
     private final BiFunction<String, Selection, CompletableFuture<Page>> expireAndRead;
     private final AtomicBoolean running = new AtomicBoolean();
@@ -39,16 +40,19 @@ final class Sweeper {
     Sweeper(
             Workers workers,
             Announcer announcer,
+            Outbox outbox,
             Duration secondLook,
             BiFunction<String, Selection, CompletableFuture<Page>> expireAndRead) {
         this.workers = workers;
         this.announcer = announcer;
+        this.outbox = outbox;
         this.secondLook = secondLook;
         this.expireAndRead = expireAndRead;
     }
 
     /** Starts a sweep unless one is running. */
     void start() {
+        outbox.sweep();
         if (running.compareAndSet(false, true)) {
             step();
         }

@@ -73,14 +73,20 @@ final class ObservedTransaction implements TransactionSynchronization {
 
     /** Returns the connection that this transaction's manager will commit. */
     Connection connection() {
+        return findConnection()
+                .orElseThrow(
+                        () -> new IllegalTransactionStateException(
+                                "the current transaction belongs to a "
+                                        + manager.getClass().getName()
+                                        + ", which exposes no JDBC connection; use a JdbcTransactionManager or a JpaTransactionManager"));
+    }
+
+    Optional<Connection> findConnection() {
         DataSource dataSource = dataSource();
-        if (dataSource != null
-                && TransactionSynchronizationManager.getResource(dataSource) instanceof ConnectionHolder holder) {
-            return holder.getConnection();
-        }
-        throw new IllegalTransactionStateException(
-                "the current transaction belongs to a " + manager.getClass().getName()
-                        + ", which exposes no JDBC connection; use a JdbcTransactionManager or a JpaTransactionManager");
+        return dataSource != null
+                        && TransactionSynchronizationManager.getResource(dataSource) instanceof ConnectionHolder holder
+                ? Optional.of(holder.getConnection())
+                : Optional.empty();
     }
 
     private @Nullable DataSource dataSource() {

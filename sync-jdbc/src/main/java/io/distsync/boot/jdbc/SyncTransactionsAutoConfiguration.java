@@ -4,6 +4,7 @@ import io.distsync.SyncService;
 import io.distsync.backend.jdbc.JdbcSyncBackend;
 import io.distsync.backend.local.LocalSyncBackend;
 import io.distsync.boot.autoconfigure.SyncAutoConfiguration;
+import io.distsync.boot.autoconfigure.cache.InvalidationOutbox;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
@@ -25,6 +26,13 @@ public final class SyncTransactionsAutoConfiguration {
     @Bean
     static TransactionObserver.Installer syncTransactionObserverInstaller() {
         return new TransactionObserver.Installer();
+    }
+
+    @Bean
+    @ConditionalOnBean(JdbcSyncBackend.class)
+    @ConditionalOnMissingBean
+    InvalidationOutbox syncInvalidationOutbox(SyncService service, ObjectProvider<JdbcSyncBackend> jdbc) {
+        return new JdbcInvalidationOutbox(jdbc.stream().filter(service::uses).findAny());
     }
 
     @Bean

@@ -92,6 +92,17 @@ CREATE TABLE sync_fence (
     PRIMARY KEY (topic, name)
 ) WITH (fillfactor = 50);
 
+-- The cache invalidations of a transaction. Its node sends them after the commit and deletes the row. If the row is still
+-- here when it is due, any node puts the payloads into the topic.
+CREATE TABLE sync_eviction (
+    id       bigint PRIMARY KEY,
+    due_at   bigint NOT NULL,
+    topic    text COLLATE "C" NOT NULL,
+    payloads bytea[] NOT NULL
+) WITH (autovacuum_vacuum_scale_factor = 0, autovacuum_vacuum_threshold = 1000, vacuum_truncate = false);
+
+CREATE INDEX sync_eviction_due ON sync_eviction (due_at);
+
 -- A row in the reply to a read or a commit. The tag selects the meaning:
 --   committed  the last change, or the head; previous_link, replaced and sums as in sync_log, if there are changes
 --   conflict   the head
@@ -725,6 +736,7 @@ BEGIN
     incarnation := sync_incarnation();
     SELECT s.layout, s.oldest_layout, s.incarnation <> sync_incarnation()
             OR (SELECT min(deadline) FROM sync_entry) <= v_now OR (SELECT min(review_at) FROM sync_topic) <= v_now
+            OR (SELECT min(due_at) FROM sync_eviction) <= v_now
         INTO STRICT layout, oldest_layout, needs_sweep FROM sync_store s WHERE singleton;
     SELECT array_agg(topic), array_agg(ARRAY[epoch, revision, link]), array_agg(topic) FILTER (WHERE sync_needs_use(t, v_now))
         INTO topics, heads, v_unused FROM sync_topic t WHERE topic = ANY (p_topics);
@@ -812,6 +824,36 @@ BEGIN
     END LOOP;
 END $$;
 
+-- Evictions ----------------------------------------------------------------------------------------------------------
+
+-- Runs in a transaction of the application, and locks nothing that another transaction needs.
+CREATE FUNCTION sync_store_eviction(p_id bigint, p_topic text, p_payloads bytea[], p_delay integer) RETURNS void
+LANGUAGE plpgsql AS $$
+BEGIN
+    IF current_setting('transaction_read_only') = 'off' THEN
+        INSERT INTO sync_eviction VALUES (p_id, sync_now() + p_delay, p_topic, p_payloads);
+    END IF;
+END $$;
+
+-- Returns due rows and postpones them, so that the other nodes leave them to the caller.
+CREATE FUNCTION sync_claim_evictions(p_limit integer, p_delay integer) RETURNS SETOF sync_eviction
+LANGUAGE plpgsql AS $$
+DECLARE
+    v_now bigint := sync_now();
+BEGIN
+    RETURN QUERY UPDATE sync_eviction SET due_at = v_now + p_delay WHERE id = ANY (ARRAY(
+        SELECT id FROM sync_eviction WHERE due_at <= v_now ORDER BY due_at LIMIT p_limit FOR UPDATE SKIP LOCKED))
+        RETURNING *;
+END $$;
+
+-- Waits neither for a lock nor for the disk. A row that stays only repeats its invalidations.
+CREATE FUNCTION sync_delete_evictions(p_ids bigint[]) RETURNS void LANGUAGE plpgsql AS $$
+BEGIN
+    PERFORM set_config('synchronous_commit', 'off', true);
+    DELETE FROM sync_eviction WHERE id = ANY (ARRAY(
+        SELECT id FROM sync_eviction WHERE id = ANY (p_ids) FOR UPDATE SKIP LOCKED));
+END $$;
+
 -- The functions that nodes call use this schema and fixed plans. Without these settings, PostgreSQL would keep plans
 -- that it made while the tables were almost empty. The settings end when the function returns.
 DO $$
@@ -820,7 +862,8 @@ DECLARE
 BEGIN
     FOREACH v_name IN ARRAY ARRAY[
         'sync_read', 'sync_expire_and_read', 'sync_history', 'sync_commit', 'sync_lock', 'sync_raise_fence', 'sync_renew',
-        'sync_heartbeat', 'sync_sweep', 'sync_initialize']
+        'sync_heartbeat', 'sync_sweep', 'sync_initialize',
+        'sync_store_eviction', 'sync_claim_evictions', 'sync_delete_evictions']
     LOOP
         EXECUTE format('ALTER FUNCTION %1$I.%2$I SET search_path = %1$I, pg_temp SET plan_cache_mode = force_generic_plan'
             || ' SET enable_seqscan = off SET enable_bitmapscan = off SET jit = off', current_schema(), v_name);

@@ -57,4 +57,9 @@ class CacheManagerConfiguration {
     static SyncCacheInterceptor.Installer syncCacheInterceptorInstaller(BeanFactory beans) {
         return new SyncCacheInterceptor.Installer(beans);
     }
+
+    @Bean
+    static WritePreview.Registrar syncCacheWritePreviewRegistrar() {
+        return new WritePreview.Registrar();
+    }
 }

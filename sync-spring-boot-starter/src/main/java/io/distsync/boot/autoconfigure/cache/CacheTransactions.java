@@ -1,5 +1,6 @@
 package io.distsync.boot.autoconfigure.cache;
 
+import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /** Connects one cache to the transaction of the calling thread. The default methods ignore transactions. */
@@ -23,6 +24,11 @@ interface CacheTransactions {
     /** Returns a handle for writes that belong to the caller's transaction but arrive later, or {@code null}. */
     default DeferredWrites.@Nullable Handle join() {
         return null;
+    }
+
+    /** Returns a future that completes when the writes that the caller has deferred are applied. */
+    default CompletableFuture<?> whenApplied() {
+        return CompletableFuture.completedFuture(null);
     }
 
     /** Returns the deferred writes of the caller if they affect the key. */

@@ -25,6 +25,10 @@ final class CachedCall {
 
     private final boolean asynchronous;
     private final @Nullable CachedCall outer;
+    private final @Nullable WritePreview preview;
+    /** Only the calling thread uses this field. */
+    private @Nullable CompletableFuture<@Nullable Void> returned;
+
     private final List<Load> unfilled = new ArrayList<>();
     private CompletableFuture<?> writes = NO_WRITES;
     private boolean ended;
@@ -32,7 +36,8 @@ final class CachedCall {
     private CacheTransactions transactions = CacheTransactions.NONE;
     private UnaryOperator<Object> elementCopier = UnaryOperator.identity();
 
-    CachedCall(boolean asynchronous, @Nullable CachedCall outer) {
+    CachedCall(boolean asynchronous, @Nullable CachedCall outer, @Nullable WritePreview preview) {
+        this.preview = preview;
         this.outer = outer;
         this.asynchronous = asynchronous;
     }
@@ -47,6 +52,25 @@ final class CachedCall {
 
     boolean isAsynchronous() {
         return asynchronous;
+    }
+
+    @Nullable
+    WritePreview preview() {
+        return preview;
+    }
+
+    /** Returns a future that completes when the call has returned normally and its writes to one cache are applied. */
+    CompletableFuture<?> whenSent(CacheTransactions ofCache) {
+        if (returned == null) {
+            returned = new CompletableFuture<>();
+        }
+        return returned.thenCompose(done -> CompletableFuture.allOf(writes(), ofCache.whenApplied()));
+    }
+
+    void onReturn() {
+        if (returned != null) {
+            returned.complete(null);
+        }
     }
 
     synchronized void use(CacheTransactions value) {

@@ -21,7 +21,11 @@ final class DeferredWrites {
 
     private static final int MAX_IN_FLIGHT = 256;
 
+    /** Completes when the transaction has ended and its writes are applied. Fails if one of them has failed. */
+    final CompletableFuture<@Nullable Void> applied = new CompletableFuture<>();
+
     private final SyncCache<Object, Object> cache;
+    private final @Nullable StoredInvalidations stored;
     private final DeferrableCache<?> deferrable;
     private final Map<String, Pending> byId = new LinkedHashMap<>();
     private final Map<String, Pending> onRollback = new LinkedHashMap<>();
@@ -75,13 +79,15 @@ final class DeferredWrites {
                     return confirmed;
                 }
                 add(confirmed);
-                return null;
             }
+            storeIfCommitting();
+            return null;
         }
     }
 
-    DeferredWrites(SyncCache<Object, Object> cache) {
+    DeferredWrites(SyncCache<Object, Object> cache, @Nullable StoredInvalidations stored) {
         this.cache = cache;
+        this.stored = stored;
         this.deferrable = (DeferrableCache<?>) cache;
     }
 
@@ -98,6 +104,8 @@ final class DeferredWrites {
             }
         } else if (key.clearsOnWrite()) {
             clear();
+        } else {
+            store(key.id());
         }
         Pending replaced = byId.put(key.id(), new Pending(key, keyed));
         if (replaced != null) {
@@ -114,6 +122,20 @@ final class DeferredWrites {
         byId.values().forEach(Pending::discard);
         byId.clear();
         cleared = true;
+        store(StoredInvalidations.ALL);
+    }
+
+    private void store(String id) {
+        if (stored != null) {
+            stored.add(deferrable, id, applied);
+        }
+    }
+
+    /** Follows each {@link #add}, outside the monitor. */
+    void storeIfCommitting() {
+        if (stored != null) {
+            stored.storeIfCommitting();
+        }
     }
 
     /** Returns whether the transaction must read the key from this object instead of the cache. */
@@ -149,6 +171,16 @@ final class DeferredWrites {
 
     /** Applies all writes, including those that arrive meanwhile. Later writes are left to their callers. */
     void apply() {
+        try {
+            applyUntilEmpty();
+        } catch (RuntimeException | Error e) {
+            applied.completeExceptionally(e);
+            throw e;
+        }
+        applied.complete(null);
+    }
+
+    private void applyUntilEmpty() {
         while (true) {
             List<Pending> writes;
             boolean clears;

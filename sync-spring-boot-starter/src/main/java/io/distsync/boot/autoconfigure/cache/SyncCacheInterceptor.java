@@ -9,6 +9,7 @@ import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.BeanFactory;
+import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.beans.factory.config.BeanPostProcessor;
 import org.springframework.cache.Cache;
 import org.springframework.cache.interceptor.CacheInterceptor;
@@ -29,15 +30,41 @@ final class SyncCacheInterceptor extends CacheInterceptor {
     private static final ThreadLocal<@Nullable CachedCall> CURRENT = new ThreadLocal<>();
 
     private final transient Map<Method, Boolean> asynchronous = new ConcurrentHashMap<>();
+    private final transient BeanFactory beans;
+    private transient volatile @Nullable WritePreview preview;
+
+    private SyncCacheInterceptor(BeanFactory beans) {
+        this.beans = beans;
+    }
+
+    /** Returns the innermost call on this thread. */
+    static @Nullable CachedCall currentCall() {
+        return CURRENT.get();
+    }
+
+    /** Returns whether transactions store their invalidations. Creates no bean. */
+    static boolean hasOutbox(BeanFactory beans) {
+        return SyncCacheManager.TRANSACTIONS_PRESENT
+                && beans instanceof ListableBeanFactory listable
+                && listable.getBeanNamesForType(InvalidationOutbox.class, true, false).length > 0;
+    }
+
+    @Override
+    public void afterSingletonsInstantiated() {
+        super.afterSingletonsInstantiated();
+        preview = hasOutbox(beans) ? new WritePreview(this, beans) : null;
+    }
 
     @Override
     protected @Nullable Object execute(
             CacheOperationInvoker invoker, Object target, Method method, @Nullable Object[] args) {
         CachedCall outer = CURRENT.get();
-        CachedCall call = new CachedCall(isAsynchronous(method), outer);
+        CachedCall call = new CachedCall(isAsynchronous(method), outer, preview);
         CURRENT.set(call);
         try {
-            return call.endWith(super.execute(() -> invoke(invoker, call), target, method, args));
+            Object result = call.endWith(super.execute(() -> invoke(invoker, call), target, method, args));
+            call.onReturn();
+            return result;
         } catch (RuntimeException | Error e) {
             call.end();
             throw e;
@@ -92,12 +119,13 @@ final class SyncCacheInterceptor extends CacheInterceptor {
         public Object postProcessAfterInitialization(Object bean, String name) {
             if (SyncCacheManager.TRANSACTIONS_PRESENT) {
                 Rollbacks.Listener.addTo(bean);
+                StoredInvalidations.Listener.addTo(bean, beans);
             }
             if (bean.getClass() != CacheInterceptor.class) {
                 return bean;
             }
             CacheInterceptor original = (CacheInterceptor) bean;
-            SyncCacheInterceptor replacement = new SyncCacheInterceptor();
+            SyncCacheInterceptor replacement = new SyncCacheInterceptor(beans);
             replacement.configure(
                     original::getErrorHandler, original::getKeyGenerator, original::getCacheResolver, null);
             replacement.setCacheOperationSource(original.getCacheOperationSource());

@@ -1,6 +1,7 @@
 package io.distsync.boot.autoconfigure.cache;
 
 import io.distsync.cache.SyncCache;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 import org.springframework.transaction.support.TransactionSynchronization;
@@ -31,7 +32,9 @@ final class ThreadCacheTransactions implements CacheTransactions {
         if (!(write instanceof CacheWrite.Fill ? seesUncommittedData() : isActive())) {
             return false;
         }
-        bound().add(write);
+        DeferredWrites writes = bound();
+        writes.add(write);
+        writes.storeIfCommitting();
         return true;
     }
 
@@ -47,10 +50,16 @@ final class ThreadCacheTransactions implements CacheTransactions {
         return isActive() ? bound().new Handle() : null;
     }
 
+    @Override
+    public CompletableFuture<?> whenApplied() {
+        DeferredWrites writes = current();
+        return writes == null ? CompletableFuture.completedFuture(null) : writes.applied;
+    }
+
     private DeferredWrites bound() {
         DeferredWrites writes = current();
         if (writes == null) {
-            writes = new DeferredWrites(cache);
+            writes = new DeferredWrites(cache, StoredInvalidations.current());
             TransactionSynchronizationManager.registerSynchronization(new Completion(writes));
             TransactionSynchronizationManager.bindResource(this, writes);
             open.incrementAndGet();
