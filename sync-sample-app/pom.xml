@@ -52,6 +52,15 @@
       <groupId>io.distsync</groupId>
       <artifactId>sync-raft</artifactId>
     </dependency>
+    <!-- For sync.mode=jdbc. -->
+    <dependency>
+      <groupId>io.distsync</groupId>
+      <artifactId>sync-jdbc</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>org.springframework.boot</groupId>
+      <artifactId>spring-boot-starter-jdbc</artifactId>
+    </dependency>
     <dependency>
       <groupId>org.springframework.boot</groupId>
       <artifactId>spring-boot-starter-webmvc</artifactId>
@@ -154,4 +163,16 @@
       </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <profile>
+      <!-- With -Psample and spring-boot:test-run, runs the sample on an embedded PostgreSQL. The launcher is a test class,
+           which keeps the database out of the jar. -->
+      <id>postgres</id>
+      <properties>
+        <maven.test.skip>false</maven.test.skip>
+        <spring-boot.run.main-class>io.distsync.sample.PostgresSampleApplication</spring-boot.run.main-class>
+      </properties>
+    </profile>
+  </profiles>
 </project>

@@ -21,6 +21,7 @@
     <!-- The bundled servers. Their major versions are those of PostgresVersion. -->
     <postgres.oldest.version>14.20.0</postgres.oldest.version>
     <postgres.newest.version>18.1.0</postgres.newest.version>
+    <postgres.skip>${maven.test.skip}</postgres.skip>
     <postgres.system>linux</postgres.system>
     <postgres.processor>amd64</postgres.processor>
     <postgres.binaries>io.zonky.test.postgres:embedded-postgres-binaries-${postgres.system}-${postgres.processor}</postgres.binaries>
@@ -105,7 +106,7 @@
             <configuration>
               <artifact>${postgres.binaries}:${postgres.newest.version}</artifact>
               <outputDirectory>${project.build.directory}/postgres</outputDirectory>
-              <skip>${maven.test.skip}</skip>
+              <skip>${postgres.skip}</skip>
             </configuration>
           </execution>
         </executions>
@@ -134,6 +135,13 @@
       </activation>
       <properties>
         <postgres.processor>arm64v8</postgres.processor>
+      </properties>
+    </profile>
+    <profile>
+      <!-- The sample needs the bundled server although it skips the tests. -->
+      <id>postgres</id>
+      <properties>
+        <postgres.skip>false</postgres.skip>
       </properties>
     </profile>
     <profile>

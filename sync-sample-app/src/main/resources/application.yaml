@@ -19,6 +19,13 @@ spring:
     redis:
       repositories:
         enabled: false
+  # These two settings apply only in JDBC mode. The other modes have no data source.
+  datasource:
+    hikari:
+      connection-timeout: 5000
+  sql:
+    init:
+      mode: always
   servlet:
     multipart:
       # The sample has no uploads. With multipart support, a malformed form would cause a server error.
@@ -26,6 +33,7 @@ spring:
 
 # To share the state between nodes, use --sync.mode=redis, which needs Redis (default: localhost:6379), or
 # --sync.mode=kafka, which also needs Kafka (default: localhost:9092). The other modes never connect to Kafka.
+# --sync.mode=jdbc needs a PostgreSQL database in --spring.datasource.url.
 sync:
   mode: local
   prefix: "distsync-sample:"

@@ -1,0 +1,5 @@
+/** Demonstrates joined commits in JDBC mode: the row, the event and the stock of an order change together. */
+@NullMarked
+package io.distsync.sample.checkout;
+
+import org.jspecify.annotations.NullMarked;
