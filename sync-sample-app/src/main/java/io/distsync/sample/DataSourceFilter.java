@@ -24,7 +24,8 @@ final class DataSourceFilter implements AutoConfigurationImportFilter, Environme
     public boolean[] match(@Nullable String[] candidates, AutoConfigurationMetadata metadata) {
         boolean[] matches = new boolean[candidates.length];
         for (int i = 0; i < candidates.length; i++) {
-            matches[i] = jdbcMode || !DataSourceAutoConfiguration.class.getName().equals(candidates[i]);
+            matches[i] =
+                    jdbcMode || !DataSourceAutoConfiguration.class.getName().equals(candidates[i]);
         }
         return matches;
     }

@@ -124,7 +124,10 @@ class CheckoutApiTest {
         Response response = api.get("/api/checkout");
         assertThat(response.status()).as(response.text()).isEqualTo(200);
         Ledger.Snapshot ledger = Api.JSON.treeToValue(response.json().at("/ledger"), Ledger.Snapshot.class);
-        assertThat(ledger.events().stream().mapToLong(Ledger.Event::number).max().orElse(0))
+        assertThat(ledger.events().stream()
+                        .mapToLong(Ledger.Event::number)
+                        .max()
+                        .orElse(0))
                 .isEqualTo(ledger.totals().orders());
         assertThat(ledger.stock().delivered() - ledger.stock().available())
                 .isEqualTo(ledger.totals().quantity());
