@@ -1,7 +1,5 @@
 package io.distsync.backend.jdbc;
 
-import static org.awaitility.Awaitility.await;
-
 import io.distsync.backend.Change;
 import io.distsync.backend.History;
 import io.distsync.backend.Page;
