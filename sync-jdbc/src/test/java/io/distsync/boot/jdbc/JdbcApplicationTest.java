@@ -12,11 +12,11 @@ import io.distsync.SyncMap;
 import io.distsync.SyncService;
 import io.distsync.Topic;
 import io.distsync.boot.EachShard;
+import io.distsync.boot.LeaderOnly;
 import io.distsync.boot.LiveProperties;
 import io.distsync.boot.OnBusy;
 import io.distsync.boot.SyncLocked;
 import io.distsync.boot.SyncShardGroups;
-import io.distsync.boot.LeaderOnly;
 import io.distsync.boot.autoconfigure.endpoint.SyncEndpoint;
 import io.distsync.boot.autoconfigure.health.SyncHealthIndicator;
 import io.distsync.config.ConfigChange;
@@ -155,7 +155,8 @@ class JdbcApplicationTest {
             for (ConfigurableApplicationContext node : List.of(first, second)) {
                 SyncShardGroups groups = node.getBean(SyncShardGroups.class);
                 node.getBean(Jobs.class).asLeader(() -> leaders.add(node.getId()));
-                node.getBean(Jobs.class).forEachShard(() -> shards.add(groups.current().index()));
+                node.getBean(Jobs.class)
+                        .forEachShard(() -> shards.add(groups.current().index()));
             }
             assertThat(leaders).hasSize(1);
             assertThat(shards).containsExactlyInAnyOrder(0, 1, 2, 3);
@@ -200,7 +201,10 @@ class JdbcApplicationTest {
             assertThat(grant.isValid()).isTrue();
         }
         assertThat(instances("third")).isZero();
-        first.getBean(SyncLocks.class).tryLock("left", Duration.ZERO).orElseThrow().close();
+        first.getBean(SyncLocks.class)
+                .tryLock("left", Duration.ZERO)
+                .orElseThrow()
+                .close();
     }
 
     @Test

@@ -74,8 +74,7 @@ class JdbcImportTest {
         try (ConfigurableApplicationContext context = application()
                 .initializers((GenericApplicationContext it) -> {
                     it.registerBean(JdbcConnectionDetails.class, () -> new JdbcConnectionsTest.Details(database.url()));
-                    it.registerBean(
-                            String.class, () -> it.getEnvironment().getProperty("motto", "missing"));
+                    it.registerBean(String.class, () -> it.getEnvironment().getProperty("motto", "missing"));
                 })
                 .run()) {
             assertThat(context.getBean(String.class)).isEqualTo("hello");

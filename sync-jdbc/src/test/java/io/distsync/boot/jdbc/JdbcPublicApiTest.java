@@ -36,7 +36,8 @@ class JdbcPublicApiTest {
 
     @Test
     void everyPropertyIsListedWithItsDefault() {
-        StringBuilder section = new StringBuilder("\n## sync.jdbc\n\n| Property | Default | Meaning |\n|---|---|---|\n");
+        StringBuilder section =
+                new StringBuilder("\n## sync.jdbc\n\n| Property | Default | Meaning |\n|---|---|---|\n");
         for (JsonNode property : properties()) {
             String value = property.path("defaultValue").asString("");
             String description = property.path("description").asString("");

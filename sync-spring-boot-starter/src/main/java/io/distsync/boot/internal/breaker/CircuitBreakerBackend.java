@@ -244,8 +244,8 @@ final class CircuitBreakerBackend implements SyncBackend {
             }
             Throwable cause =
                     failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure;
-            boolean noResponse =
-                    (cause instanceof BackendUnavailableException unavailable && !unavailable.isBusy()) || cause instanceof OutcomeUnknownException;
+            boolean noResponse = (cause instanceof BackendUnavailableException unavailable && !unavailable.isBusy())
+                    || cause instanceof OutcomeUnknownException;
             return noResponse && recordNoResponse(topic, elapsedNanos, cause);
         } catch (RuntimeException e) {
             LogEvent.CIRCUIT_FAILED
